@@ -4,23 +4,17 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.Page;
 import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
-import io.borough.verticles.kit.history.Ledger.Effect;
-import io.borough.verticles.kit.history.Ledger.Line;
 import io.borough.verticles.kit.history.Ledger.Payment;
 import io.vertx.core.Future;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -41,10 +35,7 @@ public final class Bank {
   private final AtomicLong ids = new AtomicLong();
   private final Map<Payment, Instant> begun = new ConcurrentHashMap<>();
   private final Map<Payment, Instant> acknowledged = new ConcurrentHashMap<>();
-  private final List<Line> lines = new ArrayList<>(); // those of one account in their order
-  private long sum;
-
-  private record Pair(String from, String to, boolean refused) {}
+  private final Journals journals = new Journals();
 
   public Bank(Borough client, String prefix) {
     this(client, prefix, ACCOUNTS);
@@ -65,7 +56,7 @@ public final class Bank {
     return accounts.get(random.nextInt(BUSY));
   }
 
-  /** Makes some payments from one account to another at once. A fifth of them is refused, and a tenth is delayed. */
+  /** Makes some payments from one account to another at once. */
   public Future<?> pay(Random random) {
     return pay(random, random.nextBoolean() ? accounts.subList(0, BUSY) : accounts);
   }
@@ -74,9 +65,8 @@ public final class Bank {
   public Future<?> pay(Random random, List<String> among) {
     String from = among.get(random.nextInt(among.size()));
     String to = among.get(random.nextInt(among.size()));
-    return Future.join(IntStream.rangeClosed(0, random.nextInt(3)).mapToObj(each -> pay(new Payment(
-        ids.incrementAndGet(), from, to, 1 + random.nextInt(1_000), random.nextInt(10) == 0 ? random.nextInt(1_000) : 0,
-        random.nextInt(5) == 0))).toList());
+    return Future.join(IntStream.rangeClosed(0, random.nextInt(3))
+        .mapToObj(each -> pay(Payment.random(ids.incrementAndGet(), from, to, random))).toList());
   }
 
   private Future<Void> pay(Payment payment) {
@@ -94,12 +84,7 @@ public final class Bank {
   }
 
   private void copy(String account) {
-    sum += await(ledger(account).balance());
-    Page<Long, Line> page = null;
-    do {
-      page = await(ledger(account).journal(page == null ? null : page.cursor()));
-      lines.addAll(page.values());
-    } while (page.more());
+    await(journals.copy(ledger(account)));
   }
 
   /** Returns the payments that were acknowledged so far. Any thread. */
@@ -130,28 +115,12 @@ public final class Bank {
   /** Checks the journals, which must have these payments and may have others that were acknowledged. Returns all. */
   public Set<Payment> audit(Set<Payment> required) {
     accounts.forEach(this::copy);
-    Map<Payment, List<Effect>> effects = new HashMap<>();
-    lines.forEach(line -> effects.computeIfAbsent(line.payment(), first -> new ArrayList<>()).add(line.effect()));
-    System.out.printf("%d payments, %d of them refused%n", effects.size(),
-        effects.keySet().stream().filter(Payment::refused).count());
-
-    effects.forEach((payment, found) -> assertThat(found).as("the effects of %s", payment)
-        .containsExactlyInAnyOrder(Effect.SENT, payment.refused() ? Effect.UNDONE : Effect.CREDITED));
-    assertThat(required.stream().filter(payment -> !effects.containsKey(payment))).as("lost").isEmpty();
-    assertThat(effects.keySet().stream().filter(payment -> !acknowledged.containsKey(payment))).as("unasked").isEmpty();
-    assertThat(sum).as("the sum of the balances").isZero();
-    Map<Pair, List<Long>> ended = orders(effect -> effect != Effect.SENT);
-    orders(effect -> effect == Effect.SENT).forEach((pair, sent) ->
-        assertThat(ended.get(pair)).as("the order of %s", pair).isEqualTo(sent));
-    return effects.keySet();
-  }
-
-  /** Returns for each pair the ids of its undelayed payments, in the order in which a journal has these effects. */
-  private Map<Pair, List<Long>> orders(Predicate<Effect> effects) {
-    return lines.stream().filter(line -> effects.test(line.effect())).map(Line::payment)
-        .filter(payment -> payment.delayMs() == 0)
-        .collect(Collectors.groupingBy(payment -> new Pair(payment.from(), payment.to(), payment.refused()),
-            Collectors.mapping(Payment::id, Collectors.toList())));
+    Set<Payment> found = journals.audit();
+    System.out.printf("%d payments, %d of them refused%n", found.size(),
+        found.stream().filter(Payment::refused).count());
+    assertThat(required.stream().filter(payment -> !found.contains(payment))).as("lost").isEmpty();
+    assertThat(found.stream().filter(payment -> !acknowledged.containsKey(payment))).as("unasked").isEmpty();
+    return found;
   }
 
   private Ledger ledger(String account) {

@@ -3,6 +3,7 @@ package io.borough.verticles.kit.history;
 import io.borough.Page;
 import io.borough.Shared;
 import io.vertx.core.Future;
+import java.util.Random;
 
 /** An account that may be overdrawn, and has a journal of all that has taken effect in it. */
 public interface Ledger {
@@ -27,7 +28,14 @@ public interface Ledger {
   Future<Page<Long, Line>> journal(String cursor);
 
   /** A transfer between two partitions, which says whether its receiver is to refuse it. */
-  record Payment(long id, String from, String to, long cents, long delayMs, boolean refused) {}
+  record Payment(long id, String from, String to, long cents, long delayMs, boolean refused) {
+
+    /** Chooses a payment. A fifth of them is refused, and a tenth is delayed. */
+    public static Payment random(long id, String from, String to, Random random) {
+      return new Payment(id, from, to, 1 + random.nextInt(1_000), random.nextInt(10) == 0 ? random.nextInt(1_000) : 0,
+          random.nextInt(5) == 0);
+    }
+  }
 
   /** What a turn has done with a payment. */
   enum Effect { SENT, CREDITED, UNDONE }

@@ -103,6 +103,16 @@ public final class Linearizability {
     return given == null ? new Verdict(Verdict.Kind.LINEARIZABLE, "") : given;
   }
 
+  /** Fails unless a history is linearizable, and shows the operations of the key that is not. */
+  public static void require(List<Operation> history) {
+    history.stream().collect(Collectors.groupingBy(Operation::key)).values().forEach(ofKey -> {
+      Verdict verdict = check(ofKey);
+      if (verdict.kind() != Verdict.Kind.LINEARIZABLE) {
+        throw new AssertionError(verdict + ofKey.stream().map(each -> "\n  " + each).collect(Collectors.joining()));
+      }
+    });
+  }
+
   private Verdict search() {
     Event event = head.next;
     for (long steps = 0; open > 0; steps++) {

@@ -126,10 +126,13 @@ public final class Mirror implements AutoCloseable {
         assertThat(failure == null && inSnapshot).as("within a snapshot").isFalse();
       }
     });
-    synchronized (this) {
-      assertThat(mistakes).isEmpty();
-      return failure;
-    }
+    return check();
+  }
+
+  /** Fails if the feed has delivered what it must not. Returns the feed's failure, or null. */
+  public synchronized Throwable check() {
+    assertThat(mistakes).as("the mistakes of the feed").isEmpty();
+    return failure;
   }
 
   @Override

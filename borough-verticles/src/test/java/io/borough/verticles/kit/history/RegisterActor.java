@@ -15,7 +15,7 @@ import java.util.Map;
  * and {@code expected} say what is meant, and the body is the new value.
  */
 public final class RegisterActor extends PartitionActor {
-  /** The partitions of a {@link Registers}. */
+  /** The partitions of {@link Registers}. */
   public static final String PATTERN = "p*";
 
   private final Map<String, String> values = new HashMap<>();

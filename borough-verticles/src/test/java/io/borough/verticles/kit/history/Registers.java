@@ -3,19 +3,10 @@ package io.borough.verticles.kit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.Entry;
-import io.borough.Partition;
-import io.borough.Payload;
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
-import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.Pace;
-import io.borough.verticles.kit.history.Operation.Kind;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -75,7 +66,7 @@ public final class Registers {
 
   /** Operations that have ended with an answer. */
   public int ended() {
-    return history.operations().size();
+    return (int) history.operations().stream().filter(each -> !each.isUnknown()).count();
   }
 
   public History history() {
@@ -94,8 +85,9 @@ public final class Registers {
         .until(() -> running.get() == 0);
     for (int key = 0; key < KEYS; key++) {
       String name = "k" + key;
-      Awaitility.await("k" + key + " of " + partition(name).name() + " can be read").pollInSameThread()
-          .atMost(60, TimeUnit.SECONDS).untilAsserted(() -> assertThat(read(name).toCompletionStage())
+      Awaitility.await("k" + key + " of " + register(name).partition() + " can be read").pollInSameThread()
+          .atMost(60, TimeUnit.SECONDS).untilAsserted(() -> assertThat(register(name).read()
+              .onFailure(cause -> note(name, cause)).toCompletionStage())
               .succeedsWithin(30, TimeUnit.SECONDS)); // no leader yet
     }
   }
@@ -106,10 +98,13 @@ public final class Registers {
       return;
     }
     String key = "k" + (random.nextBoolean() ? random.nextInt(HOT_KEYS) : random.nextInt(KEYS));
-    int choice = random.nextInt(20);
-    Future<?> done = actors && random.nextInt(4) > 0 ? byActor(key, choice)
-        : choice < 8 ? read(key) : choice < 14 ? put(key) : choice < 19 ? compare(key) : delete(key);
+    String value = "v" + values.incrementAndGet();
+    Future<?> done = actors && random.nextInt(4) > 0 ? register(key).useByActor(random, value)
+        : register(key).useDirectly(random, value);
     done.onComplete(ended -> {
+      if (ended.failed()) {
+        note(key, ended.cause());
+      }
       if (pauseMs == 0) {
         next(random);
       } else {
@@ -118,104 +113,14 @@ public final class Registers {
     });
   }
 
-  private Partition partition(String key) {
-    return borough.partition("p" + Math.floorMod(key.hashCode(), PARTITIONS) + "-" + seed + "-" + number);
+  private Register register(String key) {
+    return new Register(borough, "p" + Math.floorMod(key.hashCode(), PARTITIONS) + "-" + seed + "-" + number, key,
+        history);
   }
 
-  private String fresh() {
-    return "v" + values.incrementAndGet();
-  }
-
-  private static String text(Entry entry) {
-    return entry == null ? null : entry.value().toString();
-  }
-
-  private Future<Entry> read(String key) {
-    long from = History.now();
-    return partition(key).getEntry(Buffer.buffer(key))
-        .onSuccess(entry -> history.add(
-            new Operation(key, Kind.READ, null, text(entry), false, from, History.now())))
-        .onFailure(cause -> note("read " + key, Failures.of(cause)));
-  }
-
-  private Future<?> put(String key) {
-    long from = History.now();
-    String value = fresh();
-    return partition(key).put(Buffer.buffer(key), Buffer.buffer(value)).onComplete(done -> {
-      if (done.succeeded() || isUnknown("put " + key, Failures.of(done.cause()))) {
-        history.add(new Operation(key, Kind.PUT, null, value, false, from, returned(done.succeeded())));
-      }
-    });
-  }
-
-  private Future<?> delete(String key) {
-    long from = History.now();
-    return partition(key).delete(Buffer.buffer(key)).onComplete(done -> {
-      if (done.succeeded() || isUnknown("delete " + key, Failures.of(done.cause()))) {
-        history.add(new Operation(key, Kind.DELETE, null, null, false, from, returned(done.succeeded())));
-      }
-    });
-  }
-
-  private Future<?> compare(String key) {
-    return read(key).compose(entry -> {
-      long from = History.now();
-      String value = fresh();
-      long revision = entry == null ? 0 : entry.revision();
-      return partition(key).compareAndPut(Buffer.buffer(key), Buffer.buffer(value), revision).onComplete(done -> {
-        BoroughException failure = done.failed() ? Failures.of(done.cause()) : null;
-        boolean lost = failure != null && failure.code() == ErrorCode.REVISION_MISMATCH;
-        if (failure == null || lost || isUnknown("compare " + key, failure)) {
-          history.add(new Operation(key, Kind.COMPARE, text(entry), value, failure == null, from,
-              returned(failure == null || lost)));
-        }
-      });
-    });
-  }
-
-  private Future<?> byActor(String key, int choice) {
-    return choice < 8 ? readByActor(key) : choice < 14 ? turn(key, Kind.PUT, null)
-        : readByActor(key).compose(seen -> turn(key, Kind.COMPARE, seen));
-  }
-
-  private Future<String> ask(String key, String body, RequestOptions options) {
-    return borough.request(partition(key).name(), Payload.of(body), options.addHeader("key", key)).map(Payload::body);
-  }
-
-  private Future<String> readByActor(String key) {
-    long from = History.now();
-    return ask(key, null, new RequestOptions().setRead(true))
-        .onSuccess(value -> history.add(new Operation(key, Kind.READ, null, value, false, from, History.now())))
-        .onFailure(cause -> note("an actor's read of " + key, Failures.of(cause)));
-  }
-
-  private Future<?> turn(String key, Kind kind, String expected) {
-    long from = History.now();
-    String value = fresh();
-    RequestOptions options = new RequestOptions();
-    if (kind == Kind.COMPARE) {
-      options.addHeader("expected", String.valueOf(expected));
-    }
-    return ask(key, value, options).onComplete(done -> {
-      if (done.succeeded() || isUnknown("a turn for " + key, Failures.of(done.cause()))) {
-        history.add(new Operation(key, kind, expected, value, "true".equals(done.result()), from,
-            returned(done.succeeded())));
-      }
-    });
-  }
-
-  private static long returned(boolean answered) {
-    return answered ? History.now() : Operation.NEVER;
-  }
-
-  private boolean isUnknown(String what, BoroughException failure) {
-    note(what, failure);
-    return failure instanceof UnknownOutcomeException;
-  }
-
-  private void note(String what, BoroughException failure) {
+  private void note(String key, Throwable failure) {
     if (!(failure instanceof UnknownOutcomeException) && !(failure instanceof UnavailableException)) {
-      failures.add(what + ": " + failure);
+      failures.add(key + ": " + failure);
     }
   }
 }

@@ -1,7 +1,8 @@
 /**
- * Tells from what clients saw whether a store behaved like one register a key, whatever happened to its nodes.
+ * The loads and checkers that tests on real nodes share with the simulation. They tell from what clients saw whether a
+ * cluster has kept its promises, whatever happened to its nodes.
  *
- * <p>{@link io.borough.verticles.kit.history.History} records, {@link
- * io.borough.verticles.kit.history.Linearizability} judges.
+ * <p>{@code Linearizability} judges a {@code History} of keys, {@code Journals} the payments of a bank, {@code Mirror}
+ * a feed, and {@code ViewWorkload} a view.
  */
 package io.borough.verticles.kit.history;
