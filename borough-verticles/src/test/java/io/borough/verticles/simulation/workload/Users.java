@@ -1,0 +1,207 @@
+package io.borough.verticles.simulation.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.borough.Borough;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.UnavailableException;
+import io.borough.options.RequestOptions;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.loop.World;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Makes the workloads' calls, each through a client or a data node that the seed chooses. Calls do not wait for one
+ * another, so both sides of a cut stay busy. A failure that no fault explains fails the run.
+ */
+public final class Users {
+
+  private static final int CLIENTS = 2;
+  private static final int MAX_OPEN = 4; // of one activity at one node
+  private static final int CALM_MS = 1_000; // an activity ends after the successes of this time
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Set<ErrorCode> EXPLAINED = // besides an UnavailableException
+      EnumSet.of(ErrorCode.TIMEOUT, ErrorCode.LEADERSHIP_LOST, ErrorCode.CONNECTION_LOST, ErrorCode.NOT_STARTED);
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Random random;
+  private final List<SimulatedNode> clients;
+  private final List<Activity> activities = new ArrayList<>();
+  private long ids;
+  private boolean calm;
+
+  /** One thing that a user does. */
+  interface Action {
+
+    /**
+     * Runs on a context of the node. If the node crashes, no future of that node completes.
+     *
+     * @param id unique in the run; the trace shows it with the result
+     * @return a future that fails with an {@link AssertionError} if an invariant is broken
+     */
+    Future<?> run(Borough node, long id);
+  }
+
+  /** Adds clients to a cluster that has started. */
+  public Users(SimulatedCluster cluster, Random random) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.random = random;
+    clients = Stream.generate(cluster::addClient).limit(CLIENTS).toList();
+    clients.forEach(client -> cluster.await(client.started()));
+  }
+
+  SimulatedCluster cluster() {
+    return cluster;
+  }
+
+  Random random() {
+    return random;
+  }
+
+  long nowMs() {
+    return world.nowMs();
+  }
+
+  /** Chooses one of the last few elements. */
+  <T> T recent(List<T> all) {
+    return all.get(all.size() - 1 - random.nextInt(Math.min(all.size(), 8)));
+  }
+
+  /** Returns the options of a request, whose deadline may be shorter or longer than a fault. */
+  RequestOptions deadline() {
+    return new RequestOptions().setTimeoutMs(500L << random.nextInt(6));
+  }
+
+  /** Repeats an action until {@link #finish}. It may also fail with the given codes. */
+  Activity repeat(String name, int meanPauseMs, Action action, ErrorCode... allowed) {
+    Activity activity = new Activity(name, meanPauseMs, action, List.of(allowed));
+    activities.add(activity);
+    activity.scheduleNext();
+    return activity;
+  }
+
+  /** Ends the calls, once the faults have ended. Each activity must first succeed again, and each call must end. */
+  public void finish() {
+    calm = true;
+    for (Activity each : activities) {
+      assertThat(world.runUntil(() -> each.owed <= 0, LIMIT))
+          .as("%s succeeds without faults; its last failure: %s", each.name, each.lastFailure).isTrue();
+    }
+    for (Activity each : activities) {
+      assertThat(world.runUntil(each.open::isEmpty, LIMIT)).as("every call of %s ends", each.name).isTrue();
+    }
+  }
+
+  /** Makes a call through a client, which never crashes, and runs the world until the call has succeeded. */
+  <T> T await(Function<Borough, Future<T>> call) {
+    return world.await(clients.get(0).call(call), LIMIT);
+  }
+
+  /** Runs the world until some assertions hold. */
+  void eventually(Runnable assertions) {
+    for (long endMs = nowMs() + LIMIT.toMillis(); nowMs() < endMs; world.runFor(POLL)) {
+      if (catchThrowableOfType(AssertionError.class, assertions::run) == null) {
+        return;
+      }
+    }
+    assertions.run();
+  }
+
+  /** Waits until no timer, message or task is left for the partitions of a pattern. */
+  void awaitIdle(String pattern) {
+    eventually(() -> assertThat(await(node -> node.admin().pending(pattern)).rows()).as("pending work").isEmpty());
+  }
+
+  /** An action that is repeated. */
+  final class Activity {
+
+    private final String name;
+    private final int meanPauseMs;
+    private final Action action;
+    private final List<ErrorCode> allowed;
+    private final List<SimulatedNode> open = new ArrayList<>(); // once for each call
+    private int owed; // successes in the calm phase
+    private Throwable lastFailure;
+
+    private Activity(String name, int meanPauseMs, Action action, List<ErrorCode> allowed) {
+      this.name = name;
+      this.meanPauseMs = meanPauseMs;
+      this.action = action;
+      this.allowed = allowed;
+      owed = Math.max(1, CALM_MS / meanPauseMs);
+    }
+
+    private void scheduleNext() {
+      boolean burst = random.nextBoolean() && meanPauseMs < CALM_MS; // so that calls share chains and log entries
+      int maxMs = burst ? 2 : meanPauseMs < CALM_MS ? 4 * meanPauseMs : 2 * meanPauseMs;
+      within(maxMs, () -> {
+        call();
+        scheduleNext();
+      });
+    }
+
+    /** Adds calls to the next milliseconds. */
+    void surge(int calls, int ms) {
+      IntStream.range(0, calls).forEach(each -> within(ms, this::call));
+    }
+
+    private void within(int ms, Runnable task) {
+      world.after(random.nextLong(TimeUnit.MILLISECONDS.toNanos(ms)), () -> {
+        if (owed > 0) {
+          task.run();
+        }
+      });
+    }
+
+    private void call() {
+      List<SimulatedNode> nodes = new ArrayList<>(clients);
+      nodes.addAll(cluster.running());
+      SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
+      if (Collections.frequency(open, node) == MAX_OPEN) {
+        return;
+      }
+      long id = ++ids;
+      String call = name + " " + id;
+      boolean counts = calm;
+      open.add(node);
+      world.trace().add(node.name(), call + " begins");
+      node.call(borough -> action.run(borough, id).map(result -> result == null ? "" : ": " + result))
+          .onComplete(ended -> {
+            open.remove(node);
+            if (ended.succeeded()) {
+              owed -= counts ? 1 : 0;
+              world.trace().add(node.name(), call + " ends" + ended.result());
+            } else {
+              failed(node, call, ended.cause());
+            }
+          });
+    }
+
+    private void failed(SimulatedNode node, String call, Throwable cause) {
+      lastFailure = cause;
+      if (cause instanceof BoroughException failure && (failure instanceof UnavailableException
+          || EXPLAINED.contains(failure.code()) || allowed.contains(failure.code()))) {
+        world.trace().add(node.name(), call + " fails with " + failure.code());
+      } else {
+        world.fail(new AssertionError(call + " through " + node.name() + ": " + cause, cause));
+      }
+    }
+  }
+}

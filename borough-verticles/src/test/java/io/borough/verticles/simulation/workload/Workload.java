@@ -1,0 +1,32 @@
+package io.borough.verticles.simulation.workload;
+
+import io.borough.Borough;
+import io.borough.options.BoroughOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
+/** An application with invariants, which hold beside every other workload and every fault. One instance has one run. */
+public interface Workload {
+
+  default String name() {
+    return getClass().getSimpleName();
+  }
+
+  /** Sets the options that the workload needs, at each start of a node. */
+  default void configure(BoroughOptions options) {}
+
+  /** Deploys the application's code, at each start of a data node. */
+  default Future<?> deploy(Borough node, Vertx vertx) {
+    return Future.succeededFuture();
+  }
+
+  /** Tells the users what to repeat, before the first fault. */
+  void start(Users users);
+
+  /**
+   * Checks the invariants after {@link Users#finish}, and leaves no work or stream open.
+   *
+   * @return how much was checked, for the trace
+   */
+  String verify(Users users);
+}
