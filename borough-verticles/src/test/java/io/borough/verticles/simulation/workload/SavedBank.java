@@ -94,7 +94,7 @@ final class SavedBank {
         Buffer.buffer(OutboxLayout.mark(KeyLayout.prefix(each.queue().receiver()), each.queue().sender())), 0L));
     messages.sort(Comparator.comparing(each -> each.message().refusal() == null)); // refusals are on their way back
     for (Waiting each : messages) {
-      Payment payment = each.message().payload().body().toJsonArray().getJsonObject(0).mapTo(Payment.class);
+      Payment payment = each.message().payload().body().toJsonObject().mapTo(Payment.class);
       journals.add(new Line(payment.refused() ? Effect.UNDONE : Effect.CREDITED, payment));
       journals.addBalance(payment.cents());
     }
