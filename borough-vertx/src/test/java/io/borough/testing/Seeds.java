@@ -18,6 +18,11 @@ public final class Seeds {
   private Seeds() {
   }
 
+  /** Returns whether {@code -Dborough.seed} asks for one seed alone. */
+  public static boolean isRepetition() {
+    return Long.getLong(OF_TEST) != null;
+  }
+
   /** Returns the seed for a test's random choices. */
   public static long forTest() {
     return Long.getLong(OF_TEST, BUILD);

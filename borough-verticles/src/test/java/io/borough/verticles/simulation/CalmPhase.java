@@ -1,0 +1,138 @@
+package io.borough.verticles.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingShard;
+import io.borough.verticles.io.FileProblem;
+import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.StoreVerifier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+
+/** What must hold of every cluster once its faults have ended, whatever its workloads were. */
+public final class CalmPhase {
+  private static final long LIMIT_MS = 180_000;
+  private static final Duration POLL = Duration.ofMillis(97); // out of step with the nodes' own periods
+
+  private final SimulatedCluster cluster;
+
+  public CalmPhase(SimulatedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Runs until every node that has not left is up. */
+  void awaitNodes() {
+    await(this::missingNodes);
+  }
+
+  /** Runs until all work has drained, and then compares and verifies the replicas. No caller may be active. */
+  public void verify() {
+    cluster.awaitSettled();
+    await(() -> missingNodes().findAny().isPresent() ? missingNodes() : openWork());
+    cluster.ring().shards().forEach(this::compareReplicas);
+  }
+
+  private void await(Supplier<Stream<String>> missing) {
+    long endMs = cluster.world().nowMs() + LIMIT_MS;
+    while (missing.get().findAny().isPresent() && cluster.world().nowMs() < endMs) {
+      cluster.runFor(POLL);
+    }
+    assertThat(missing.get()).as("what is left after %d s without faults", LIMIT_MS / 1_000).isEmpty();
+  }
+
+  private Stream<String> missingNodes() {
+    return cluster.nodes().stream().filter(node -> !node.isUp()).map(node -> node + " is not up");
+  }
+
+  private Stream<String> openWork() {
+    Ring ring = cluster.ring();
+    List<String> open = new ArrayList<>();
+    BiConsumer<Boolean, String> require = (holds, otherwise) -> open.add(holds ? null : otherwise);
+    require.accept(cluster.logs().isSettled(), "a log has no leader, or a voter lags");
+    require.accept(ring.tombstones().isEmpty(), "the ring has " + ring.tombstones());
+    ring.shards().forEach(row -> require.accept(row.move() == null, "shard " + row.shard() + " has " + row.move()));
+    Stream.concat(cluster.nodes().stream(), cluster.clients().stream()).forEach(node -> {
+      long bytes = node.messenger().budget().reserved();
+      require.accept(bytes == 0, node + " has reserved " + bytes + " bytes of its memory budget");
+    });
+    for (SimulatedNode node : cluster.nodes()) {
+      require.accept(ring.isUp(node.nodeId()), node + " is not UP in the ring");
+      ring.shards().forEach(row -> require.accept(
+          row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),
+          node + " and the ring differ on whether it holds shard " + row.shard()));
+      for (Replica replica : node.shards().replicas().all()) {
+        String has = "shard " + replica.shard() + " on " + node + " has ";
+        ShardStore store = replica.store();
+        require.accept(replica.batcher().isIdle(), has + "writes or turns");
+        require.accept(store.outboxTotals().equals(OutboxTotals.NONE), has + store.outboxTotals());
+        require.accept(store.taskTotals().isEmpty(), has + store.taskTotals());
+        require.accept(store.nextTimerMs() == ShardStore.NEVER, has + "a timer");
+        require.accept(store.erasures().isEmpty(), has + "an erasure");
+      }
+    }
+    return open.stream().filter(Objects::nonNull);
+  }
+
+  private void compareReplicas(RingShard row) {
+    Map<String, String> first = null;
+    for (NodeId id : row.replicas()) {
+      SimulatedNode node = cluster.node(id);
+      Path copy = cluster.folder().resolve("compared");
+      node.shards().replicas().of(row.groupId()).store().checkpoint(copy);
+      Map<String, String> content = contentOf(copy);
+      if (first == null) {
+        first = content;
+        List<FileProblem> problems = new ArrayList<>();
+        new StoreVerifier(problems::add, file -> true).verify(copy);
+        assertThat(problems).as("the problems of shard %s on %s", row.shard(), node).isEmpty();
+      } else if (!content.equals(first)) {
+        throw new AssertionError("the replicas of shard " + row.shard() + " differ: only " + node + " has "
+            + difference(content, first) + ", and only " + cluster.node(row.replicas().get(0)) + " has "
+            + difference(first, content));
+      }
+      LocalCluster.delete(copy);
+    }
+    cluster.world().trace().add("run", row.replicas().size() + " replicas of shard " + row.shard() + " agree on "
+        + first.size() + " keys");
+  }
+
+  private static List<Map.Entry<String, String>> difference(Map<String, String> one, Map<String, String> other) {
+    return one.entrySet().stream().filter(entry -> !other.entrySet().contains(entry)).limit(5).toList();
+  }
+
+  /** Returns every key of a checkpoint with its value, in hexadecimal. */
+  private static Map<String, String> contentOf(Path checkpoint) {
+    Map<String, String> content = new LinkedHashMap<>();
+    try (Options options = new Options().setMaxFileOpeningThreads(1);
+        RocksDB db = RocksDB.openReadOnly(options, checkpoint.toString());
+        RocksIterator each = db.newIterator()) {
+      for (each.seekToFirst(); each.isValid(); each.next()) {
+        content.put(HexFormat.of().formatHex(each.key()), HexFormat.of().formatHex(each.value()));
+      }
+      each.status();
+    } catch (RocksDBException e) {
+      throw new AssertionError(e);
+    }
+    return content;
+  }
+}

@@ -1,0 +1,73 @@
+package io.borough.verticles.simulation;
+
+import io.borough.testing.Seeds;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.loop.World;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Runs a script on a simulated cluster, and reports its failure. Its test must be a {@code NodeTest}. */
+public final class Simulation {
+  private static final Path TRACES = Path.of("target", "simulation").toAbsolutePath();
+  private static final int SHOWN_LINES = 30;
+
+  private Simulation() {}
+
+  /** Runs the script of the calling test with the build's seed. The script starts the cluster. */
+  public static void run(Consumer<SimulatedCluster> script) {
+    String test = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass().getSimpleName();
+    run(test, Seeds.forTest(), script);
+  }
+
+  /**
+   * Runs a script, and returns the digest of its trace.
+   *
+   * @param test the class that repeats the run when it is given the seed
+   */
+  static String run(String test, long seed, Consumer<SimulatedCluster> script) {
+    Path file = TRACES.resolve(test + "-" + seed + ".txt");
+    World world = new World(seed);
+    NodeLogs logs = new NodeLogs(world);
+    try (logs; world; SimulatedCluster cluster = new SimulatedCluster(world)) {
+      script.accept(cluster);
+      world.runFor(Duration.ZERO); // throws what the script's last step has caused
+    } catch (RuntimeException | AssertionError failure) {
+      List<String> lines = world.trace().lines();
+      write(file, lines);
+      throw new AssertionError(String.join("\n", failure.toString(), "",
+          "This command repeats the run:",
+          "  mvn -ntp -pl borough-verticles -am -Dtest=" + test + " -Dsurefire.failIfNoSpecifiedTests=false"
+              + " -Dborough.seed=" + seed + " test",
+          "The trace is in " + file + ". Its last faults, and its end:",
+          last(lines.stream().filter(line -> line.matches("(?s) *\\S+ (fault|run) .*")).toList()), "...",
+          last(lines)), failure);
+    }
+    if (Seeds.isRepetition()) {
+      write(file, world.trace().lines());
+    }
+    return world.trace().digest();
+  }
+
+  /** Returns the beginning of a run's failure, as one line. */
+  static String summaryOf(AssertionError failure) {
+    return String.format("%.400s", failure.getCause().toString().replaceAll("\\s+", " "));
+  }
+
+  private static String last(List<String> lines) {
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
+  }
+
+  private static void write(Path file, List<String> lines) {
+    try {
+      Files.createDirectories(TRACES);
+      Files.write(file, lines);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

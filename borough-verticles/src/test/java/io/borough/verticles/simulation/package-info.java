@@ -1,0 +1,7 @@
+/**
+ * Runs of a whole cluster on one thread and on virtual time, which their seeds repeat exactly. Start reading at
+ * {@code RandomRun}.
+ *
+ * @see "docs/internals/simulation.md"
+ */
+package io.borough.verticles.simulation;
