@@ -9,11 +9,14 @@ import io.borough.options.Role;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.MomentId;
 import io.borough.verticles.kit.history.Ledger.Payment;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +25,8 @@ import java.util.stream.Collectors;
 
 /**
  * A bank is backed up during its {@link Transfers}. Each complete backup is read from its files. It has the payments
- * that were acknowledged before it was asked for, and passes the bank's audit with its messages in flight.
+ * that were acknowledged before it was asked for, and passes the bank's audit with its messages in flight. So do two
+ * moments of the log.
  */
 final class Backups implements Workload {
 
@@ -40,7 +44,7 @@ final class Backups implements Workload {
   @Override
   public void configure(BoroughOptions options) {
     if (options.getRole() != Role.CLIENT) {
-      options.getBackup().setTo(folder.toString()).setKeep(3);
+      options.getBackup().setTo(folder.toString()).setKeep(3).setLogEveryMs(3_000);
     }
   }
 
@@ -66,22 +70,38 @@ final class Backups implements Workload {
     }, ErrorCode.BACKUP_FAILED);
   }
 
+  private BackupTarget target() {
+    return new BackupTarget(BackupStores.open("backup.to", folder.toString()));
+  }
+
   private void auditNew(Users users) {
-    try (BackupTarget target = new BackupTarget(BackupStores.open("backup.to", folder.toString()))) {
+    try (BackupTarget target = target()) {
       for (BackupId id : Files.exists(folder) ? target.ids() : List.<BackupId>of()) {
-        payments.computeIfAbsent(id.number(), unread -> {
-          users.cluster().world().trace().add("users", "audit backup " + id.number());
-          SavedBank bank = new SavedBank(PREFIX, target, id, users.cluster().folder().resolve("download"));
-          inFlight += bank.deliverMessages();
-          return bank.journals().audit().stream().map(Payment::id).collect(Collectors.toSet());
-        });
+        payments.computeIfAbsent(id.number(), unread -> audit(users, target, id, List.of()));
       }
     }
+  }
+
+  /** Returns the ids of the payments that a restore would have. */
+  private Set<Long> audit(Users users, BackupTarget target, BackupId id, List<MomentId> moments) {
+    users.cluster().world().trace().add("run", "audit of backup " + id.number() + ", " + moments.size() + " moments");
+    SavedBank bank = new SavedBank(PREFIX, target, id, moments, users.cluster().folder().resolve("download"));
+    inFlight += bank.deliverMessages();
+    return bank.journals().audit().stream().map(Payment::id).collect(Collectors.toSet());
   }
 
   @Override
   public String verify(Users users) {
     auditNew(users);
+    try (BackupTarget target = target()) {
+      BackupId oldest = Collections.min(target.ids()); // the cleanup must have spared its files
+      List<MomentId> moments = target.log().chain(oldest).from(oldest).moments();
+      audit(users, target, oldest, moments.subList(0, users.random().nextInt(moments.size() + 1)));
+      users.await(node -> node.admin().backupLog());
+      Chain.Route newest = target.log().chain(oldest).toNewest();
+      assertThat(audit(users, target, newest.base().id(), newest.moments())).as("the payments of the last moment")
+          .containsAll(transfers.acknowledged());
+    }
     return payments.size() + " backups with " + inFlight + " messages in flight, of " + transfers.verify(users);
   }
 }

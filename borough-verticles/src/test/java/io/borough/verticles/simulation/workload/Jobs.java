@@ -17,22 +17,25 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
  * A job sets a timer, whose turn starts a task, whose result ends the job. Each step takes effect once, and none after
- * a cancellation. A task is called only if its turn has committed, and always with the same id.
+ * a cancellation. No timer is early. A task is called only if its turn has committed, and always with the same id.
  */
 final class Jobs implements Workload {
 
   private static final int PARTITIONS = 4;
+  private static final long CLOCK_ERROR_MS = 1_000; // of a delay after an outage
   private static final String TASK = "work";
   private static final Pattern STEPS = Pattern.compile("(cancelled )*(set (fired ended |(fired )?cancelled ))?"
       + "(cancelled )*");
@@ -40,9 +43,11 @@ final class Jobs implements Workload {
   private final Outcomes outcomes = new Outcomes();
   private final List<Long> begun = new ArrayList<>();
   private final Map<Long, Set<String>> taskIds = new TreeMap<>(); // by job
+  private final Map<Long, Long> dueMs = new HashMap<>(); // by job
+  private LongSupplier nowMs;
 
   /** Appends each step to the job's entry. */
-  private static final class Actor extends PartitionActor {
+  private final class Actor extends PartitionActor {
 
     @Override
     public Future<Payload> turn(Turn turn) {
@@ -55,9 +60,10 @@ final class Jobs implements Workload {
 
     @Override
     public Future<Void> timer(Turn turn, Timer timer) {
+      boolean early = nowMs.getAsLong() < dueMs.get(Long.valueOf(timer.id())) - CLOCK_ERROR_MS;
       turn.startTask(timer.id(), TASK, timer.payload());
       return timer.id().endsWith("1") && timer.failures() == 0 ? Future.failedFuture("the first attempt fails")
-          : append(turn, timer.id(), "fired");
+          : append(turn, timer.id(), early ? "fired early" : "fired");
     }
 
     @Override
@@ -86,9 +92,12 @@ final class Jobs implements Workload {
 
   @Override
   public void start(Users users) {
+    nowMs = users::nowMs;
     users.repeat("job", 150, (node, id) -> {
+      long delayMs = users.random().nextInt(2_500);
       begun.add(id);
-      return outcomes.note(id, ask(node, id, users.deadline().addHeader("delay", "" + users.random().nextInt(1_500))));
+      dueMs.put(id, users.nowMs() + delayMs);
+      return outcomes.note(id, ask(node, id, users.deadline().addHeader("delay", Long.toString(delayMs))));
     });
     users.repeat("cancellation", 800, (node, id) ->
         ask(node, begun.isEmpty() ? id : users.recent(begun), users.deadline()));

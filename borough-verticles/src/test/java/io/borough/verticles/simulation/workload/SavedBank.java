@@ -1,18 +1,26 @@
 package io.borough.verticles.simulation.workload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.backup.store.Manifest;
+import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.backup.store.MomentId;
+import io.borough.verticles.backup.store.TargetLog;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.history.Journals;
 import io.borough.verticles.kit.history.Ledger.Effect;
 import io.borough.verticles.kit.history.Ledger.Line;
 import io.borough.verticles.kit.history.Ledger.Payment;
+import io.borough.verticles.storage.StoreSeed;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
@@ -26,6 +34,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -44,20 +54,40 @@ final class SavedBank {
   /** A message in an outbox. One that is delayed has no place in its queue yet, and has the highest number. */
   private record Waiting(QueueName queue, long number, StoredMessage message) {}
 
-  /** Reads a backup, shard by shard through a folder that does not exist. */
-  SavedBank(String prefix, BackupTarget target, BackupId id, Path scratch) {
+  /** Reads a backup and the moments that follow it, shard by shard through a folder that does not exist. */
+  SavedBank(String prefix, BackupTarget target, BackupId id, List<MomentId> moments, Path scratch) {
     this.prefix = prefix;
     try {
       for (Manifest.Shard shard : target.manifest(id).shards()) {
-        Files.createDirectory(scratch);
+        Path checkpoint = Files.createDirectories(scratch.resolve("checkpoint"));
         for (BackupFile file : shard.files()) {
-          target.download(id, file, scratch.resolve(file.name()));
+          target.download(id, file, checkpoint.resolve(file.name()));
         }
-        read(scratch);
+        read(moments.isEmpty() ? checkpoint : replay(target.log(), moments, shard.shard(), checkpoint));
         DurableFiles.delete(scratch);
       }
     } catch (IOException | RocksDBException e) {
       throw new AssertionError("backup " + id + " cannot be read", e);
+    }
+  }
+
+  /** Returns the checkpoint that the log leads to. */
+  private static Path replay(TargetLog log, List<MomentId> moments, ShardId shard, Path base) throws IOException {
+    try (StoreSeed store = StoreSeed.make(shard, base.resolveSibling("store"), base)) {
+      for (MomentId id : moments) {
+        Moment moment = log.moment(id);
+        Moment.Cut cut = moment.cut(shard);
+        if (cut.log() != null) {
+          try (LogFile.Reader entries = log.open(moment, cut)) {
+            Stream.generate(entries::next).takeWhile(Objects::nonNull)
+                .forEach(entry -> store.apply(entry.term(), entry.index(), entry.commands()));
+          }
+        }
+        assertThat(store.digest()).as("the digest of shard %s at moment %s", shard, id).isEqualTo(cut.digest());
+      }
+      Path replayed = base.resolveSibling("replayed");
+      store.snapshot(replayed);
+      return replayed;
     }
   }
 
