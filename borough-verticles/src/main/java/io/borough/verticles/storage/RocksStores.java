@@ -126,6 +126,11 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     return List.copyOf(stores.values());
   }
 
+  /** Returns the settings with which stores are opened. */
+  public RocksSettings settings() {
+    return settings;
+  }
+
   /** Returns the verifier of every store's tables. */
   TableVerifier tables() {
     return settings.tables();
