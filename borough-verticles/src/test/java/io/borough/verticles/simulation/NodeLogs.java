@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * code and only logs them, such as a replica that differs, so such a line fails the run.
  */
 final class NodeLogs extends OutputStream {
-  private static final Pattern HEAD = Pattern.compile("^[\\d:.]+ \\[[^]]*] (\\w+) (?:\\w+\\.)*(\\w+) -");
+  private static final Pattern HEAD = Pattern.compile("^\\S+ \\[[^]]*] (\\w+) (?:\\w+\\.)*(\\w+) -");
   private static final Pattern UNEXPECTED = Pattern.compile("^ERROR (?!BackupCoordinator|MomentCoordinator)"
       + "|(NullPointer|ClassCast|ConcurrentModification|IndexOutOfBounds|NoSuchElement)Exception|AssertionError");
 

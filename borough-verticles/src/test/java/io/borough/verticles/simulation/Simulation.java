@@ -2,14 +2,17 @@ package io.borough.verticles.simulation;
 
 import io.borough.testing.Seeds;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Runs a script on a simulated cluster, and reports its failure. Its test must be a {@code NodeTest}. */
 public final class Simulation {
@@ -32,12 +35,13 @@ public final class Simulation {
   static String run(String test, long seed, Consumer<SimulatedCluster> script) {
     Path file = TRACES.resolve(test + "-" + seed + ".txt");
     World world = new World(seed);
+    SimulatedCluster cluster = new SimulatedCluster(world);
     NodeLogs logs = new NodeLogs(world);
-    try (logs; world; SimulatedCluster cluster = new SimulatedCluster(world)) {
+    try (logs; world; cluster) {
       script.accept(cluster);
       world.runFor(Duration.ZERO); // throws what the script's last step has caused
     } catch (RuntimeException | AssertionError failure) {
-      List<String> lines = world.trace().lines();
+      List<String> lines = traceOf(cluster);
       write(file, lines);
       throw new AssertionError(String.join("\n", failure.toString(), "",
           "This command repeats the run:",
@@ -48,7 +52,7 @@ public final class Simulation {
           last(lines)), failure);
     }
     if (Seeds.isRepetition()) {
-      write(file, world.trace().lines());
+      write(file, traceOf(cluster));
     }
     return world.trace().digest();
   }
@@ -56,6 +60,18 @@ public final class Simulation {
   /** Returns the beginning of a run's failure, as one line. */
   static String summaryOf(AssertionError failure) {
     return String.format("%.400s", failure.getCause().toString().replaceAll("\\s+", " "));
+  }
+
+  /** Returns the trace with the nodes' names in place of their ids and peer ids. */
+  private static List<String> traceOf(SimulatedCluster cluster) {
+    List<String> lines = new ArrayList<>(cluster.world().trace().lines());
+    for (SimulatedNode node : cluster.machines()) {
+      if (node.nodeId() != null) {
+        Pattern id = Pattern.compile(node.nodeId() + "(-\\p{XDigit}{8})?");
+        lines.replaceAll(line -> id.matcher(line).replaceAll(node.name()));
+      }
+    }
+    return lines;
   }
 
   private static String last(List<String> lines) {

@@ -123,6 +123,11 @@ public final class SimulatedCluster implements AutoCloseable {
     return node;
   }
 
+  /** Returns all data nodes and clients, also those that have left. */
+  public List<SimulatedNode> machines() {
+    return List.copyOf(machines);
+  }
+
   /** Returns the data nodes that have not left, also those that do not run. */
   public List<SimulatedNode> nodes() {
     return machines.stream().filter(node -> !node.isClient() && !node.hasLeft()).toList();

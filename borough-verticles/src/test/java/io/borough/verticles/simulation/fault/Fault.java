@@ -11,7 +11,6 @@ public enum Fault {
   ISOLATION(4, NetworkFaults::isolate),
   SPLIT(3, NetworkFaults::split),
   ELECTION(6, LogFaults::elect),
-  ELECTION_AND_BACK(4, LogFaults::electAndReturn),
   SLOW_APPLY(3, LogFaults::slowApply),
   SLOW_SUBMIT(3, LogFaults::slowSubmit),
   REFUSALS(2, LogFaults::refuse),

@@ -12,18 +12,9 @@ import java.util.function.BiConsumer;
 final class LogFaults {
   private LogFaults() {}
 
+  /** Placement soon gives the leadership back, so that work of a node's earlier term meets its later one. */
   static Effect elect(Targets at) {
-    return elect(at, at.shard(), null);
-  }
-
-  /** Gives a leadership back at the fault's end, so that work of the node's earlier term meets its later one. */
-  static Effect electAndReturn(Targets at) {
     RingShard row = at.shard();
-    SimulatedNode leader = at.cluster().leaderOf(row.shard());
-    return leader == null ? null : elect(at, row, () -> at.cluster().elect(row.shard(), leader));
-  }
-
-  private static Effect elect(Targets at, RingShard row, Runnable end) {
     List<SimulatedNode> followers = at.cluster().running().stream()
         .filter(node -> row.replicas().contains(node.nodeId()) && node != at.cluster().leaderOf(row.shard())).toList();
     if (followers.isEmpty()) {
@@ -31,7 +22,7 @@ final class LogFaults {
     }
     SimulatedNode next = at.oneOf(followers);
     at.cluster().elect(row.shard(), next);
-    return new Effect(next + " stands for shard " + row.shard(), end);
+    return new Effect(next + " stands for shard " + row.shard(), null);
   }
 
   static Effect slowApply(Targets at) {

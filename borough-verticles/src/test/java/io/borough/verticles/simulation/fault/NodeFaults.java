@@ -15,8 +15,9 @@ final class NodeFaults {
     return new Effect(node.name(), node::resume);
   }
 
+  /** Hits only the first node: Borough survives one wrong clock, and voters remember one another's for some time. */
   static Effect skew(Targets at) {
-    SimulatedNode node = at.dataNode();
+    SimulatedNode node = at.cluster().node(0);
     long ms = at.time(100, 3_600_000).toMillis() * (at.random().nextBoolean() ? 1 : -1);
     node.skew(ms);
     return new Effect(node + " by " + ms + " ms", () -> node.skew(0));
