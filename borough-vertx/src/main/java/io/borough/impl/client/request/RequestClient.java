@@ -80,7 +80,7 @@ public final class RequestClient {
       return failed(ErrorCode.INVALID_ARGUMENT.failure(
           "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
     }
-    if (options.isRead() && !hasTurns.test(partition)) {
+    if (options.isRead() && !hasTurns.test(partition) && router.reaches(partition)) {
       return failed(ErrorCode.NO_HANDLER.failure(
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }

@@ -9,6 +9,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -63,6 +64,12 @@ public final class RequestRouter {
         messenger, membership, routes, new RingRefresher(messenger, routes), waiting, retries, asking::remove);
     routes.onLeader(this::redirectTo);
     routes.onRing(newer -> waiting.wake(ShardId.SYSTEM));
+  }
+
+  /** Returns whether a node with a replica of the partition is live. Only live nodes tell what they have deployed. */
+  public boolean reaches(String partition) {
+    Ring ring = routes.ring();
+    return ring != null && routes.replicaFor(ring.shardOf(partition), 1, false, membership) != null;
   }
 
   /**
