@@ -18,11 +18,12 @@ import java.util.stream.IntStream;
 final class Expiries implements Workload {
 
   private static final int PARTITIONS = 3;
+  private static final int RESTART_ERROR_MS = 1_000; // of the time from which a restarted leader continues
 
   private final List<Put> acknowledged = new ArrayList<>();
   private final Set<Put> missed = new HashSet<>();
 
-  private record Put(long id, long begunMs, long ttlMs) {
+  private record Put(long id, long begunMs, long ttlMs, int restarts) {
 
     Buffer key() {
       return Buffer.buffer("k" + id);
@@ -32,7 +33,7 @@ final class Expiries implements Workload {
   @Override
   public void start(Users users) {
     users.repeat("expiring put", 300, (node, id) -> {
-      Put put = new Put(id, users.nowMs(), 1 + users.random().nextInt(3_000));
+      Put put = new Put(id, users.nowMs(), 1 + users.random().nextInt(3_000), restarts(users));
       return partition(node, id).put(put.key(), put.key(), Duration.ofMillis(put.ttlMs()))
           .map(revision -> acknowledged.add(put)).map(put);
     });
@@ -49,9 +50,13 @@ final class Expiries implements Workload {
       }
       missed.add(put);
       assertThat(users.nowMs() - put.begunMs()).as("the life of %s", put)
-          .isGreaterThanOrEqualTo(put.ttlMs() * 99 / 100);
+          .isGreaterThanOrEqualTo(put.ttlMs() * 99 / 100 - (restarts(users) > put.restarts() ? RESTART_ERROR_MS : 0));
       return put.id() + " has expired";
     });
+  }
+
+  private static int restarts(Users users) {
+    return users.cluster().machines().stream().mapToInt(node -> node.lives() - 1).sum();
   }
 
   private static Partition partition(Borough node, long id) {
