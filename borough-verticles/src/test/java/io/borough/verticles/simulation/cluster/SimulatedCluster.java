@@ -86,6 +86,9 @@ public final class SimulatedCluster implements AutoCloseable {
   BoroughOptions optionsOf(SimulatedNode node) {
     BoroughOptions options = new BoroughOptions().setShards(2).setStartTimeoutMs(TimeUnit.HOURS.toMillis(1));
     options.getStorage().setMinFreeBytes(0).setWriteBufferBytes(8 << 20);
+    // No pace follows the sizes of RocksDB's files, which differ between machines.
+    options.getStorage().setScrubBytesPerSecond(0);
+    options.getBackup().setBytesPerSecond(0);
     options.getPlacement().setMaxMovesPerNode(PlacementOptions.DEFAULT_MAX_MOVES_PER_CLUSTER);
     settings.forEach(change -> change.accept(options));
     options.setTransport(Transport.SOCKETS).setHost(HOST).setHttpPort(-1)

@@ -101,11 +101,12 @@ class WorldTest {
   }
 
   @Test
-  void aTimeoutWithoutAContextFollowsVirtualTime() {
+  void aParkedWorkerAndATimeoutWithoutAContextFollowVirtualTime() {
+    life.ticker().environment().park(TimeUnit.SECONDS.toNanos(5));
     life.ticker().environment().timeout(Promise.promise().future(), 7_000_000).onFailure(late -> see("timeout"));
     world.runFor(DAY);
 
-    assertThat(seen).containsExactly("timeout 7000");
+    assertThat(seen).containsExactly("timeout 7005");
   }
 
   @Test
