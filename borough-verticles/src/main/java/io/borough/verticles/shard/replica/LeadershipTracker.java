@@ -66,7 +66,7 @@ public final class LeadershipTracker {
    * @param ledTerm the term that was noted, or {@link Replica#NO_TERM}
    * @param leads whether the replica leads, though it may not be ready
    */
-  public static boolean isOver(long ledTerm, RoleSnapshot role, boolean leads) {
+  private static boolean isOver(long ledTerm, RoleSnapshot role, boolean leads) {
     return ledTerm != Replica.NO_TERM && (role.ready() ? ledTerm < role.term() : !leads);
   }
 

@@ -88,6 +88,13 @@ public final class SimulatedLogs {
     refusals = share;
   }
 
+  /** Ends all delays and refusals for the entries to come. */
+  public void calm() {
+    applyDelays.clear();
+    submitDelays.clear();
+    refusals = 0;
+  }
+
   double refusals() {
     return refusals;
   }
