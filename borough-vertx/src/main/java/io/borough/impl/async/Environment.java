@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * What would make two runs of a node differ although its ticker and its Vert.x behave alike: random numbers, threads
- * of its own, and the order of identity hashes. The defaults are those of this JVM, and the simulation replaces them
- * all. A part gets the environment from its {@link Ticker}.
+ * of its own, the size of the heap, and the order of identity hashes. The defaults are those of this JVM, and the
+ * simulation replaces them all. A part gets the environment from its {@link Ticker}.
  *
  * <p>Thread: any.
  */
@@ -44,6 +44,11 @@ public interface Environment {
   /** Returns the time of day as the application's code reads it. Unlike the {@link NodeClock}, no test advances it. */
   default Instant now() {
     return Instant.now();
+  }
+
+  /** Returns the size of the heap, from which the node's budget follows, and with it the sizes of its batches. */
+  default long heapBytes() {
+    return Runtime.getRuntime().maxMemory();
   }
 
   /** Does what {@link Future#timeout} does, which uses a thread of Netty for a future without a context. */

@@ -103,7 +103,8 @@ public final class ClientRuntime {
       return Future.failedFuture(ErrorCode.INVALID_OPTION.failure("tracing: the node's Vert.x has no tracer. Put"
           + " vertx-opentelemetry on the class path, and build a Vert.x of the application's with its tracer"));
     }
-    return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), ByteBudget.ofHeap(), ticker())
+    ByteBudget budget = new ByteBudget(new MemoryPlan(ticker().environment().heapBytes()).budgetBytes());
+    return FrameMessenger.open(vertx, carrier, clusterId, options.getStream(), budget, ticker())
         .compose(messenger -> Membership.open(vertx, messenger)
             .compose(membership -> RoutingTable.open(vertx, messenger, membership)
                 .compose(routes -> MessageStreams.open(vertx, messenger, options.getStream())

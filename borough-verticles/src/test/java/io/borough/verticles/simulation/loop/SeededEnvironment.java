@@ -58,6 +58,11 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
   }
 
   @Override
+  public long heapBytes() {
+    return 1_000_000_000;
+  }
+
+  @Override
   public void park(long nanos) {
     life.world().stall(nanos);
   }
