@@ -6,13 +6,17 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
+import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Orders of events that must stay tested, although the seeds that lead to them change with the code. */
@@ -33,6 +37,39 @@ class ScenariosTest {
       cluster.runFor(Duration.ofSeconds(1));
       cluster.node(0).start();
       assertThat(cluster.await(read).<String>body()).isEqualTo("hello");
+    });
+  }
+
+  /** The replica takes an entry that it has missed for a new one, so its log's clock is behind by the outage. */
+  @Test
+  void aDelayIsNotShortenedByTheOutageOfALeaderThatHasJustReturned() {
+    Simulation.run(cluster -> {
+      List<Long> firedMs = new ArrayList<>();
+      cluster.onStart(node -> Future.succeededFuture(node.borough().turns("a", turn -> {
+        if (turn.timer() == null) {
+          turn.setTimer("t", Duration.ofSeconds(20), Payload.of(null));
+        } else {
+          firedMs.add(cluster.world().nowMs());
+        }
+        return Future.succeededFuture(Payload.of(null));
+      }))).start(3);
+      SimulatedNode returning = cluster.leaderOf("a");
+      cluster.await(returning.stop());
+      cluster.await(cluster.running().get(0).call(node -> node.partition("a").delete(Buffer.buffer("missed"))));
+      cluster.runFor(Duration.ofSeconds(8));
+      cluster.await(returning.start());
+      long heardMs = cluster.world().nowMs() + 2_000;
+      returning.messenger().loseReplies(reply -> reply instanceof TermsConfirmed clock && clock.confirmed().isEmpty()
+          && cluster.world().nowMs() < heardMs);
+      for (int tries = 0; tries < 500 && cluster.leaderOf("a") != returning; tries++) {
+        cluster.elect(cluster.shardOf("a"), returning); // it loses until it has the entry
+        cluster.runFor(Duration.ofMillis(10));
+      }
+
+      long setMs = cluster.world().nowMs();
+      cluster.await(returning.call(node -> node.request("a", Payload.of(null))));
+      cluster.runUntil("the timer fires", () -> !firedMs.isEmpty());
+      assertThat(firedMs.get(0) - setMs).isBetween(19_000L, 25_000L);
     });
   }
 

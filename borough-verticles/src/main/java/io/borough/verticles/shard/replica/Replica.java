@@ -59,7 +59,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.clock = new TermClock(
         setup.clock(), log.applier().clock(), this::appliedClockLagMs, () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
-        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this)),
+        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this) && !clock.doubtsLag(role().term())),
         entry -> log.submit(entry, this), gathering, ticker);
   }
 

@@ -17,6 +17,7 @@ import java.util.Set;
  */
 public final class ClockLagProposer {
   static final long MAX_ERROR_MS = 1_000;
+  private static final long DRIFT_MS = 10; // of a second: a lag that grows slowly is logged before it stops a write
 
   private final FeatureLevel features;
   private final Set<LedShard> proposing = new LinkedHashSet<>();
@@ -37,7 +38,7 @@ public final class ClockLagProposer {
   public static boolean isUnrecorded(LedShard shard) {
     Long lagMs = shard.clockLagMs();
     return lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS
-        && lagMs >= LogEntry.timersMs(0, shard.appliedClockLagMs()) + 2 * MAX_ERROR_MS;
+        && lagMs >= LogEntry.timersMs(0, shard.appliedClockLagMs()) + MAX_ERROR_MS + DRIFT_MS;
   }
 
   /** Proposes the lag of a shard's clock, if this node leads the shard and the log says another one. */

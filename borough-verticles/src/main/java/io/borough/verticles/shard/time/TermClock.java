@@ -108,6 +108,17 @@ public final class TermClock {
   }
 
   /**
+   * Returns whether the voters have not told the time of day in a term, and this node's clock contradicts the lag that
+   * the log says. The time by which timers run may then jump ahead, so that none may be set. After
+   * {@link #PATIENCE_NANOS} the log is believed.
+   */
+  public synchronized boolean doubtsLag(long leaderTerm) {
+    long timersMs = LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong());
+    return blind && node.nanos() - begunNanos < PATIENCE_NANOS && ClockLagProposer.isWrong(timersMs, node.wallMs())
+        && voters.medianMs() == null;
+  }
+
+  /**
    * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null when either is not
    * known; {@link LogEntry#UNKNOWN_LAG_MS} when the voters have not told it in this term.
    */

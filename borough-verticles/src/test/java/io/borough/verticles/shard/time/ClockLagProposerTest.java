@@ -44,6 +44,8 @@ class ClockLagProposerTest {
     assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
     shard.appliedLagMs = LogEntry.UNKNOWN_LAG_MS;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
+    shard.appliedLagMs = 3_598_900;
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
     shard.appliedLagMs = 3_599_000;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
     shard.lagMs = LogEntry.UNKNOWN_LAG_MS;

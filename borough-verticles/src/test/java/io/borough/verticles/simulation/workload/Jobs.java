@@ -60,10 +60,10 @@ final class Jobs implements Workload {
 
     @Override
     public Future<Void> timer(Turn turn, Timer timer) {
-      boolean early = nowMs.getAsLong() < dueMs.get(Long.valueOf(timer.id())) - CLOCK_ERROR_MS;
+      long earlyMs = dueMs.get(Long.valueOf(timer.id())) - nowMs.getAsLong();
       turn.startTask(timer.id(), TASK, timer.payload());
       return timer.id().endsWith("1") && timer.failures() == 0 ? Future.failedFuture("the first attempt fails")
-          : append(turn, timer.id(), early ? "fired early" : "fired");
+          : append(turn, timer.id(), earlyMs > CLOCK_ERROR_MS ? "fired " + earlyMs + " ms early" : "fired");
     }
 
     @Override
