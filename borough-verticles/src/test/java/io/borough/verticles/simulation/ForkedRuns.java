@@ -26,7 +26,7 @@ public final class ForkedRuns {
    */
   public static List<String> of(List<Path> overlays, List<Long> seeds) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-ea", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        "-ea", "-Xmx2g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     Stream.of(System.getProperty("borough.jvmFlags", "").split("\\s+")).filter(flag -> !flag.isEmpty())
         .forEach(command::add);
     String before = overlays.stream().map(folder -> folder + File.pathSeparator).collect(Collectors.joining());

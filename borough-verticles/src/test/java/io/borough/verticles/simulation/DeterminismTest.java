@@ -1,0 +1,44 @@
+package io.borough.verticles.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.LongTest;
+import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * A seed gives the same trace in two JVMs, whose identity hashes, salts and heaps differ. The second JVM runs the
+ * seeds in the opposite order, so a run also takes nothing over from the runs before it.
+ */
+@ProcessTest
+class DeterminismTest {
+  @Test
+  void aSeedGivesTheSameTraceInAnotherJvm() throws IOException, InterruptedException {
+    compare(SimulationTest.SEEDS);
+  }
+
+  @Test
+  @LongTest
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void manySeedsGiveTheSameTracesInAnotherJvm() throws IOException, InterruptedException {
+    compare(LongStream.range(0, 30).map(i -> Seeds.forTest() * 100 + i).boxed().toList());
+  }
+
+  private static void compare(List<Long> seeds) throws IOException, InterruptedException {
+    List<RandomRun> here = seeds.stream().map(RandomRun::of).toList();
+    List<Long> reversed = new ArrayList<>(seeds);
+    Collections.reverse(reversed);
+
+    assertThat(here).extracting(RandomRun::digest).doesNotHaveDuplicates();
+    assertThat(ForkedRuns.of(List.of(), reversed))
+        .containsExactlyInAnyOrderElementsOf(here.stream().map(RandomRun::toString).toList());
+  }
+}
