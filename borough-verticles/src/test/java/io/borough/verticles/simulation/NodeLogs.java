@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  */
 final class NodeLogs extends OutputStream {
   private static final Pattern HEAD = Pattern.compile("^\\S+ \\[[^]]*] (\\w+) (?:\\w+\\.)*(\\w+) -");
-  private static final Pattern UNEXPECTED = Pattern.compile("^ERROR (?!BackupCoordinator|MomentCoordinator)"
+  private static final Pattern UNEXPECTED = Pattern.compile("^ERROR (?!BackupCoordinator|MomentCoordinator"
+      + "|ClusterJoin.*NODE_LEFT)" // a node was down when its leave completed
       + "|(NullPointer|ClassCast|ConcurrentModification|IndexOutOfBounds|NoSuchElement)Exception|AssertionError");
 
   private final PrintStream stderr = System.err;

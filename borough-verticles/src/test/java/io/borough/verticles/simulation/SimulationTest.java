@@ -1,8 +1,13 @@
 package io.borough.verticles.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
 import io.borough.testing.SmokeTest;
+import io.borough.verticles.simulation.workload.Workload;
+import io.borough.verticles.simulation.workload.Workloads;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -10,11 +15,18 @@ import org.junit.jupiter.api.Test;
 @NodeTest
 @SmokeTest
 class SimulationTest {
-  static final List<Long> SEEDS = List.of(1L, 2L, 3L);
+  /** Each has several shards, most kinds of faults, and the two workloads that {@link MutationTest} needs. */
+  static final List<Long> SEEDS = List.of(380L, 409L, 682L, 13L);
 
   @Test
   void everyInvariantHoldsUnderFaults() {
-    List<Long> seeds = Seeds.isRepetition() ? List.of(Seeds.forTest()) : SEEDS;
-    seeds.stream().map(RandomRun::of).forEach(System.out::println);
+    if (Seeds.isRepetition()) {
+      System.out.println(RandomRun.of(Seeds.forTest()));
+      return;
+    }
+    List<RandomRun> runs = SEEDS.stream().map(RandomRun::of).toList();
+    runs.forEach(System.out::println);
+    assertThat(runs).flatMap(RandomRun::workloads).as("the workloads of the default seeds")
+        .containsAll(Workloads.all(Path.of("unused")).stream().map(Workload::name).toList());
   }
 }

@@ -14,7 +14,10 @@ final class LogFaults {
 
   /** Placement soon gives the leadership back, so that work of a node's earlier term meets its later one. */
   static Effect elect(Targets at) {
-    RingShard row = at.shard();
+    return elect(at, at.shard());
+  }
+
+  static Effect elect(Targets at, RingShard row) {
     List<SimulatedNode> followers = at.cluster().running().stream()
         .filter(node -> row.replicas().contains(node.nodeId()) && node != at.cluster().leaderOf(row.shard())).toList();
     if (followers.isEmpty()) {

@@ -46,9 +46,16 @@ final class NetworkFaults {
     return new Effect("from " + from + " to " + to, () -> at.cluster().network().heal(from, to));
   }
 
-  /** Cuts a node off from the other data nodes. The clients still reach both sides. */
+  /**
+   * Cuts a node off from the other data nodes, while the clients reach both sides. Usually its followers do not wait
+   * for their timeout, so that even a short cut has two nodes that believe they lead.
+   */
   static Effect isolate(Targets at) {
     SimulatedNode node = at.dataNode();
+    if (at.random().nextInt(4) > 0) {
+      at.cluster().ring().shards().stream().filter(row -> at.cluster().leaderOf(row.shard()) == node)
+          .forEach(row -> at.cluster().world().after(0, () -> LogFaults.elect(at, row)));
+    }
     return cut(at, List.of(node), at.cluster().nodes().stream().filter(each -> each != node).toList());
   }
 

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 
 /** Takes the place of {@code RaftVerticle} in one life of a node: runs the real shards on logs in memory. */
 final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLogs {
+  private static final int MAX_DISK_MS = 300;
   private static final long FREE_BYTES = 1L << 40;
 
   final SimulatedLogs logs;
@@ -54,7 +55,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
     this.messenger = messenger;
     this.stores = stores;
     ShardResources resources = new ShardResources(new WriteLoad(() -> 1, life.workers(), config.ticker()),
-        () -> FREE_BYTES, life.workers()::execute, (name, task) -> life.workers().execute(task));
+        () -> FREE_BYTES, this::onDisk, (name, task) -> life.workers().execute(task));
     this.assembly =
         () -> new ShardService(context, config, messenger, peers, routes, courier, functions, this, resources);
   }
@@ -143,5 +144,10 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
   @Override
   public void stepDownOnStall() {
     throw new UnsupportedOperationException("no watchdog runs in the simulation");
+  }
+
+  /** Runs work that waits for the disk. So the checkpoints of a backup lie far enough apart for messages to cross. */
+  private void onDisk(Runnable work) {
+    vertx.setTimer(1 + life.ticker().environment().random().nextInt(MAX_DISK_MS), due -> life.workers().execute(work));
   }
 }

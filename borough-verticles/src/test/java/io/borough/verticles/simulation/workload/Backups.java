@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 final class Backups implements Workload {
 
   private static final String PREFIX = "saved/";
+  private static final int BEFORE_FAULTS = 2; // under dense faults few backups complete while messages flow
 
   private final Transfers transfers = new Transfers(PREFIX);
   private final Path folder;
@@ -56,18 +57,23 @@ final class Backups implements Workload {
   @Override
   public void start(Users users) {
     transfers.start(users);
-    users.repeat("backup", 4_000, (node, id) -> {
+    for (int made = 0; made < BEFORE_FAULTS; made++) {
+      users.await(node -> backUp(users, node));
+    }
+    users.repeat("backup", 4_000, (node, id) -> backUp(users, node), ErrorCode.BACKUP_FAILED);
+  }
+
+  private Future<String> backUp(Users users, Borough node) {
+    auditNew(users);
+    transfers.payers().surge(30, 300); // so that messages cross between the shards' checkpoints
+    List<Long> required = transfers.acknowledged();
+    return node.admin().backup().map(backup -> {
       auditNew(users);
-      transfers.payers().surge(20, 100); // so that messages cross between the shards' checkpoints
-      List<Long> required = transfers.acknowledged();
-      return node.admin().backup().map(backup -> {
-        auditNew(users);
-        assertThat(payments).as("the backups in the target").containsKey(backup.number());
-        assertThat(required.stream().filter(each -> !payments.get(backup.number()).contains(each)))
-            .as("the payments that backup %d lacks", backup.number()).isEmpty();
-        return "number " + backup.number();
-      });
-    }, ErrorCode.BACKUP_FAILED);
+      assertThat(payments).as("the backups in the target").containsKey(backup.number());
+      assertThat(required.stream().filter(each -> !payments.get(backup.number()).contains(each)))
+          .as("the payments that backup %d lacks", backup.number()).isEmpty();
+      return "number " + backup.number();
+    });
   }
 
   private BackupTarget target() {

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  */
 final class LateWrites implements Workload {
 
-  private static final int PARTITIONS = 4;
+  private static final int PARTITIONS = 2;
   private static final Buffer KEY = Buffer.buffer("k");
 
   private final Outcomes outcomes = new Outcomes();
