@@ -2,6 +2,7 @@ package io.borough.impl.client;
 
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
@@ -17,6 +18,7 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.message.StreamMessages.StreamReset;
@@ -25,6 +27,7 @@ import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
@@ -194,8 +197,15 @@ public final class ClientRuntime {
   /** Returns what handlers and actors need from this node. */
   public HandlerHost handlerHost() {
     return new HandlerHost(cluster, callers, this::messenger, this::router, this::budget,
-        () -> state.parts().turnWrites(), shard -> routes().leaderOf(shard), options.getStream().getMaxStreams(),
-        ticker(), clock());
+        () -> state.parts().turnWrites(), this::leaderOf, options.getStream().getMaxStreams(), ticker(), clock());
+  }
+
+  private LeaderHint leaderOf(ShardId shard) {
+    try {
+      return routes().leaderOf(shard);
+    } catch (BoroughException notRunning) { // an actor's context may learn of a lost leadership after the node's stop
+      return null;
+    }
   }
 
   public Vertx vertx() {

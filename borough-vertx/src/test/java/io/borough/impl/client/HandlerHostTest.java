@@ -1,0 +1,18 @@
+package io.borough.impl.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.topology.ShardId;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.UnitTest;
+import org.junit.jupiter.api.Test;
+
+/** What actors get from their node. */
+@UnitTest
+class HandlerHostTest {
+  /** An exception would reach the application's handler of uncaught ones, during an orderly stop. */
+  @Test
+  void aNodeThatDoesNotRunKnowsNoLeader() {
+    assertThat(new ClientRuntime(new BoroughOptions()).handlerHost().leaders().apply(ShardId.SYSTEM)).isNull();
+  }
+}
