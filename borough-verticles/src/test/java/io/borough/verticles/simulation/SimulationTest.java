@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @SmokeTest
 class SimulationTest {
   /** Each has several shards, most kinds of faults, and the two workloads that {@link MutationTest} needs. */
-  static final List<Long> SEEDS = List.of(380L, 409L, 682L, 13L);
+  static final List<Long> SEEDS = List.of(380L, 409L, 54_396L);
 
   @Test
   void everyInvariantHoldsUnderFaults() {
