@@ -52,7 +52,7 @@ class RollingRestartTest {
   private static final String STALLS_IN = "X-Stalls-In";
   private static final long ELECTION_MS = 10_000;
   private static final long DEADLINE_MS = PatientCalls.TIMEOUT_MS;
-  private static final String LOG_TRANSFERS = Stream.of("raft.monitor.StepDownOnStop", "placement.PlacementVerticle")
+  private static final String LOG_TRANSFERS = Stream.of("shard.monitor.StepDownOnStop", "placement.PlacementVerticle")
       .map(name -> "-Dorg.slf4j.simpleLogger.log.io.borough.verticles." + name + "=debug").collect(joining(" "));
   private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final List<Body> BODIES = List.of(new Body("application/json", "{\"n\":1}"),
