@@ -26,12 +26,14 @@ import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.log.SegmentReader;
+import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.Thread.UncaughtExceptionHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -543,6 +545,37 @@ class RaftFaultTest {
     await().atMost(PATIENCE).untilTrue(checkpoints);
     await(d.put("after", "v"));
     assertThat(d.get("after")).isEqualTo("v");
+  }
+
+  @Test
+  void aReplicaThatAppliesALaterTermWhileItOpensStaysIntactAndTakesItsSnapshot() {
+    startLeader();
+    TestNode b = node("b", TestNode.options().setSnapshotLogBytes(1 << 20).setReclaimMs(3_600_000)).start();
+    TestNode c = grow(b, TestNode.options());
+    await(a.put("k", "v"));
+    await().atMost(PATIENCE).until(() -> "v".equals(b.getLocal("k")));
+    b.stop();
+    c.takeOverFrom(a);
+    IntStream.range(0, 15).forEach(i -> await(c.put("k" + i, "x".repeat(100_000))));
+    long last = c.state().appliedIndex();
+
+    b.around(store -> delayingTheOpeningUntil(last, store)).start().open(GROUP);
+
+    assertThat(b.getLocal("k14")).isNotNull();
+    assertThat(b.failedReplicas()).isZero();
+    await().atMost(PATIENCE).until(() -> b.division().getStateMachine().getLatestSnapshot().getIndex() >= last);
+  }
+
+  /** Returns a store that applies up to an index in the middle of its comparison with the log. */
+  private static ShardStore delayingTheOpeningUntil(long index, ShardStore store) {
+    return (ShardStore) Proxy.newProxyInstance(ShardStore.class.getClassLoader(), new Class<?>[] {ShardStore.class},
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("appliedTerm") && StackWalker.getInstance().walk(frames ->
+              frames.anyMatch(frame -> frame.getMethodName().equals("compareWith")))) {
+            await().atMost(PATIENCE).until(() -> store.appliedIndex() >= index);
+          }
+          return method.invoke(store, arguments);
+        });
   }
 
   /** Ratis fails to start altogether when one folder is bad: the shards beside it must not suffer. */

@@ -128,9 +128,15 @@ public final class ReplicaContinuity {
 
   /** Returns what is wrong when the log has another entry at the index that the store has applied last; else null. */
   public static BoroughException difference(ShardId shard, ShardStore store, RaftLog log) {
-    TermIndex logged = log.getTermIndex(store.appliedIndex());
-    return logged == null || logged.getTerm() == store.appliedTerm() ? null
-        : ErrorCode.CORRUPT_DATA.failure("the store of shard " + shard + " has applied entry " + store.appliedIndex()
-            + " of term " + store.appliedTerm() + ", which is of term " + logged.getTerm() + " in its log");
+    long index;
+    long term;
+    do { // the replica already applies entries, perhaps of a later term
+      index = store.appliedIndex();
+      term = store.appliedTerm();
+    } while (index != store.appliedIndex());
+    TermIndex logged = log.getTermIndex(index);
+    return logged == null || logged.getTerm() == term ? null
+        : ErrorCode.CORRUPT_DATA.failure("the store of shard " + shard + " has applied entry " + index
+            + " of term " + term + ", which is of term " + logged.getTerm() + " in its log");
   }
 }

@@ -12,8 +12,8 @@ import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -38,18 +38,15 @@ public final class HostedGroups implements ShardLogs {
     if (again) {
       server.folders().requireWritable(request.groupId());
     }
-    AtomicReference<HostedGroup> opened = new AtomicReference<>();
-    Runnable snapshotDue = () -> host.eventLoop().execute(() -> {
-      if (opened.get() != null) {
-        opened.get().snapshot();
-      }
-    });
+    CompletableFuture<HostedGroup> opened = new CompletableFuture<>(); // entries are applied before it completes
+    Runnable snapshotDue = () -> opened.thenAcceptAsync(HostedGroup::snapshot, host.eventLoop());
     ShardStateMachine stateMachine = new ShardStateMachine(request.shard(), stores, setup.options(),
         new ReplicaClock(setup.clock()), listener, snapshotDue, setup.ticker());
     RaftServer.Division division = server.open(request.groupId(), RaftPeers.of(request.initialPeers()), stateMachine);
     stateMachine.compareWith(division.getRaftLog());
-    opened.set(new HostedGroup(request.shard(), division, stateMachine, host));
-    return opened.get();
+    HostedGroup group = new HostedGroup(request.shard(), division, stateMachine, host);
+    opened.complete(group);
+    return group;
   }
 
   @Override
