@@ -1,10 +1,8 @@
-package io.borough.verticles.raft.monitor;
+package io.borough.verticles.shard.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
-import io.borough.verticles.raft.monitor.ReplicaSymptom.Kind;
-import io.borough.verticles.shard.monitor.StallTimer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,8 +12,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class StallTimerTest {
   private static final long ELECTION_MS = 1_000;
-  private static final long TERM = 3;
-  private static final ReplicaSymptom SYMPTOM = new ReplicaSymptom(Kind.COMMITS_NOTHING, TERM, 10);
+  private static final String SYMPTOM = "commits nothing after 10";
 
   private final StallTimer<String> timer = new StallTimer<>(ELECTION_MS, 4);
   private final long begun = System.nanoTime();
@@ -25,7 +22,7 @@ class StallTimerTest {
   }
 
   /** Polls every 250 ms from one time to another, and returns when the group was found stuck first, or -1. */
-  private long stuckAfter(long fromMs, long toMs, TreeMap<Long, ReplicaSymptom> shown) {
+  private long stuckAfter(long fromMs, long toMs, TreeMap<Long, String> shown) {
     for (long ms = fromMs; ms <= toMs; ms += 250) {
       timer.begin(List.of("group"), at(ms));
       if (timer.isStuck("group", shown.floorEntry(ms).getValue())) {
@@ -37,16 +34,16 @@ class StallTimerTest {
 
   @Test
   void aSymptomCountsWhenNothingHasMovedForFourElectionTimeouts() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
+    TreeMap<Long, String> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
     assertThat(stuckAfter(0, 10_000, shown)).isEqualTo(4_250);
     assertThat(stuckAfter(4_500, 20_000, shown)).as("it is repaired again only after as long").isEqualTo(8_500);
   }
 
   @Test
   void aLeaderThatCommitsSlowlyIsNotStuck() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>();
+    TreeMap<Long, String> shown = new TreeMap<>();
     for (long i = 0; i < 10; i++) {
-      shown.put(i * 3_000, new ReplicaSymptom(Kind.COMMITS_NOTHING, TERM, i));
+      shown.put(i * 3_000, "commits nothing after " + i);
     }
     assertThat(stuckAfter(0, 30_000, shown)).isEqualTo(-1);
     assertThat(stuckAfter(30_250, 40_000, shown)).as("after the last one").isPositive();
@@ -55,21 +52,20 @@ class StallTimerTest {
   /** The entry that a slow follower has written after a long time is committed a moment later. */
   @Test
   void aFollowerThatWasSlowMakesNoLeaderStuck() {
-    TreeMap<Long, ReplicaSymptom> shown =
-        new TreeMap<>(Map.of(0L, new ReplicaSymptom(Kind.NO_MAJORITY, TERM, 10), 3_900L, SYMPTOM));
+    TreeMap<Long, String> shown = new TreeMap<>(Map.of(0L, "has no majority after 10", 3_900L, SYMPTOM));
     assertThat(stuckAfter(0, 7_750, shown)).isEqualTo(-1);
   }
 
   @Test
   void theTimeInWhichThisProcessWasPausedDoesNotCount() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
+    TreeMap<Long, String> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
     assertThat(stuckAfter(0, 3_000, shown)).isEqualTo(-1);
     assertThat(stuckAfter(60_000, 70_000, shown)).isEqualTo(64_250);
   }
 
   @Test
   void aGroupIsRepairedOnceAtATime() {
-    TreeMap<Long, ReplicaSymptom> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
+    TreeMap<Long, String> shown = new TreeMap<>(Map.of(0L, SYMPTOM));
     assertThat(timer.setRepairing("group", true)).as("it is not open").isFalse();
     stuckAfter(0, 5_000, shown);
     assertThat(timer.setRepairing("group", true)).isTrue();
