@@ -1,7 +1,5 @@
 package io.borough.verticles.kit;
 
-import static io.borough.testing.Futures.await;
-
 import io.borough.Borough;
 import io.borough.Change;
 import io.borough.Change.Kind;
@@ -18,13 +16,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 
 /** Reads a feed, and keeps each item with the cursor that the feed had in its handler. Thread: the test's. */
 public final class FeedRecorder implements AutoCloseable {
+  private final Waits waits;
   private final ChangeStream feed;
   private final List<Item> items = new ArrayList<>(); // guarded by itself
   private final Promise<Void> failed = Promise.promise();
@@ -34,6 +31,11 @@ public final class FeedRecorder implements AutoCloseable {
 
   /** Sets the handlers of a feed. */
   public FeedRecorder(ChangeStream feed) {
+    this(Waits.REAL, feed);
+  }
+
+  public FeedRecorder(Waits waits, ChangeStream feed) {
+    this.waits = waits;
     this.feed = feed;
     feed.exceptionHandler(failed::fail).handler(change -> {
       synchronized (items) {
@@ -44,8 +46,12 @@ public final class FeedRecorder implements AutoCloseable {
 
   /** Sets the handlers of a feed, and waits until the feed has started. */
   public static FeedRecorder started(ChangeStream feed) {
-    FeedRecorder recorder = new FeedRecorder(feed);
-    await(feed.started());
+    return started(Waits.REAL, feed);
+  }
+
+  public static FeedRecorder started(Waits waits, ChangeStream feed) {
+    FeedRecorder recorder = new FeedRecorder(waits, feed);
+    waits.await(feed.started());
     return recorder;
   }
 
@@ -69,8 +75,7 @@ public final class FeedRecorder implements AutoCloseable {
 
   /** Waits until a condition holds. Fails at once when the feed does. */
   public FeedRecorder until(Predicate<FeedRecorder> condition) {
-    Awaitility.await().pollInSameThread().pollInterval(5, TimeUnit.MILLISECONDS).atMost(60, TimeUnit.SECONDS)
-        .until(() -> condition.test(this) || failed.future().failed());
+    waits.until(Duration.ofSeconds(60), () -> condition.test(this) || failed.future().failed());
     if (failed.future().failed()) {
       throw new AssertionError("the feed has failed", failed.future().cause());
     }
@@ -84,7 +89,8 @@ public final class FeedRecorder implements AutoCloseable {
 
   /** Waits until the feed fails. */
   public ErrorCode failure() {
-    return Futures.failureCode(failed.future(), Duration.ofSeconds(60));
+    waits.until(Duration.ofSeconds(60), failed.future()::isComplete);
+    return Futures.failureCode(failed.future());
   }
 
   /** Returns the entries that result from applying changes to none, by partition and key. */
@@ -108,9 +114,13 @@ public final class FeedRecorder implements AutoCloseable {
 
   /** Returns the entries of the partitions with a prefix, as {@link #replay} does. */
   public static Map<String, Map<Buffer, Entry>> scan(Borough node, String prefix) {
+    return scan(Waits.REAL, node, prefix);
+  }
+
+  public static Map<String, Map<Buffer, Entry>> scan(Waits waits, Borough node, String prefix) {
     Map<String, Map<Buffer, Entry>> partitions = new HashMap<>();
-    for (String name : await(node.partitions(prefix).collect(Collectors.toList()))) {
-      partitions.put(name, await(node.partition(name).scan(new ScanOptions())
+    for (String name : waits.await(node.partitions(prefix).collect(Collectors.toList()))) {
+      partitions.put(name, waits.await(node.partition(name).scan(new ScanOptions())
           .collect(Collectors.toMap(Entry::key, entry -> entry))));
     }
     partitions.values().removeIf(Map::isEmpty);
@@ -119,6 +129,6 @@ public final class FeedRecorder implements AutoCloseable {
 
   @Override
   public void close() {
-    await(feed.close());
+    waits.await(feed.close());
   }
 }

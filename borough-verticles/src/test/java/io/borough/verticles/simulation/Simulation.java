@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 /** Runs a script on a simulated cluster, and reports its failure. Its test must be a {@code NodeTest}. */
 public final class Simulation {
   private static final Path TRACES = Path.of("target", "simulation").toAbsolutePath();
+  private static final Path MODULE = Path.of("").toAbsolutePath().getFileName();
   private static final int SHOWN_LINES = 30;
 
   private Simulation() {}
@@ -33,7 +34,6 @@ public final class Simulation {
    * @param test the class that repeats the run when it is given the seed
    */
   static String run(String test, long seed, Consumer<SimulatedCluster> script) {
-    Path file = TRACES.resolve(test + "-" + seed + ".txt");
     World world = new World(seed);
     SimulatedCluster cluster = new SimulatedCluster(world);
     NodeLogs logs = new NodeLogs(world);
@@ -41,20 +41,25 @@ public final class Simulation {
       script.accept(cluster);
       world.runFor(Duration.ZERO); // throws what the script's last step has caused
     } catch (RuntimeException | AssertionError failure) {
-      List<String> lines = traceOf(cluster);
-      write(file, lines);
-      throw new AssertionError(String.join("\n", failure.toString(), "",
-          "This command repeats the run:",
-          "  mvn -ntp -pl borough-verticles -am -Dtest=" + test + " -Dsurefire.failIfNoSpecifiedTests=false"
-              + " -Dborough.seed=" + seed + " test",
-          "The trace is in " + file + ". Its last faults, and its end:",
-          last(lines.stream().filter(line -> line.matches("(?s) *\\S+ (fault|run) .*")).toList()), "...",
-          last(lines)), failure);
+      throw report(test, test, cluster, failure);
     }
     if (Seeds.isRepetition()) {
-      write(file, traceOf(cluster));
+      writeTrace(test, cluster);
     }
     return world.trace().digest();
+  }
+
+  /** Writes the trace of a failed run under a name, and returns an error with the command that repeats the test. */
+  static AssertionError report(String test, String name, SimulatedCluster cluster, Throwable failure) {
+    List<String> lines = traceOf(cluster);
+    Path file = writeTrace(name, cluster);
+    return new AssertionError(String.join("\n", failure.toString(), "",
+        "This command repeats the run:",
+        "  mvn -ntp -pl " + MODULE + " -am -Dtest=" + test + " -Dsurefire.failIfNoSpecifiedTests=false"
+            + " -Dborough.seed=" + cluster.world().seed() + " test",
+        "The trace is in " + file + ". Its last faults, and its end:",
+        last(lines.stream().filter(line -> line.matches("(?s) *\\S+ (fault|run) .*")).toList()), "...",
+        last(lines)), failure);
   }
 
   /** Returns the beginning of a run's failure, as one line. */
@@ -78,10 +83,10 @@ public final class Simulation {
     return String.join("\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size()));
   }
 
-  private static void write(Path file, List<String> lines) {
+  static Path writeTrace(String name, SimulatedCluster cluster) {
     try {
       Files.createDirectories(TRACES);
-      Files.write(file, lines);
+      return Files.write(TRACES.resolve(name + "-" + cluster.world().seed() + ".txt"), traceOf(cluster));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
