@@ -4,12 +4,9 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.BackupMessages.MessagesHeld;
 import io.borough.impl.node.AbstractNode;
-import io.borough.info.BackupInfo;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Configure;
@@ -17,7 +14,6 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestNode;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
-import io.borough.testing.Futures;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.backup.store.BackupId;
@@ -33,7 +29,6 @@ import io.borough.verticles.kit.history.LedgerActor;
 import io.borough.verticles.offline.BackupVerifier;
 import io.borough.verticles.offline.Restore;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -52,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bank is backed up under load, while its nodes crash and its target fails. */
+/** A bank is backed up under load, while its nodes crash. */
 @NodeTest
 @BoroughTest(nodes = 3, perTest = true, callSeconds = 60)
 class BackupsUnderFaultsTest {
@@ -82,8 +77,8 @@ class BackupsUnderFaultsTest {
     return node.deployService("ledger/*", Ledger.class, LedgerActor::new, new ActorOptions());
   }
 
-  private static BackupTarget backups() {
-    return new BackupTarget(BackupStores.open("--from", target.toString()));
+  private static BackupTarget backups(Path from) {
+    return new BackupTarget(BackupStores.open("--from", from.toString()));
   }
 
   @Test
@@ -154,7 +149,7 @@ class BackupsUnderFaultsTest {
         Awaitility.await(step).atMost(SagasUnderFaultsTest.LIMIT).ignoreExceptions()
             .until(() -> await(client.admin().backupStatus()).complete() >= wanted);
         Pace.duringStart(() -> {
-          assertAllIntact();
+          assertAllIntact(target, folder);
           restoreNewest(folder.resolve(required.size() + "/node-0"));
           return crashed.restart();
         });
@@ -167,11 +162,11 @@ class BackupsUnderFaultsTest {
   }
 
   /** Verifies the two newest backups; an older one may be being pruned. */
-  private void assertAllIntact() {
-    try (BackupTarget backups = backups()) {
+  static void assertAllIntact(Path from, Path scratch) {
+    try (BackupTarget backups = backups(from)) {
       List<BackupId> ids = backups.ids();
       for (BackupId id : ids.subList(ids.size() - 2, ids.size())) {
-        assertThat(new BackupVerifier(backups, folder, bytes -> { }).verify(backups.manifest(id)))
+        assertThat(new BackupVerifier(backups, scratch, bytes -> { }).verify(backups.manifest(id)))
             .flatMap(BackupVerifier.Found::problems).as("%s", id).isEmpty();
       }
     } catch (IOException e) {
@@ -180,7 +175,7 @@ class BackupsUnderFaultsTest {
   }
 
   private static void restoreNewest(Path data) {
-    try (BackupTarget backups = backups()) {
+    try (BackupTarget backups = backups(target)) {
       Manifest newest = backups.manifest(Collections.max(backups.ids()));
       new Restore(backups, newest, bytes -> { }).into(data, "borough");
     } catch (IOException e) {
@@ -197,22 +192,5 @@ class BackupsUnderFaultsTest {
       SagasUnderFaultsTest.awaitEmptyOutboxes(node, bank.accounts());
       return bank.in(node).audit(required);
     }
-  }
-
-  @Test
-  void aFullTargetFailsTheBackupByItsCauseAndHarmsNothing(Borough client) {
-    await(client.admin().backup());
-    BackupInfo before = await(client.admin().backup());
-    await(client.partition("more").put(Buffer.buffer("k"), Buffer.buffer("v")));
-    SteppedStores.failAt("put files/", new IOException("No space left on device"));
-
-    assertThat(Futures.failure(client.admin().backup(), SagasUnderFaultsTest.LIMIT))
-        .hasMessageContaining("No space left on device")
-        .isInstanceOfSatisfying(BoroughException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACKUP_FAILED));
-    assertThat(await(client.admin().backupStatus()).failure().message()).contains("No space left on device");
-    assertThat(await(client.admin().backups())).endsWith(before);
-    assertAllIntact();
-    assertThat(await(client.admin().backup()).number()).isEqualTo(before.number() + 2);
-    assertThat(await(client.admin().backupStatus()).failure()).isNull();
   }
 }

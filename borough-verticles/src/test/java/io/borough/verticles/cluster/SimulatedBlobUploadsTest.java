@@ -1,0 +1,74 @@
+package io.borough.verticles.cluster;
+
+import static io.borough.verticles.cluster.BlobUploadsTest.CHUNKS_OF_A_MIB;
+import static io.borough.verticles.cluster.BlobUploadsTest.KEY;
+import static io.borough.verticles.cluster.BlobUploadsTest.MIB;
+import static io.borough.verticles.cluster.BlobUploadsTest.begin;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.BlobStream;
+import io.borough.Borough;
+import io.borough.Entry;
+import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
+import io.borough.verticles.kit.ByteSource;
+import io.borough.verticles.simulation.Scenario;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What an upload leaves in its partition when it breaks off, or waits for longer than its lease. */
+@NodeTest
+@SmokeTest
+class SimulatedBlobUploadsTest {
+  private static final long TIMEOUT_MS = 1_000; // an upload's lease is a multiple of it
+
+  @RegisterExtension
+  private final Scenario scenario = new Scenario();
+
+  private Borough node;
+
+  /** The other two began earlier, so that their leases would have lapsed too. */
+  @Test
+  void thePartsOfAnUploadWhoseNodeOrVerticleHasEndedGoByThemselvesAndOtherBlobsStay() {
+    SimulatedCluster cluster = scenario.cluster().start(1).options(options -> options.setRequestTimeoutMs(TIMEOUT_MS));
+    node = scenario.borough(cluster.node(0));
+    Borough staying = scenario.borough(cluster.addClient());
+    Borough ending = scenario.borough(cluster.addClient());
+    Vertx vertx = cluster.clients().get(0).vertx();
+    scenario.await(staying.partition("finished").putBlob(KEY, new ByteSource(vertx, 2 * MIB, 65_536)));
+    ByteSource slow = new ByteSource(vertx, 2 * MIB, 65_536);
+    Future<Long> waiting = begin(scenario, staying.partition("waiting"), slow);
+    begin(scenario, ending.partition("broken"), new ByteSource(vertx, 2 * MIB, 65_536));
+    String writer = scenario.await(vertx.deployVerticle(context -> {
+      staying.partition("undeployed").putBlob(KEY, new ByteSource(vertx, 2 * MIB, 65_536).holdAt(MIB));
+      return Future.succeededFuture();
+    }));
+    scenario.until(() -> keys("undeployed").size() >= CHUNKS_OF_A_MIB);
+
+    scenario.await(ending.stop());
+    scenario.await(vertx.undeploy(writer));
+
+    scenario.until(Duration.ofSeconds(30), () -> keys("broken").isEmpty() && keys("undeployed").isEmpty());
+    slow.holdAt(Long.MAX_VALUE);
+    assertThat(scenario.await(waiting)).isEqualTo(2 * MIB);
+    assertThat(lengthOf("waiting")).isEqualTo(2 * MIB);
+    assertThat(lengthOf("finished")).isEqualTo(2 * MIB);
+    assertThat(keys("finished")).as("the head and the chunks").hasSize(1 + 2 * CHUNKS_OF_A_MIB);
+  }
+
+  private long lengthOf(String partition) {
+    BlobStream blob = scenario.await(node.partition(partition).getBlob(KEY));
+    return scenario.await(blob.collect(Collectors.summingLong(Buffer::length)));
+  }
+
+  private List<Entry> keys(String partition) {
+    return scenario.await(BlobUploadsTest.keys(node.partition(partition)));
+  }
+}
