@@ -19,9 +19,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Finds the live nodes, and asks them about their replicas.
@@ -114,10 +116,22 @@ record LiveReplicas(NodeId nodeId, Messenger messenger, RoutingTable routes,
             "node " + nodeId + " may be a voter of shard " + row.shard() + ", which is on " + leader.peers())));
   }
 
+  /** Returns whether one of a row's live replicas has this node in its configuration. */
+  Future<Boolean> isVoter(RingShard row) {
+    List<Future<Boolean>> answers = liveHolders(row).map(node -> describe(node, row)
+        .map(state -> state.groupId().equals(row.groupId()) && state.peers().contains(nodeId)).otherwise(false))
+        .toList();
+    return Future.all(answers).map(all -> answers.stream().anyMatch(Future::result));
+  }
+
+  private Stream<BusId> liveHolders(RingShard row) {
+    return row.replicasDuringMove().stream().map(node -> busIdOf(node, routes.ring())).filter(Objects::nonNull);
+  }
+
   /** Returns the state of the replica that leads a shard now. Fails with {@code NO_QUORUM} when none is found. */
   private Future<GroupState> findLeader(RingShard row) {
     Promise<GroupState> found = Promise.promise();
-    Future.join(row.replicasDuringMove().stream().map(node -> busIdOf(node, routes.ring())).filter(Objects::nonNull)
+    Future.join(liveHolders(row)
         .map(node -> describeLeader(node, row).map(state ->
             state.ready() && state.commitIndex() >= 0 && state.groupId().equals(row.groupId())
                 && found.tryComplete(state)))

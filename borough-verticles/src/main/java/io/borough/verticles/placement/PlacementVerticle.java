@@ -215,7 +215,8 @@ public final class PlacementVerticle extends VerticleBase {
     } else if (step instanceof ReconcileAction.Remove remove) {
       begin(row, "removing " + remove.nodeId(), remove(row, remove));
     } else if (step instanceof ReconcileAction.Delete delete) {
-      begin(row, "deleting the removed replica", delete(delete.tombstone()));
+      begin(row, "deleting the removed replica", delete(delete.tombstone())
+          .recover(cause -> openIfVoter(row).transform(opened -> Future.failedFuture(cause))));
     } else if (step instanceof ReconcileAction.Discard discard) {
       begin(row, "discarding an empty replica", messenger.<Ack>request(
           messenger.busId(), new CloseGroup(discard.groupId()), OPEN_TIMEOUT_MS));
@@ -349,6 +350,14 @@ public final class PlacementVerticle extends VerticleBase {
           .onSuccess(closed -> LOG.info("Shard {}: the removed replica of this node is deleted", tombstone.shard()))
           .compose(closed -> messenger.<Ack>request(messenger.busId(), new ReplicaDeleted(tombstone), ASK_TIMEOUT_MS));
     });
+  }
+
+  /**
+   * Opens a replica that the row does not name, if its group counts it as a voter. Without its vote the group may have
+   * no leader, who alone can report it to the ring or confirm its removal.
+   */
+  private Future<Ack> openIfVoter(RingShard row) {
+    return replicas.isVoter(row).compose(isVoter -> isVoter ? open(row, List.of()) : Future.succeededFuture());
   }
 
   private static void log(String what, BoroughException failure) {

@@ -23,6 +23,9 @@ import java.util.UUID;
  * remove that node, report the configuration to the ring. A node that is dead is removed before the new one is added:
  * otherwise the change would need the vote of a node that has just begun. The row does not change before the last step;
  * the group's configuration shows how far the move has come.
+ *
+ * <p>A leader with an old copy of the ring may take a step of a move that has ended. So the leader reports every
+ * configuration that no step of the row's move explains, also when the row does not name the leader itself.
  */
 sealed interface ReconcileAction {
   /** There is nothing to do, or the node must wait. */
@@ -62,6 +65,9 @@ sealed interface ReconcileAction {
    */
   static ReconcileAction of(Ring ring, RingShard row, GroupState state, NodeId own, Set<NodeId> live) {
     if (!row.concerns(own)) {
+      if (state != null && mayAct(state)) {
+        return new Report(state.peers());
+      }
       return ring.tombstones().stream().filter(tombstone -> isOf(tombstone, row, own)).findFirst()
           .<ReconcileAction>map(Delete::new)
           .orElse(state != null && state.peers().isEmpty() ? new Discard(row.groupId()) : NONE);
@@ -73,12 +79,17 @@ sealed interface ReconcileAction {
       boolean isRemoved = row.move() != null && own.equals(row.move().remove());
       return isRemoved ? NONE : new Open(List.of());
     }
-    if (state.role() != RaftRole.LEADER || !state.ready() || !state.committed()) {
-      return NONE; // a configuration in transition is finished by Raft itself
+    if (!mayAct(state)) {
+      return NONE;
     }
     Set<NodeId> real = new HashSet<>(state.peers());
     return row.move() == null
         ? settled(ring, row, state, real, own, live) : new Moving(ring, row, state, real, own, live).step();
+  }
+
+  /** Only a ready leader acts. A configuration in transition is finished by Raft itself. */
+  private static boolean mayAct(GroupState state) {
+    return state.role() == RaftRole.LEADER && state.ready() && state.committed();
   }
 
   /** The tombstone's group may be a former one: a shard that was recovered from one copy has another group. */
@@ -98,9 +109,8 @@ sealed interface ReconcileAction {
 
   private static ReconcileAction settled(Ring ring, RingShard row, GroupState state, Set<NodeId> real, NodeId own,
       Set<NodeId> live) {
-    Set<NodeId> wanted = Set.copyOf(row.replicas());
-    if (!real.equals(wanted)) {
-      return real.containsAll(wanted) ? new Report(state.peers()) : NONE;
+    if (!real.equals(Set.copyOf(row.replicas()))) {
+      return new Report(state.peers());
     }
     NodeId preferred = row.replicas().get(0);
     return !preferred.equals(own) && isUp(ring, preferred, live)
@@ -123,15 +133,12 @@ sealed interface ReconcileAction {
       if (real.equals(Set.copyOf(between))) {
         return remove(move, between, after);
       }
-      if (real.containsAll(row.replicas()) && !between.containsAll(real)) {
-        return new Report(state.peers()); // the target of an abandoned move has become a voter after all
-      }
       List<NodeId> rest = row.replicasWithoutRemoved();
       if (real.equals(Set.copyOf(row.replicas()))) {
         boolean isDead = !rest.equals(row.replicas()) && !ring.isUp(move.remove()) && !live.contains(move.remove());
         return isDead ? remove(row.replicas(), rest) : add(move.add(), row.replicas(), between);
       }
-      return real.equals(Set.copyOf(rest)) ? add(move.add(), rest, after) : NONE;
+      return real.equals(Set.copyOf(rest)) ? add(move.add(), rest, after) : new Report(state.peers());
     }
 
     private ReconcileAction add(NodeId added, List<NodeId> now, List<NodeId> then) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The changes of the ring that nodes ask for: pure functions of the present ring. Applying one again, to a newer ring
@@ -112,17 +113,18 @@ final class RingTransitions {
    * <pre>
    * move    reported configuration                added node        result
    * none    the replicas                          -                 unchanged: the report was repeated
-   * none    the replicas and more nodes           -                 the row takes the reported nodes over
    * a move  replicas + added - removed            any               the move is done; tombstone for the removed node
    * a move  the replicas                          not UP or failed  the move is abandoned; tombstone for the added node
    * a move  replicas - removed, not yet + added   not UP or failed  tombstones for both nodes; none is added
    * a move  replicas + added, not yet - removed   not UP            the row takes the reported nodes over
-   * a move  the replicas and another node         any               as without a move, which ends
+   * any     none of these configurations          any               the row takes the reported nodes over
    * other                                                           STALE_EPOCH
    * </pre>
    *
    * <p>A row takes nodes over because the group's configuration counts: a change that was abandoned may still have been
-   * committed. Such a node loses its tombstone. The planner removes replicas that are too many.
+   * committed. The move ends, the reported nodes lose their tombstones, and the row's other nodes get one. The planner
+   * then restores the number of replicas. A configuration that lacks most of the row's replicas is refused: it may come
+   * from an old copy of a data folder, while those replicas are the real group.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} also when the row has changed since the report;
    *     {@code NOT_FOUND} when there is no such shard
@@ -139,19 +141,32 @@ final class RingTransitions {
     if (row.epoch() != report.epoch()) {
       throw stale(row, report);
     }
-    return row.move() != null && row.replicasDuringMove().containsAll(reported)
-        ? withMove(ring, row, report, reported) : takenOver(ring, row, report, reported);
+    return isStepOfMove(row, reported) ? withMove(ring, row, report, reported) : takenOver(ring, row, report, reported);
+  }
+
+  private static boolean isStepOfMove(RingShard row, Set<NodeId> reported) {
+    return row.move() != null
+        && Stream.of(row.replicas(), row.replicasDuringMove(), row.replicasWithoutRemoved(), row.replicasAfterMove())
+            .map(Set::copyOf).anyMatch(reported::equals);
   }
 
   private static Ring takenOver(Ring ring, RingShard row, MoveCompleted report, Set<NodeId> reported) {
-    boolean known = reported.stream().allMatch(nodeId -> ring.node(nodeId) != null);
-    if (known && reported.containsAll(row.replicas())) {
-      Ring next = ring.withShard(row.withReplicas(inOrder(row, reported)));
-      List<Tombstone> kept = ring.tombstones().stream()
-          .filter(each -> !each.groupId().equals(row.groupId()) || !reported.contains(each.nodeId())).toList();
-      return kept.equals(ring.tombstones()) ? next : next.withTombstones(kept);
+    List<NodeId> removed = row.replicas().stream().filter(nodeId -> !reported.contains(nodeId)).toList();
+    if (2 * removed.size() > row.replicas().size() || reported.stream().anyMatch(nodeId -> ring.node(nodeId) == null)) {
+      throw stale(row, report);
     }
-    throw stale(row, report);
+    RingShard taken = row.withReplicas(inOrder(row, reported));
+    List<Tombstone> tombstones = new ArrayList<>(ring.tombstones());
+    tombstones.removeIf(each -> each.groupId().equals(row.groupId()) && reported.contains(each.nodeId()));
+    removed.forEach(nodeId -> tombstones.add(new Tombstone(row.shard(), row.groupId(), nodeId, taken.epoch())));
+    NodeId target = row.move() == null || reported.contains(row.move().add()) ? null : row.move().add();
+    Ring next = givenUp(ring.withTombstones(tombstones), taken, target);
+    for (NodeId voter : taken.replicas()) {
+      if (ring.node(voter).state() == NodeState.LEFT) { // only as a draining node is it removed from the group
+        next = next.withNode(ring.node(voter).withState(NodeState.DRAINING));
+      }
+    }
+    return next;
   }
 
   private static Ring withMove(Ring ring, RingShard row, MoveCompleted report, Set<NodeId> reported) {
@@ -217,6 +232,7 @@ final class RingTransitions {
   /** Keeps the row's order, because its first replica is the preferred leader, and puts further nodes at the end. */
   private static List<NodeId> inOrder(RingShard row, Set<NodeId> reported) {
     Set<NodeId> ordered = new LinkedHashSet<>(row.replicas());
+    ordered.retainAll(reported);
     reported.stream().sorted().forEach(ordered::add);
     return new ArrayList<>(ordered);
   }

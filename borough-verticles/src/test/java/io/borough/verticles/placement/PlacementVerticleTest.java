@@ -352,6 +352,18 @@ class PlacementVerticleTest {
     assertThat(bus.sent(CloseGroup.class)).isEmpty();
   }
 
+  /** Its node has restarted. The group cannot elect the leader that would report it without its vote. */
+  @Test
+  void aVoterWithATombstoneIsOpened() {
+    groups.set(SHARD, "a", "a");
+    groups.peers.put(SHARD, nodeIds("a", "b"));
+    groups.deposed.add(SHARD);
+    tell(ring(3, row(SHARD, 3, null, "a"))
+        .withTombstones(List.of(new Tombstone(SHARD, new UUID(7, 1), nodeId("b"), 3))));
+    await().until(() -> bus.sent(ReadRing.class).size() > 2);
+    assertThat(bus.sent(OpenGroup.class)).contains(new OpenGroup(SHARD, new UUID(7, 1), List.of()));
+  }
+
   /** The replica was made anew since: an old copy of the ring, after a restart, must not be the end of it. */
   @Test
   void whatIsBuriedOnlyInAnOldCopyOfTheRingIsNotDeleted() {

@@ -143,7 +143,7 @@ class ReconcileActionTest {
   @Test
   void aReplicaThatTheRowDoesNotHaveIsReported() {
     assertThat(step(row(3, null, "a"), leader("a", "b"), "a")).isEqualTo(new ReconcileAction.Report(nodeIds("a", "b")));
-    assertThat(step(row(3, null, "a", "b"), leader("a"), "a")).isEqualTo(ReconcileAction.NONE);
+    assertThat(step(row(3, null, "a"), leader("a", "b"), "b")).isEqualTo(new ReconcileAction.Report(nodeIds("a", "b")));
   }
 
   /** The next move may be planned before that change comes through. No step of this move would ever fit the group. */
@@ -154,9 +154,10 @@ class ReconcileActionTest {
   }
 
   @Test
-  void aConfigurationThatLacksAReplicaOfTheRowIsLeftAlone() {
+  void aConfigurationThatLacksAReplicaOfTheRowIsReported() {
+    assertThat(step(row(3, null, "a", "b"), leader("a"), "a")).isEqualTo(new ReconcileAction.Report(nodeIds("a")));
     assertThat(step(row(2, new ShardMove(nodeId("b"), null), "a", "d"), leader("a", "c"), "a"))
-        .isEqualTo(ReconcileAction.NONE);
+        .isEqualTo(new ReconcileAction.Report(nodeIds("a", "c")));
   }
 
   /**

@@ -22,6 +22,7 @@ import io.borough.impl.topology.Tombstone;
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.planner.FailedTarget;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -251,6 +252,45 @@ class RingTransitionsTest {
         .containsExactly(nodeId("n1"), nodeId("n2"));
     assertReportFails(two, new MoveCompleted(SHARD, 1, nodeIds("n1", "n9")), ErrorCode.STALE_EPOCH);
     assertReportFails(two, new MoveCompleted(SHARD, 1, nodeIds("n2")), ErrorCode.STALE_EPOCH);
+  }
+
+  /** With fewer of the replicas it may be an old copy of a folder, for which the real group must not be deleted. */
+  @Test
+  void everyConfigurationWithHalfOfTheReplicasIsTakenOverWhateverTheMove() {
+    List<NodeId> all = nodeIds("n1", "n2", "n3", "n4", "n5", "n6");
+    Ring six = two.withNode(node("n3")).withNode(node("n4")).withNode(node("n5")).withNode(node("n6"));
+    six = RingTransitions.down(six.withFeatureLevel(FeatureLevel.NEWEST, six.nodes()), nodeIds("n5"));
+    for (ShardMove move : Arrays.asList(null, new ShardMove(nodeId("n5"), null), new ShardMove(null, nodeId("n2")),
+        new ShardMove(nodeId("n5"), nodeId("n2")))) {
+      RingShard row = six.shard(SHARD).withReplicas(all.subList(0, 4)).withMove(move);
+      for (int bits = 0; bits < 1 << all.size(); bits++) {
+        int chosen = bits;
+        List<NodeId> voters = all.stream().filter(each -> (chosen >> all.indexOf(each) & 1) == 1).toList();
+        if (!voters.equals(row.replicas())) {
+          assertTakenOverWithHalf(six.withShard(row), row, voters);
+        }
+      }
+    }
+  }
+
+  private static void assertTakenOverWithHalf(Ring ring, RingShard row, List<NodeId> voters) {
+    MoveCompleted report = new MoveCompleted(SHARD, row.epoch(), voters);
+    if (voters.stream().filter(row.replicas()::contains).count() < 2) {
+      assertReportFails(ring, report, ErrorCode.STALE_EPOCH);
+      return;
+    }
+    Ring next = RingTransitions.reported(ring, report);
+    assertThat(next.shard(SHARD).replicas()).containsExactlyInAnyOrderElementsOf(voters);
+    assertThat(next.shard(SHARD).move()).isNull();
+    assertThat(next.tombstones()).as("%s for %s", voters, row).extracting(Tombstone::nodeId)
+        .containsExactlyElementsOf(row.replicasDuringMove().stream().filter(each -> !voters.contains(each)).toList());
+  }
+
+  @Test
+  void aVoterThatHasLeftIsDrainedAgain() {
+    Ring left = two.withNode(B.withState(NodeState.LEFT));
+    Ring taken = RingTransitions.reported(left, new MoveCompleted(SHARD, 1, nodeIds("n1", "n2")));
+    assertThat(taken.node(nodeId("n2")).state()).isEqualTo(NodeState.DRAINING);
   }
 
   @Test

@@ -6,11 +6,16 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Turn;
+import io.borough.impl.message.RaftMessages.ChangeGroup;
+import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingShard;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -71,6 +76,44 @@ class ScenariosTest {
       cluster.runUntil("the timer fires", () -> !firedMs.isEmpty());
       assertThat(firedMs.get(0) - setMs).isBetween(19_000L, 25_000L);
     });
+  }
+
+  @Test
+  void aNodeLeavesAfterALeaderWithAnOldRingHasRemovedAnotherVoter() {
+    Simulation.run(cluster -> {
+      RingShard row = cluster.options(options -> options.setShards(1).setRedundancy(2)).start(3).ring().shardOf("a");
+      changeVoters(cluster, row, row.replicas().subList(0, 2));
+
+      cluster.await(cluster.node(row.replicas().get(1)).leave());
+      cluster.awaitSettled();
+      assertThat(cluster.leaderOf("a").shards().replicas().of(row.groupId()).state().peers())
+          .containsExactlyInAnyOrder(row.replicas().get(0), row.replicas().get(2));
+    });
+  }
+
+  @Test
+  void theRingLearnsOfALeaderThatItsRowDoesNotName() {
+    Simulation.run(cluster -> {
+      RingShard row = cluster.options(options -> options.setShards(1).setRedundancy(0)).start(2).ring().shardOf("a");
+      SimulatedNode holder = cluster.leaderOf("a");
+      SimulatedNode added = cluster.node(cluster.node(0) == holder ? 1 : 0);
+      cluster.await(added.call(node ->
+          added.messenger().request(added.messenger().busId(), new OpenGroup(row.shard(), row.groupId(), List.of()),
+              5_000)));
+      changeVoters(cluster, row, List.of(holder.nodeId(), added.nodeId()));
+      cluster.elect(row.shard(), added);
+      cluster.runUntil("the election", () -> cluster.leaderOf("a") == added);
+
+      cluster.runUntil("the report", () -> cluster.ring().shardOf("a").replicas().contains(added.nodeId()));
+      cluster.awaitSettled();
+    });
+  }
+
+  /** Has a shard's leader take a step of a move that the ring does not have any more. */
+  private static void changeVoters(SimulatedCluster cluster, RingShard row, List<NodeId> voters) {
+    SimulatedNode leader = cluster.leaderOf(row.shard());
+    ChangeGroup step = new ChangeGroup(row.shard(), row.replicas(), voters.stream().map(cluster.ring()::node).toList());
+    cluster.await(leader.call(node -> leader.messenger().request(leader.messenger().busId(), step, 5_000)));
   }
 
   private static final class Greeter extends PartitionActor {
