@@ -158,9 +158,8 @@ public interface Partition {
    *
    * <p>The removal is a write of the shard like any other, so every reader sees the value until then and none
    * afterwards. It happens within a quarter of a second in normal service, later when many entries expire at once, and
-   * never early, except by less than a second when a node leads the shard right after its restart. A single wrong clock
-   * of a node changes nothing. A new leader, also after a restart, removes what has expired before it serves; after two
-   * seconds it serves in any case.
+   * never early. A single wrong clock of a node changes nothing. A new leader, also after a restart, removes what has
+   * expired before it serves; after two seconds it serves in any case.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException} {@code UNSUPPORTED} while a node of an earlier
    * version is in the cluster.

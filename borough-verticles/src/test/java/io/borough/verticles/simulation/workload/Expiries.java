@@ -18,12 +18,11 @@ import java.util.stream.IntStream;
 final class Expiries implements Workload {
 
   private static final int PARTITIONS = 3;
-  private static final int RESTART_ERROR_MS = 1_000; // of the time from which a restarted leader continues
 
   private final List<Put> acknowledged = new ArrayList<>();
   private final Set<Put> missed = new HashSet<>();
 
-  private record Put(long id, long begunMs, long ttlMs, int restarts) {
+  private record Put(long id, long begunMs, long ttlMs) {
 
     Buffer key() {
       return Buffer.buffer("k" + id);
@@ -33,7 +32,7 @@ final class Expiries implements Workload {
   @Override
   public void start(Users users) {
     users.repeat("expiring put", 300, (node, id) -> {
-      Put put = new Put(id, users.nowMs(), 1 + users.random().nextInt(3_000), restarts(users));
+      Put put = new Put(id, users.nowMs(), 1 + users.random().nextInt(3_000));
       return partition(node, id).put(put.key(), put.key(), Duration.ofMillis(put.ttlMs()))
           .map(revision -> acknowledged.add(put)).map(put);
     });
@@ -50,13 +49,9 @@ final class Expiries implements Workload {
       }
       missed.add(put);
       assertThat(users.nowMs() - put.begunMs()).as("the life of %s", put)
-          .isGreaterThanOrEqualTo(put.ttlMs() * 99 / 100 - (restarts(users) > put.restarts() ? RESTART_ERROR_MS : 0));
+          .isGreaterThanOrEqualTo(put.ttlMs() * 99 / 100);
       return put.id() + " has expired";
     });
-  }
-
-  private static int restarts(Users users) {
-    return users.cluster().machines().stream().mapToInt(node -> node.lives() - 1).sum();
   }
 
   private static Partition partition(Borough node, long id) {
