@@ -249,7 +249,6 @@ public final class ShardService implements MetricSource {
         group.groupId(), group.quorum(), voter -> group.keepsUp(voter, electionTimeoutMs), group.log().footprint());
     group.checkMajority(electionTimeoutMs);
     arcs.poll(group);
-    lags.poll(group);
     expiries.poll(group);
     writes.poll(group, routes.isResting());
     timers.poll(group);
@@ -261,6 +260,7 @@ public final class ShardService implements MetricSource {
       writes.leaderLost(group);
       reads.barrier().leaderLost(group);
     }
+    lags.poll(group);
     if (group.isExpiring()) { // its callers wait for that
       expiries.poll(group);
     }

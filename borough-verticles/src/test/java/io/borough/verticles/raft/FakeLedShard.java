@@ -63,6 +63,11 @@ public final class FakeLedShard implements LedShard {
   }
 
   @Override
+  public long withheldMs() {
+    return 0;
+  }
+
+  @Override
   public long clockMs() {
     return nowMs;
   }

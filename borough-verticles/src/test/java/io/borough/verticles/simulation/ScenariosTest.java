@@ -23,11 +23,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orders of events that must stay tested, although the seeds that lead to them change with the code. */
 @NodeTest
 @SmokeTest
 class ScenariosTest {
+  private static final Buffer KEY = Buffer.buffer("k");
+
   @Test
   void aReadOfAnActorWaitsWhileTheClientReachesNoNode() {
     Simulation.run(cluster -> {
@@ -110,6 +114,49 @@ class ScenariosTest {
   }
 
   /** Has a shard's leader take a step of a move that the ring does not have any more. */
+  /** The leader has applied an entry late, so its log's clock is behind, and the log may not say so yet. */
+  @ParameterizedTest
+  @ValueSource(longs = {200, 1_800})
+  void aRestartDoesNotShortenATimeToLive(long lateMs) {
+    Simulation.run(cluster -> {
+      SimulatedNode late = cluster.start(3).leaderOf("a");
+      cluster.runFor(Duration.ofSeconds(1));
+      cluster.logs().slowApply(late.nodeId(), Duration.ofMillis(lateMs));
+      cluster.await(late.call(node -> node.partition("a").delete(KEY)));
+      cluster.logs().slowApply(late.nodeId(), Duration.ZERO);
+      cluster.elect(cluster.shardOf("a"), cluster.node(late == cluster.node(0) ? 1 : 0));
+      cluster.runUntil("its term ends", () -> cluster.leaderOf("a") != late);
+      cluster.runUntil("it gets the shard back", () -> cluster.leaderOf("a") == late);
+
+      long putMs = cluster.world().nowMs();
+      cluster.await(late.call(node -> node.partition("a").put(KEY, KEY, Duration.ofSeconds(8))));
+      restartAll(cluster, Duration.ofSeconds(2));
+      while (isPresent(cluster) && cluster.world().nowMs() < putMs + 10_000) {
+        cluster.runFor(Duration.ofMillis(25));
+      }
+      assertThat(cluster.world().nowMs() - putMs).isBetween(7_920L, 9_500L);
+    });
+  }
+
+  @Test
+  void anEntryThatExpiredJustBeforeARestartIsNotServed() {
+    Simulation.run(cluster -> {
+      cluster.await(cluster.start(1).node(0).call(node -> node.partition("a").put(KEY, KEY, Duration.ofSeconds(3))));
+      restartAll(cluster, Duration.ofSeconds(3));
+      assertThat(isPresent(cluster)).isFalse();
+    });
+  }
+
+  private static void restartAll(SimulatedCluster cluster, Duration outage) {
+    cluster.nodes().forEach(SimulatedNode::crash);
+    cluster.runFor(outage);
+    cluster.await(Future.all(cluster.nodes().stream().map(SimulatedNode::start).toList()));
+  }
+
+  private static boolean isPresent(SimulatedCluster cluster) {
+    return cluster.await(cluster.node(0).call(node -> node.partition("a").get(KEY))) != null;
+  }
+
   private static void changeVoters(SimulatedCluster cluster, RingShard row, List<NodeId> voters) {
     SimulatedNode leader = cluster.leaderOf(row.shard());
     ChangeGroup step = new ChangeGroup(row.shard(), row.replicas(), voters.stream().map(cluster.ring()::node).toList());

@@ -56,11 +56,22 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.leadership = leadership;
     this.ticker = setup.ticker();
     this.initialExpiry = new InitialExpiry(this, ticker);
-    this.clock = new TermClock(
-        setup.clock(), log.applier().clock(), this::appliedClockLagMs, () -> clocks.median(peers(), self()));
-    this.batcher = new CommandBatcher(setup.options(), setup.features(), level -> clock.isSet(role().term())
-        && (level < FeatureLevel.TIMERS || !ClockLagProposer.isUnrecorded(this) && !clock.doubtsLag(role().term())),
-        entry -> log.submit(entry, this), gathering, ticker);
+    this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
+        () -> clocks.median(peers(), self()));
+    this.batcher = new CommandBatcher(
+        setup.options(), setup.features(), this::clockAllows, entry -> log.submit(entry, this), gathering, ticker);
+  }
+
+  private boolean clockAllows(int level) {
+    long term = readyTerm();
+    return clock.isSet(term) && !ClockLagProposer.isUnrecorded(this)
+        && (level < FeatureLevel.TIMERS || !clock.doubtsLag(term));
+  }
+
+  /** Returns the term for the clock, which must not be set from a store that lacks entries of former terms. */
+  private long readyTerm() {
+    RoleSnapshot role = role();
+    return role.ready() ? role.term() : NO_TERM;
   }
 
   @Override
@@ -129,12 +140,17 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   /** Returns the time that an entry gets which is proposed now. Any thread. */
   @Override
   public long clockMs() {
-    return clock.nowMs(role().term());
+    return clock.nowMs(readyTerm());
+  }
+
+  @Override
+  public long withheldMs() {
+    return clock.withheldMs();
   }
 
   @Override
   public Long clockLagMs() {
-    return clock.lagMs(role().term());
+    return clock.lagMs(readyTerm());
   }
 
   @Override

@@ -66,9 +66,15 @@ public final class VoterClocks {
       if (reply.failed() || gotMs - sentMs > TIMEOUT_MS) { // a pause, or a test that has advanced the clock
         askedNanos.remove(peer, nanos);
       } else if (reply.result().nowMs() > 0) { // nodes of the former version do not say it
-        distances.put(peer, reply.result().nowMs() - (sentMs + (gotMs - sentMs) / 2));
+        distances.put(peer, distanceOf(distances.get(peer), reply.result().nowMs(), sentMs, gotMs));
       }
     });
+  }
+
+  /** Returns a clock's distance. The known one stays if the answer fits it, because a slow answer tells less. */
+  static long distanceOf(Long knownMs, long saidMs, long sentMs, long gotMs) {
+    boolean fits = knownMs != null && saidMs - gotMs <= knownMs && knownMs <= saidMs - sentMs;
+    return fits ? knownMs : saidMs - (sentMs + (gotMs - sentMs) / 2);
   }
 
   /**

@@ -9,15 +9,19 @@ import java.util.Set;
  * Writes into a shard's log how far the log's clock is behind the voters' clocks, so that its replicas can tell after a
  * restart how much time has passed.
  *
- * <p>The leader does it when the lag in the log is wrong by a second: a restart would then end entries early, and
- * delays of timers begin at a wrong time. While the clock comes to the voters' time, that is one small entry in 100
- * seconds. While all clocks are right, no such entry is ever needed.
+ * <p>A lag that the log says too small ends things early, so the leader corrects it from a quarter of a second on. One
+ * that is too large only delays them: while the clock comes to the voters' time, that costs one small entry in 100
+ * seconds. The last steps are small, because the last one's error stays. A clock without a lag needs no entry.
  *
  * <p>Thread: the event loop. Bound: one entry in flight for each group.
  */
 public final class ClockLagProposer {
-  static final long MAX_ERROR_MS = 1_000;
-  private static final long DRIFT_MS = 10; // of a second: a lag that grows slowly is logged before it stops a write
+  /** Above {@link #RISE_MS} by a second's slew: a lag that grows slowly is logged before it stops a write. */
+  static final long MAX_UNRECORDED_MS = 260;
+
+  private static final long RISE_MS = 250;
+  private static final long FALL_MS = 1_000;
+  private static final long LAST_FALLS_MS = 25;
 
   private final FeatureLevel features;
   private final Set<LedShard> proposing = new LinkedHashSet<>();
@@ -28,17 +32,18 @@ public final class ClockLagProposer {
 
   /** Returns whether the log must be told the lag, when it says another one. */
   static boolean isWrong(long saidMs, long lagMs) {
-    return Math.abs(lagMs - saidMs) >= MAX_ERROR_MS;
+    return lagMs - saidMs >= RISE_MS || saidMs - lagMs >= FALL_MS
+        || saidMs < 2 * FALL_MS && saidMs - Math.max(0, lagMs) >= LAST_FALLS_MS;
   }
 
   /**
-   * Returns whether a shard's log does not know yet that its clock is far behind the voters'. When it is told, the time
-   * by which timers run jumps ahead, so that none may be set before.
+   * Returns whether a shard's log has yet to be told that its clock is further behind the voters', or that nobody knows
+   * how far. A timer that is set before would be early by the difference, and after a restart so would a time to live.
    */
   public static boolean isUnrecorded(LedShard shard) {
     Long lagMs = shard.clockLagMs();
-    return lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS
-        && lagMs >= LogEntry.timersMs(0, shard.appliedClockLagMs()) + MAX_ERROR_MS + DRIFT_MS;
+    long saidMs = shard.appliedClockLagMs();
+    return lagMs != null && lagMs != saidMs && lagMs >= LogEntry.timersMs(0, saidMs) + MAX_UNRECORDED_MS;
   }
 
   /** Proposes the lag of a shard's clock, if this node leads the shard and the log says another one. */

@@ -19,7 +19,7 @@ public final class InitialExpiry {
   private final Ticker ticker;
   private long term = -1; // no term yet
   private long begunNanos;
-  private long upToMs; // the log's clock when the term began; 0 while the leader does not know it
+  private long upToMs; // when the term began, with what the clock withholds; 0 while the leader does not know it
   private boolean done;
 
   /** Creates the state of one replica. */
@@ -39,7 +39,7 @@ public final class InitialExpiry {
     if (!done) {
       long nextMs = shard.nextExpiryMs();
       if (upToMs == 0 && nextMs != ShardStore.NEVER) {
-        upToMs = shard.clockMs();
+        upToMs = shard.clockMs() + shard.withheldMs();
       }
       done = nextMs == ShardStore.NEVER || upToMs != 0 && nextMs > upToMs
           || ticker.nanos() - begunNanos >= TimeUnit.MILLISECONDS.toNanos(MAX_MS);

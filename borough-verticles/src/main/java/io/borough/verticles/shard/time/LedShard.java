@@ -36,6 +36,9 @@ public interface LedShard {
   /** Returns the time that an entry gets which is proposed now; see {@link TermClock#nowMs}. */
   long clockMs();
 
+  /** See {@link TermClock#withheldMs}. */
+  long withheldMs();
+
   /** Returns how far the log's clock is behind the voters' clocks, or null; see {@link TermClock#lagMs}. */
   Long clockLagMs();
 

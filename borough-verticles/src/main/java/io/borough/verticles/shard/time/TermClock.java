@@ -22,7 +22,8 @@ import java.util.function.LongSupplier;
  *   <li>Only a replica that has received no entry since it was opened asks for the time of day, as after a night
  *       without a cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock
  *       was behind that median ({@link io.borough.impl.command.LogEntry#SET_CLOCK_LAG}), so that this error is not
- *       taken for time that has passed. The lag is exact to a second, and so is the clock after such a start.
+ *       taken for time that has passed. Neither the lag nor the median is exact, so the leader withholds up to
+ *       {@link #START_ERROR_MS} if an entry could otherwise expire early.
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives
  *       longer by the time for which all replicas were down. A leader that has not obtained the time of day in its term
  *       says in the log that the lag is unknown.
@@ -39,13 +40,20 @@ public final class TermClock {
   /** How long a leader without a time waits for the voters to agree, and takes no value with a time to live. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** By how much an outage may seem too long: the lag that the log need not say, and a second for the median. */
+  static final long START_ERROR_MS = ClockLagProposer.MAX_UNRECORDED_MS + 1_000;
+
+  private static final long DOUBT_MS = 500; // half of what a delay may be off by; the median may need the other half
   private static final long ADJUST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NodeClock node;
   private final ReplicaClock replica;
   private final LongSupplier lagMs;
+  private final LongSupplier nextExpiryMs;
   private final Voters voters;
-  private long term = -1;
+  private long term = Long.MIN_VALUE;
+  private long leastMs; // later than all former terms: replicas do not hear an entry in which the clock stands still
+  private long withheldMs;
   private long begunNanos;
   private Reading reading; // null while the clock is not set
   private boolean blind; // whether nobody has told the time of day since the term began
@@ -55,11 +63,13 @@ public final class TermClock {
    *
    * @param replica what this node's replica has observed of the log's clock
    * @param lagMs how far the log's clock was behind the voters' median, as the log last said
+   * @param nextExpiryMs when the replica's first entry expires
    */
-  public TermClock(NodeClock node, ReplicaClock replica, LongSupplier lagMs, Voters voters) {
+  public TermClock(NodeClock node, ReplicaClock replica, LongSupplier lagMs, LongSupplier nextExpiryMs, Voters voters) {
     this.node = node;
     this.replica = replica;
     this.lagMs = lagMs;
+    this.nextExpiryMs = nextExpiryMs;
     this.voters = voters;
   }
 
@@ -75,14 +85,16 @@ public final class TermClock {
       term = leaderTerm;
       begunNanos = nanos;
       blind = true;
+      withheldMs = 0;
       reading = replica.isCurrent() ? replica.reading() : null;
+      leastMs = replica.reading() == null ? 0 : (long) replica.reading().ms() + 1;
     }
     if (reading == null) {
       reading = begin(nanos);
     } else if (nanos - reading.nanos() >= ADJUST_NANOS) {
       reading = reading.towards(voters.medianMs(), nanos);
     }
-    return reading == null ? 0 : (long) reading.earliest(nanos);
+    return reading == null ? 0 : Math.max(leastMs, (long) reading.earliest(nanos));
   }
 
   /** Returns the first reading of a replica that does not know how much time has passed, or null. */
@@ -94,9 +106,27 @@ public final class TermClock {
     }
     double heardMs = last == null ? 0 : last.earliest(nanos);
     if (median != null) {
-      return new Reading(Math.max(heardMs, median - lagMs.getAsLong()), nanos);
+      double likelyMs = Math.max(heardMs, median - lagMs.getAsLong());
+      withheldMs = last == null ? 0 : (long) Math.min(likelyMs - heardMs, uncoveredErrorMs(last.ms(), likelyMs));
+      return new Reading(likelyMs - withheldMs, nanos);
     }
     return new Reading(last == null ? node.wallMs() : heardMs, nanos); // a log without entries may begin at any time
+  }
+
+  /**
+   * Returns the part of {@link #START_ERROR_MS} that exceeds the percent by which an entry may be early. Every entry
+   * lives through the outage, and until the first expiry; but after the outage, catching up a lag uses that percent.
+   */
+  private double uncoveredErrorMs(double lastMs, double likelyMs) {
+    double fromMs = lastMs + START_ERROR_MS;
+    double coveredMs = Math.max(ReplicaClock.MAX_SLEW * (likelyMs - fromMs),
+        ReplicaClock.MAX_SLEW * (nextExpiryMs.getAsLong() - fromMs) - Math.max(0, lagMs.getAsLong()));
+    return Math.max(0, START_ERROR_MS - Math.max(0, coveredMs));
+  }
+
+  /** Returns how much of an outage the clock has not counted when it was set in the present term. */
+  public synchronized long withheldMs() {
+    return withheldMs;
   }
 
   /**
@@ -114,7 +144,7 @@ public final class TermClock {
    */
   public synchronized boolean doubtsLag(long leaderTerm) {
     long timersMs = LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong());
-    return blind && node.nanos() - begunNanos < PATIENCE_NANOS && ClockLagProposer.isWrong(timersMs, node.wallMs())
+    return blind && node.nanos() - begunNanos < PATIENCE_NANOS && Math.abs(node.wallMs() - timersMs) >= DOUBT_MS
         && voters.medianMs() == null;
   }
 

@@ -27,6 +27,14 @@ class VoterClocksTest {
   }
 
   @Test
+  void aSlowAnswerChangesAKnownClockOnlyIfItContradictsIt() {
+    assertThat(VoterClocks.distanceOf(null, NOON + 890, 0, 900)).isEqualTo(NOON + 440);
+    assertThat(VoterClocks.distanceOf(NOON, NOON + 890, 0, 900)).isEqualTo(NOON);
+    assertThat(VoterClocks.distanceOf(NOON, NOON + 950, 0, 900)).isEqualTo(NOON + 500);
+    assertThat(VoterClocks.distanceOf(NOON + 440, NOON + 1, 0, 2)).isEqualTo(NOON);
+  }
+
+  @Test
   void aMinorityTellsNothing() {
     assertThat(VoterClocks.medianOf(List.of(NOON), 3)).isNull();
     assertThat(VoterClocks.medianOf(List.of(NOON), 2)).isNull();

@@ -23,17 +23,24 @@ class ClockLagProposerTest {
     assertThat(shard.proposed).extracting(LogEntry::clockLagMs).containsExactly(3_600_000L);
     shard.appliedLagMs = 3_600_000;
     shard.apply();
-    for (long near : new long[] {3_600_999, 3_599_001}) {
+    for (long near : new long[] {3_600_249, 3_599_001}) {
       shard.lagMs = near;
       proposer.poll(shard);
     }
     assertThat(shard.proposed).hasSize(1);
-    for (long wrong : new long[] {3_601_000, 3_599_000}) {
+    for (long wrong : new long[] {3_600_250, 3_599_000}) {
       shard.lagMs = wrong;
       proposer.poll(shard);
       shard.end();
     }
     assertThat(shard.proposed).hasSize(3);
+  }
+
+  /** What the log says too much would lengthen every delay for ever. */
+  @Test
+  void theLogIsToldThatALagHasEnded() {
+    assertThat(ClockLagProposer.isWrong(25, 0)).isTrue();
+    assertThat(ClockLagProposer.isWrong(24, -900)).isFalse();
   }
 
   /** A delay of an hour that began at a clock an hour behind would end at once, when the log hears of the lag. */
@@ -44,11 +51,13 @@ class ClockLagProposerTest {
     assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
     shard.appliedLagMs = LogEntry.UNKNOWN_LAG_MS;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
-    shard.appliedLagMs = 3_598_900;
+    shard.appliedLagMs = 3_599_740;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
-    shard.appliedLagMs = 3_599_000;
+    shard.appliedLagMs = 3_599_750;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
     shard.lagMs = LogEntry.UNKNOWN_LAG_MS;
+    assertThat(ClockLagProposer.isUnrecorded(shard)).isTrue();
+    shard.appliedLagMs = LogEntry.UNKNOWN_LAG_MS;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();
     shard.lagMs = null;
     assertThat(ClockLagProposer.isUnrecorded(shard)).isFalse();

@@ -49,7 +49,7 @@ final class SimulatedLog {
       heard = new ReplicaClock(this);
       heard.heard(storeMs, false);
       lastOnOpening = applied;
-      clock = new TermClock(this, heard, () -> lagMs, SimulatedLog.this::median);
+      clock = new TermClock(this, heard, () -> lagMs, () -> nextExpiryMs, SimulatedLog.this::median);
       catchUp();
     }
 
@@ -95,6 +95,11 @@ final class SimulatedLog {
   private long trueMs = 1_700_000_000_000L; // what no machine knows
   private long term;
   private Machine leader;
+  private long nextExpiryMs; // something is always due, unless a test says otherwise
+
+  void expireAt(long timeMs) {
+    nextExpiryMs = timeMs;
+  }
 
   /** Adds a voter that is up, and has the log by a snapshot. */
   Machine join(long wallErrorMs) {
@@ -128,6 +133,7 @@ final class SimulatedLog {
   void elect(Random random) {
     List<Machine> up = voters.stream().filter(Machine::isUp).toList();
     leader = null;
+    trueMs++; // an election takes time
     if (up.size() > voters.size() / 2) {
       lead(up.get(random.nextInt(up.size())));
     }

@@ -57,6 +57,41 @@ class TermClockTest {
     assertThat(log.write()).isCloseTo(log.trueMs(), within(50L));
   }
 
+  @Test
+  void aShortOutageCountsInFullUnlessSomethingExpiresSoon() {
+    List<Machine> all = three(0);
+    log.expireAt(log.write() + 3 * MINUTE_MS);
+    restartAll(all, 5_000);
+    log.lead(all.get(1));
+    assertThat(log.write()).isEqualTo(log.trueMs());
+  }
+
+  @Test
+  void theClockGoesOnUnderRepeatedRestarts() {
+    List<Machine> all = three(0);
+    for (long downMs : new long[] {0, 100, 100, 1_000, 5_000, 5_000}) {
+      long beforeMs = log.write();
+      restartAll(all, downMs);
+      log.pass(300);
+      log.lead(all.get(1));
+      assertThat(log.write() - beforeMs).isBetween(Math.max(297, downMs - TermClock.START_ERROR_MS), downMs + 300);
+    }
+  }
+
+  /** Otherwise the other replicas would count the time since the former entry against what this one has set. */
+  @Test
+  void aTermsFirstEntryIsLaterThanAnEntryThatCameLate() {
+    List<Machine> all = three(0);
+    all.get(1).stop();
+    log.write();
+    log.pass(200);
+    all.get(1).start();
+    log.lead(all.get(1));
+    long putMs = log.write();
+    log.lead(all.get(2));
+    assertThat(log.write() - putMs).isLessThan(2);
+  }
+
   /** It founded the group alone, so that its time is the log's. The others may not take the difference for an hour. */
   @Test
   void aFounderWhoseClockIsWrongEndsNothingEarly() {
@@ -124,7 +159,7 @@ class TermClockTest {
 
   /**
    * Any sequence of elections, restarts, nights, snapshots and clocks, of which one at a time is wrong: between any two
-   * entries the clock has gone on by no more than the time that has passed, to one percent and the error of a lag.
+   * entries the clock has gone on by no more than the time that has passed, to one percent and rounding.
    */
   @Test
   void theClockNeverRunsAheadOfTheTimeThatHasPassed() {
@@ -185,7 +220,7 @@ class TermClockTest {
         if (log.leader().isSet()) { // until then nothing is given a time to live
           least = Math.min(least, ahead);
         }
-        assertThat(ahead - least).as("seed %s", name).isLessThan(ClockLagProposer.MAX_ERROR_MS + 200);
+        assertThat(ahead - least).as("seed %s", name).isLessThan(2);
       }
     }
 
