@@ -85,7 +85,14 @@ public final class OpenOperations {
       }
       waiting.add(decide);
     }
-    outcome.future().onFailure(cause -> result.onSuccess(discard::accept));
+    outcome.future().onComplete(decided -> {
+      synchronized (this) {
+        waiting.remove(decide); // it has the result, which no budget counts while the unit waits for its commit
+      }
+      if (decided.failed()) {
+        result.onSuccess(discard::accept);
+      }
+    });
     result.onComplete(done -> {
       answeredBy = Thread.currentThread();
       decide.run();

@@ -72,6 +72,7 @@ final class ActorNode implements AutoCloseable {
   final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
   final AtomicInteger storeReads = new AtomicInteger(); // by actors
   volatile long directWrite; // the number of the last one
+  volatile boolean answersReads = true; // also those by which a turn without writes confirms the leadership
   volatile String stored; // the value of every key
   final DeploymentRegistry turns = new DeploymentRegistry(RunningTime.TICKER);
   final HandlerPool handlers = new HandlerPool(RunningTime.TICKER);
@@ -119,6 +120,9 @@ final class ActorNode implements AutoCloseable {
   }
 
   private void answer(Inbound<ReadRequest> read) {
+    if (!answersReads) {
+      return;
+    }
     List<Buffer> keys = read.message().keys();
     storeReads.addAndGet(keys.isEmpty() || keys.equals(List.of(StoredVersion.KEY)) ? 0 : 1);
     read.reply(new ReadReply(

@@ -14,6 +14,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.handler.turn.reply.ReplyForecast;
+import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -47,6 +48,7 @@ class WaitingRepliesTest {
 
   private final Queue<Promise<Payload>> later = new ConcurrentLinkedQueue<>();
   private ActorNode node;
+  private volatile Context actorContext;
   private volatile WeakReference<Buffer> lastFreshBody;
   private volatile Runnable beforeAnswer = () -> { };
 
@@ -74,6 +76,7 @@ class WaitingRepliesTest {
     private Future<Payload> answer(String wanted) {
       beforeAnswer.run();
       if (wanted.equals("later")) {
+        actorContext = Vertx.currentContext();
         return Future.future(later::add);
       } else if (wanted.equals("refusal")) {
         JsonObject body = new JsonObject().put("why", "x".repeat(REFUSAL_BYTES));
@@ -133,6 +136,24 @@ class WaitingRepliesTest {
       return lastFreshBody.get() == null;
     });
     assertThat(node.answered(read).<Buffer>body().length()).isEqualTo(LARGE_BYTES);
+  }
+
+  /** The budget does not count a refused reply at all, and so nothing would bound these bodies. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTurnThatWaitsDoesNotKeepTheBodyThatItsActorReturnedLater(boolean refused) {
+    Future<Payload> call =
+        node.client.request("actor-a", Payload.of("later"), new RequestOptions().setTimeoutMs(60_000));
+    Awaitility.await().until(() -> !later.isEmpty());
+    node.answersReads = false;
+    ByteBudget.Account others = node.client.budget().account(1);
+    others.reserve(refused ? 2 * others.maxBytes() : 0);
+    actorContext.runOnContext(returned -> later.remove().complete(Payload.of(freshBody())));
+    Awaitility.await().until(() -> {
+      System.gc();
+      return lastFreshBody != null && lastFreshBody.get() == null;
+    });
+    assertThat(call.isComplete()).isFalse();
   }
 
   @Test
