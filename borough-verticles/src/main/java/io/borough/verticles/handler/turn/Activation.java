@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +41,9 @@ final class Activation {
   private final LeaderHint leader;
   private final long directWrite;
   private final int maxStreams;
-  private final Set<OutboundStream> streams = new LinkedHashSet<>(0); // open ones
   private final ValueCache values;
   private final MessageOrder messageOrder = new MessageOrder();
+  private Set<OutboundStream> streams = Collections.emptySet(); // open ones; most actors never need a set
   private ActorEnd end; // null while the actor may be called
 
   /**
@@ -141,6 +142,7 @@ final class Activation {
       return;
     }
     for (OutboundStream stream : sent) {
+      streams = streams.isEmpty() ? new LinkedHashSet<>() : streams;
       streams.add(stream);
       stream.ended().onComplete(done -> {
         if (streams.remove(stream)) {

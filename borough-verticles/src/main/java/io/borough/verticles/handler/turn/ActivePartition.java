@@ -201,6 +201,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
           watch.cancel();
           watch = null;
         }
+        turns.views().rest();
         onRest.accept(this);
       }
     } else if (reading == 0 && (!queue.hasAside() || !passing.isComplete())) {

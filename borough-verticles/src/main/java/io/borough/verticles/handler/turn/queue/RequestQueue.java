@@ -14,10 +14,13 @@ import java.util.stream.Stream;
  * <p>Thread: the runner's context.
  */
 public final class RequestQueue {
+  /** Stays empty. It replaces the queues that a partition has not needed, because a node has many idle actors. */
+  private static final ArrayDeque<TurnRequest> UNUSED = new ArrayDeque<>(0);
+
   private final IntConsumer onChange; // is given by how many requests the queue has grown or shrunk
   private final ArrayDeque<TurnRequest> ordered = new ArrayDeque<>(2);
-  private final ArrayDeque<TurnRequest> aside = new ArrayDeque<>(0);
-  private final ArrayDeque<TurnRequest> deferred = new ArrayDeque<>(0); // aside too, but not for a second actor
+  private ArrayDeque<TurnRequest> aside = UNUSED;
+  private ArrayDeque<TurnRequest> deferred = UNUSED; // aside too, but not for a second actor
   private int reads; // that may share, in all queues
   private long bytes; // of the requests in all queues
   private long earliestNanos; // no request in the queues has an earlier deadline
@@ -67,7 +70,12 @@ public final class RequestQueue {
 
   /** Sets a read aside that only {@link #takeBack} returns. */
   public void defer(TurnRequest read) {
+    deferred = writable(deferred);
     deferred.add(counted(read, 1));
+  }
+
+  private static ArrayDeque<TurnRequest> writable(ArrayDeque<TurnRequest> queue) {
+    return queue == UNUSED ? new ArrayDeque<>(2) : queue;
   }
 
   public boolean hasAside() {
@@ -84,10 +92,12 @@ public final class RequestQueue {
   }
 
   public void setNextAside() {
+    aside = writable(aside);
     aside.add(ordered.poll());
   }
 
   public void setAside(Predicate<TurnRequest> which) {
+    aside = writable(aside);
     ordered.stream().filter(which).forEach(aside::add);
     ordered.removeIf(which);
   }

@@ -20,7 +20,7 @@ public final class PartitionViews {
   private final VersionStamp stamp; // null when the actors have no version
   private final TurnCalls.Outlet outlet;
   private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
-  private ViewedPartition partition; // null before its first use, which may refuse the name
+  private ViewedPartition partition; // null until a view needs it, which may refuse the name
   private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
   private long revision; // of the shard; every write to the partition up to it is applied
 
@@ -47,6 +47,12 @@ public final class PartitionViews {
   /** Takes the revision of a turn's write. */
   public void applied(long written) {
     revision = Math.max(revision, written);
+  }
+
+  /** Frees what an idle actor does not need. No chain of turns is open. */
+  public void rest() {
+    chainWrites = Future.succeededFuture();
+    partition = null;
   }
 
   /** Takes whether the partition has its version, before an actor is activated. */

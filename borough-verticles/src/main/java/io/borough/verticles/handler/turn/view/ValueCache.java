@@ -9,6 +9,7 @@ import io.borough.impl.message.StorageMessages.ReadResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class ValueCache {
   private static final int LARGEST_PART = 2;
 
   private final ValueCaches node; // null when only declared values are kept
-  private final Map<Buffer, Buffer> cached = new LinkedHashMap<>(2, 0.75f, true); // null for an absent key
+  private Map<Buffer, Buffer> cached = Collections.emptyMap(); // null for an absent key
   private Map<Buffer, Buffer> declared = Map.of(); // likewise; none of these keys is cached
   private long bytes;
   private long writes; // so far
@@ -171,6 +172,9 @@ public final class ValueCache {
 
   /** Caches a value in place of the least recently used ones, unless other caches have all of the node's capacity. */
   private void add(Buffer key, Buffer value) {
+    if (cached.isEmpty()) {
+      cached = new LinkedHashMap<>(2, 0.75f, true);
+    }
     long reserved = bytes;
     int before = cached.size();
     Buffer former = cached.put(key, value);
@@ -180,6 +184,9 @@ public final class ValueCache {
       Map.Entry<Buffer, Buffer> oldest = cached.entrySet().iterator().next();
       bytes -= bytesOf(oldest.getKey(), oldest.getValue());
       cached.remove(oldest.getKey());
+    }
+    if (cached.isEmpty()) { // the node's capacity does not count an empty map
+      cached = Collections.emptyMap();
     }
   }
 
