@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
+import io.borough.ScanOptions;
 import io.borough.Turn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;
@@ -18,10 +19,12 @@ import io.borough.testing.SmokeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +114,45 @@ class ScenariosTest {
       cluster.runUntil("the report", () -> cluster.ring().shardOf("a").replicas().contains(added.nodeId()));
       cluster.awaitSettled();
     });
+  }
+
+  /** The turn reads its node's replica, which follows the new leader by then. */
+  @Test
+  void theOpenTurnOfADeposedLeaderReadsNoValueOfANewerVersion() {
+    Simulation.run(cluster -> {
+      Buffer key = Buffer.buffer("key");
+      Promise<Void> begun = Promise.promise();
+      List<Future<?>> reads = new ArrayList<>();
+      SimulatedNode older = cluster.options(options -> options.setShards(1)).start(2).leaderOf("a");
+      SimulatedNode newer = cluster.node(cluster.node(0) == older ? 1 : 0);
+      deploy(cluster, older, 1, turn -> {
+        begun.tryComplete();
+        return older.vertx().timer(3_000).compose(later -> {
+          reads.addAll(List.of(turn.get(key), turn.list(new ScanOptions())));
+          return Future.join(reads).map(Payload.of("older"));
+        });
+      });
+      Future<Payload> reply = older.call(node -> node.request("a", Payload.of(null)));
+      cluster.await(begun.future());
+      deploy(cluster, newer, 2, turn -> Future.succeededFuture(turn.put(key, key)).map(Payload.of("newer")));
+      cluster.elect(cluster.shardOf("a"), newer);
+      cluster.runFor(Duration.ofMillis(500));
+      cluster.await(newer.call(node -> node.request("a", Payload.of(null))));
+      cluster.runFor(Duration.ofSeconds(3));
+
+      assertThat(cluster.await(reply).<String>body()).isEqualTo("newer");
+      assertThat(reads).hasSize(2).allMatch(Future::failed);
+    });
+  }
+
+  private static void deploy(SimulatedCluster cluster, SimulatedNode on, int version,
+      Function<Turn, Future<Payload>> turns) {
+    cluster.await(on.call(node -> node.deployActor("a", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return turns.apply(turn);
+      }
+    }, new ActorOptions().setVersion(version))));
   }
 
   /** Has a shard's leader take a step of a move that the ring does not have any more. */

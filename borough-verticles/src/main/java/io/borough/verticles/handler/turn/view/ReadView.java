@@ -25,7 +25,10 @@ import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -37,8 +40,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 /**
  * A partition as an actor reads it: this node's replica, with the writes of turns that are on their way to it. Its
@@ -348,8 +353,16 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   /** Reads a value for the node itself, without an actor and its cache. */
   public final Future<Buffer> readUncached(Buffer key) {
-    return writesBefore().decides(key) ? Future.succeededFuture(writesBefore().get(key))
-        : partition.readOwnReplica(leader.shard(), List.of(key), READ_MS).map(reply -> reply.found().get(0).value());
+    return writesBefore().decides(key) ? Future.succeededFuture(writesBefore().get(key)) : readApplied(key);
+  }
+
+  final Future<Buffer> readApplied(Buffer key) {
+    return partition.readOwnReplica(leader.shard(), List.of(key), READ_MS).map(reply -> reply.found().get(0).value());
+  }
+
+  /** Returns a read of the replica, which fails if the actor must not see the entries of these revisions. */
+  <T> Future<T> screened(Future<T> read, Function<T, LongStream> revisions) {
+    return read;
   }
 
   @Override
@@ -399,7 +412,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     }
     long writesBefore = values.writes();
     List<Buffer> asked = keys.stream().map(Buffer::copy).toList(); // the actor may change its own buffers
-    return partition.readOwnReplica(leader.shard(), asked, READ_MS).map(reply -> {
+    Future<ReadReply> read = partition.readOwnReplica(leader.shard(), asked, READ_MS);
+    return screened(read, reply -> reply.found().stream().mapToLong(ReadResult::revision)).map(reply -> {
       values.fill(asked, reply.found(), writesBefore);
       return reply.found().stream().map(ReadResult::value).toList();
     });
@@ -446,9 +460,14 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
       scans = new LinkedHashSet<>();
     }
     TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold,
-        inOrder(this::writtenSoFar), operations, () -> hasEnded() ? isOver() : null, scans::remove);
+        inOrder(this::writtenSoFar), operations, this::screenedPage, scans::remove);
     scans.add(pages);
     return pages;
+  }
+
+  private Future<ScanPage> screenedPage(Future<ScanPage> read) {
+    Future<ScanPage> page = screened(read, found -> found.entries().stream().mapToLong(ScanEntry::revision));
+    return page.transform(done -> hasEnded() ? Future.failedFuture(isOver()) : page);
   }
 
   /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */

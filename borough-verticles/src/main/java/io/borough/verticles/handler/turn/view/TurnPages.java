@@ -1,7 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.ScanOptions;
-import io.borough.error.BoroughException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.call.PartitionCalls;
@@ -20,7 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The pages of a scan in a turn: those of the store, each with the writes that belong among its keys and are not in the
@@ -30,7 +29,7 @@ import java.util.function.Supplier;
  */
 final class TurnPages implements PageSource {
   private final Vertx vertx;
-  private final Supplier<BoroughException> refusal;
+  private final UnaryOperator<Future<ScanPage>> screen;
   private final Consumer<TurnPages> onClose;
   private final ScanOptions options;
   private final boolean hold;
@@ -49,13 +48,13 @@ final class TurnPages implements PageSource {
    * @param hold whether the scan is an iterator's, which may jump after the last page, and counts its entries itself
    * @param written the writes before the scan, which nobody changes any more
    * @param operations of the turn, which waits for each page that is asked for
-   * @param refusal returns the failure of every page once the turn has ended, and null until then
+   * @param screen fails a page that the actor must not see, such as every page once the turn has ended
    * @param onClose called when the scan holds no snapshot any more, possibly twice
    */
   TurnPages(PartitionCalls partition, ShardId shard, ScanOptions options, boolean hold, Future<Overlay> written,
-      OpenOperations operations, Supplier<BoroughException> refusal, Consumer<TurnPages> onClose) {
+      OpenOperations operations, UnaryOperator<Future<ScanPage>> screen, Consumer<TurnPages> onClose) {
     this.vertx = partition.vertx();
-    this.refusal = refusal;
+    this.screen = screen;
     this.onClose = onClose;
     this.options = options;
     this.hold = hold;
@@ -91,11 +90,7 @@ final class TurnPages implements PageSource {
     if (seek != null) {
       ahead = puts.tailMap(seek, true);
     }
-    return pages.next(seek).transform(page -> {
-      BoroughException ended = refusal.get();
-      Throwable failure = ended != null ? ended : page.cause();
-      return failure != null ? Future.failedFuture(failure) : Future.succeededFuture(merged(page.result()));
-    });
+    return screen.apply(pages.next(seek)).map(this::merged);
   }
 
   private ScanPage merged(ScanPage page) {

@@ -237,6 +237,21 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     return result;
   }
 
+  /**
+   * Keeps the values of a newer version from the actor. The replica of a deposed leader applies its successor's
+   * migrations while the turn is open, so an entry that is later than the turn has the version read again.
+   */
+  @Override
+  <T> Future<T> screened(Future<T> read, Function<T, LongStream> revisions) {
+    return stamp == null ? read : read.compose(found -> {
+      if (revisions.apply(found).allMatch(written -> written <= revision())) {
+        return read;
+      }
+      return readApplied(StoredVersion.KEY).compose(version -> stamp.mayRead(StoredVersion.of(version)) ? read
+          : Future.failedFuture(ErrorCode.UNAVAILABLE.failure("another leader has migrated partition " + partition())));
+    });
+  }
+
   private void checkWaiting() {
     if (queue.size() >= MAX_WAITING_OPERATIONS) {
       check(() -> batch.refuse(ErrorCode.BATCH_TOO_LARGE.failure(

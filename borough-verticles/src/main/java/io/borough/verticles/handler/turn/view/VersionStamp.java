@@ -25,6 +25,11 @@ final class VersionStamp {
     stored = found;
   }
 
+  /** Returns whether the actor may read a partition of a version, which is null when none is stored. */
+  boolean mayRead(StoredVersion found) {
+    return found == null || found.neededVersion() <= version;
+  }
+
   /** Notes a turn's mutations, and returns the value to store after them, or null. */
   Buffer after(List<Mutation> mutations) {
     boolean needed = stored;
