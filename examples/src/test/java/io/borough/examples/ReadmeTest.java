@@ -95,7 +95,7 @@ class ReadmeTest {
   /** The names that the annotations of the command line give. */
   private static Set<String> commands() throws IOException {
     Set<String> commands = new TreeSet<>();
-    try (Stream<Path> files = Files.list(CLI)) {
+    try (Stream<Path> files = Files.walk(CLI)) {
       for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
         ANNOTATION.matcher(Files.readString(file)).results().map(found -> found.group(1)).forEach(commands::add);
       }

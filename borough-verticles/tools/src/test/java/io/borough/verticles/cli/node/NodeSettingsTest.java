@@ -117,6 +117,7 @@ class NodeSettingsTest {
         case "role" -> initial;
         case "transport" -> "SOCKETS";
         case "schemaCheck" -> "WARN";
+        case "pollMs" -> 100; // its default is its maximum
         case "base", "httpHosts", "nodeNames" -> List.of("a:1", "b:2");
         case "httpCors" -> List.of("https://a", "https://b");
         default -> initial instanceof Number number ? (Object) (number.longValue() + 1)
