@@ -98,7 +98,9 @@
     <!-- A test's JVM lives for minutes: the second compiler, and a collector that works beside the tests, would cost more
          processor time than they bring. With room from the start there are few full collections: beside the other JVMs
          one of them can take seconds, in which the nodes of a test lose their leaders. -->
-    <tests.jvmFlags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m</tests.jvmFlags>
+    <tests.jvmFlags>${tests.compiler} -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m</tests.jvmFlags>
+    <!-- With the first compiler alone the JVM reserves only 48 MiB for code, which the second tier fills. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</tests.compiler>
 
     <!-- What tests. JUnit 5.14 is the line of vertx-junit5, and so of borough-junit5. -->
     <junit.version>5.14.5</junit.version>
