@@ -186,6 +186,10 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private BoroughException failure(Throwable cause) {
+    RingVerticle ring = ringOrNull();
+    if (ring != null && ring.left().succeeded()) { // the node has stopped itself, whatever its start was waiting for
+      return ErrorCode.NODE_LEFT.failure("dataDir: the node has left the cluster for good while it started");
+    }
     return closeHook == null ? Failures.of(cause) : closeHook.failure(cause);
   }
 

@@ -7,13 +7,18 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.Turn;
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.message.RingMessages.LeaveRequest;
+import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingShard;
+import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
+import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -95,6 +100,27 @@ class ScenariosTest {
       cluster.awaitSettled();
       assertThat(cluster.leaderOf("a").shards().replicas().of(row.groupId()).state().peers())
           .containsExactlyInAnyOrder(row.replicas().get(0), row.replicas().get(2));
+    });
+  }
+
+  @Test
+  void aNodeWhoseLeaveCompletesWhileItsCodeIsCheckedSaysThatItHasLeft() {
+    Simulation.run(cluster -> {
+      SimulatedNode leaving = cluster.options(options -> options.setShards(1)).start(2).node(1);
+      cluster.await(leaving.stop());
+      cluster.onStart(node -> {
+        node.messenger().loseReplies(reply -> reply instanceof ReadReply read // the check asks for a schema in vain
+            && read.found().stream().anyMatch(found -> found.value() == null));
+        return node.borough().deployActor("a/*", Greeter::new, new ActorOptions());
+      });
+      Future<Void> started = leaving.start();
+      cluster.runFor(Duration.ofSeconds(4));
+
+      Messenger other = cluster.node(0).messenger();
+      cluster.await(cluster.node(0).call(node ->
+          other.request(other.busId(), new LeaveRequest(leaving.nodeId()), 5_000)));
+      cluster.runUntil("the start ends", started::isComplete);
+      assertThat(Futures.failureCode(started)).isEqualTo(ErrorCode.NODE_LEFT);
     });
   }
 
