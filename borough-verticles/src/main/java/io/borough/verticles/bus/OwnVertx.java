@@ -1,5 +1,6 @@
 package io.borough.verticles.bus;
 
+import com.hazelcast.core.HazelcastException;
 import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -14,6 +15,7 @@ import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostAddress;
 import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.net.PortReservation;
 import io.borough.verticles.net.SeedAddresses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -119,9 +121,13 @@ public final class OwnVertx implements VertxSource {
     HostResolver namesOfPeers = names.ofNodesLike(ports.host.ip());
     RejoiningClusterManager manager = HazelcastVertx.manager(options.getClusterName(), ports.hazelcast, restarts,
         () -> SeedAddresses.of(members, namesOfPeers).found());
+    // The bus binds its port only after the join, which takes seconds. A member that fails then disturbs other joins.
+    PortReservation busPort = new PortReservation(ports.bus.bound());
+    manager.afterJoin(busPort::close);
     return Future.succeededFuture()
         .compose(ready -> // a step of its own, since start may throw
             HazelcastVertx.start(manager, ports.bus, options, guards))
+        .andThen(started -> busPort.close())
         .onSuccess(vertx -> opened = new Opened(vertx, manager, ports))
         .recover(cause -> terminate(manager)
             .transform(ended -> Future.failedFuture(startFailure(cause, peers))));
@@ -155,17 +161,22 @@ public final class OwnVertx implements VertxSource {
 
   /**
    * Returns whether a further try may succeed: with other ports, or because the failure was of a moment in which the
-   * members of the cluster do not know each other yet, as when two join at the same time.
+   * members of the cluster do not know each other yet, as when two join at the same time, or one ends during a join.
    */
   static boolean maySucceedLater(Throwable failure) {
     if (Failures.of(failure).code() == ErrorCode.ADDRESS_IN_USE) {
       return true;
     }
     Throwable cause = failure;
-    while (cause != null && !(cause instanceof RetryableHazelcastException)) {
+    while (cause != null && !isOfChangingMembers(cause)) {
       cause = cause.getCause();
     }
     return cause != null;
+  }
+
+  private static boolean isOfChangingMembers(Throwable cause) {
+    return cause instanceof RetryableHazelcastException
+        || cause instanceof HazelcastException && Failures.messageOf(cause).contains("topology was not stable");
   }
 
   /** Returns the port that Hazelcast binds; the Vert.x must be open. */

@@ -56,6 +56,7 @@ final class RejoiningClusterManager implements ClusterManager {
   private DeferredRemovals registrationListener;
   private NodeListener nodeListener;
   private volatile NodeInfo nodeInfo;
+  private volatile Runnable afterJoin = () -> {};
 
   private record Consumer(String address, RegistrationInfo registration) {}
 
@@ -67,6 +68,11 @@ final class RejoiningClusterManager implements ClusterManager {
   /** Returns the manager of the present Hazelcast, which another one replaces after that has ended. */
   HazelcastClusterManager current() {
     return now;
+  }
+
+  /** Sets what runs when the first Hazelcast has joined, before Vert.x starts its event bus. */
+  void afterJoin(Runnable step) {
+    afterJoin = step;
   }
 
   /** Ends the present Hazelcast for good and without waiting for other members. Blocks. */
@@ -114,6 +120,7 @@ final class RejoiningClusterManager implements ClusterManager {
     first.future().onSuccess(ready -> {
       joined = true;
       watch(now.getHazelcastInstance());
+      afterJoin.run();
     }).onComplete(done);
   }
 

@@ -1,7 +1,9 @@
 package io.borough.verticles.bus;
 
+import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hazelcast.core.HazelcastException;
 import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
@@ -14,11 +16,13 @@ import io.borough.verticles.net.HostResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -63,6 +67,34 @@ class OwnVertxRetryTest {
     }
   }
 
+  /** The node would join, fail to bind and end, and a node that joins at that moment could fail too. */
+  @Test
+  void nobodyTakesThePortOfTheEventBusWhileHazelcastJoins() throws Exception {
+    InetAddress host = InetAddress.getByName("127.0.0.1");
+    FreePorts free = new FreePorts(host);
+    int port = free.choose("port", 0, 0);
+    int busPort = free.choose("busPort", 0, 0);
+    List<String> binds = new CopyOnWriteArrayList<>();
+    HostResolver names = name -> {
+      if (name.equals("peer.test")) { // Hazelcast searches for members
+        try (ServerSocket other = new ServerSocket(busPort, 1, host)) {
+          binds.add("took " + other.getLocalPort());
+        } catch (IOException e) {
+          binds.add("refused");
+        }
+      }
+      return HostResolver.OF_MACHINE.find("127.0.0.1");
+    };
+    OwnVertx vertx = new OwnVertx(new BoroughOptions().setClusterName("reserved").setHost("127.0.0.1").setPort(port)
+        .setBusPort(busPort), names, new PortGuards(Ticker.SYSTEM));
+    try {
+      await(vertx.open(0, 0, List.of("peer.test:" + port)));
+      assertThat(binds).first().isEqualTo("refused");
+    } finally {
+      await(vertx.close());
+    }
+  }
+
   private static ErrorCode code(Future<Vertx> opening) {
     return OwnVertx.startFailure(failure(opening), List.of()).code();
   }
@@ -77,6 +109,9 @@ class OwnVertxRetryTest {
   void aMemberThatIsNotKnownYetIsAFailureOfTheMoment() {
     Throwable moment = new VertxException("not a member", new RetryableHazelcastException("Not Member!"));
     assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(moment, List.of()))).isTrue();
+    Throwable unstable = new HazelcastException(
+        "Cluster topology was not stable for 100 retries, invoke on stable cluster failed");
+    assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(unstable, List.of()))).isTrue();
     assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(new BindException("in use"), List.of()))).isTrue();
     assertThat(OwnVertx.maySucceedLater(OwnVertx.startFailure(new VertxException("no certificate"), List.of())))
         .isFalse();
