@@ -114,6 +114,9 @@ import io.borough.impl.message.RingMessages.ReplicaDeleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.SplitMessages.EndSplit;
+import io.borough.impl.message.SplitMessages.PrepareSeed;
+import io.borough.impl.message.SplitMessages.SplitRequest;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
@@ -311,6 +314,10 @@ public enum MessageType {
   STORED_ERASURES_REQUEST(173, StoredErasuresRequest.class, Service.RAFT, Sender.SELF),
   STORED_ERASURES(174, StoredErasures.class, null, Sender.SELF),
   LOG_ERASURE_STEP(175, LogErasureStep.class, Service.RAFT, Sender.SELF),
+
+  SPLIT_REQUEST(200, SplitRequest.class, Service.RING, Sender.CLUSTER),
+  PREPARE_SEED(201, PrepareSeed.class, Service.RAFT, Sender.NODE),
+  END_SPLIT(202, EndSplit.class, Service.RING, Sender.NODE),
 
   FEED_POLL(180, FeedPoll.class, Service.STORAGE, Sender.CLUSTER),
   FEED_PAGE(181, FeedPage.class, null, Sender.NODE),

@@ -24,7 +24,8 @@ public enum Feature {
   SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
   MOMENTS(FeatureLevel.MESSAGE_SALTS, "a backup of the log"),
   SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
-  PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work");
+  PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work"),
+  SPLITS(FeatureLevel.MESSAGE_SALTS, "a split of a shard");
 
   private final int firstLevel;
   private final String description;

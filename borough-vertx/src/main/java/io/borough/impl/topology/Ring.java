@@ -42,6 +42,7 @@ public final class Ring implements WireMessage {
   private final List<Tombstone> tombstones;
   private final RingBackups backups;
   private final RingMoments moments;
+  private final RingSplit split;
   private final RingShard[] byArc;
   private final Map<ShardId, RingShard> byId = new HashMap<>();
 
@@ -54,11 +55,12 @@ public final class Ring implements WireMessage {
   public Ring(String clusterName, String clusterId, long epoch, List<RingNode> nodes, List<RingShard> shards,
       List<Tombstone> tombstones) {
     this(clusterName, clusterId, epoch, NO_REDUNDANCY, FeatureLevel.BASE, nodes, shards, tombstones,
-        RingBackups.NONE, RingMoments.NONE);
+        RingBackups.NONE, RingMoments.NONE, RingSplit.NONE);
   }
 
   private Ring(String clusterName, String clusterId, long epoch, int redundancy, int featureLevel, List<RingNode> nodes,
-      List<RingShard> shards, List<Tombstone> tombstones, RingBackups backups, RingMoments moments) {
+      List<RingShard> shards, List<Tombstone> tombstones, RingBackups backups, RingMoments moments,
+      RingSplit split) {
     this.clusterName = clusterName;
     this.clusterId = clusterId;
     this.epoch = epoch;
@@ -69,6 +71,7 @@ public final class Ring implements WireMessage {
     this.tombstones = List.copyOf(tombstones);
     this.backups = backups;
     this.moments = moments;
+    this.split = split;
     this.shards.forEach(shard -> byId.put(shard.shard(), shard));
     byArc = shards.stream()
         .filter(shard -> !shard.shard().isSystem())
@@ -93,7 +96,7 @@ public final class Ring implements WireMessage {
       shards.add(new RingShard(ShardId.of(i + 1), start, groupIds.get(), 1, founder.nodeId(), replicas, null));
     }
     return new Ring(clusterName, clusterId, 1, NO_REDUNDANCY, founder.featureLevel(), List.of(founder), shards,
-        List.of(), RingBackups.NONE, RingMoments.NONE);
+        List.of(), RingBackups.NONE, RingMoments.NONE, RingSplit.NONE);
   }
 
   /** Returns the shard that holds a partition: the shard whose arc contains the hash of the partition's name. */
@@ -152,14 +155,14 @@ public final class Ring implements WireMessage {
     next.add(node);
     next.sort(Comparator.comparing(RingNode::nodeId));
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups,
-        moments);
+        moments, split);
   }
 
   /** Returns the next table, without this node. */
   public Ring withoutNode(NodeId nodeId) {
     List<RingNode> next = nodes.stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, next, shards, tombstones, backups,
-        moments);
+        moments, split);
   }
 
   /** Returns the next table, with this row in place of the shard's former row. */
@@ -172,7 +175,7 @@ public final class Ring implements WireMessage {
   /** Returns the next table, with these shards. */
   public Ring withShards(List<RingShard> next) {
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, next, tombstones, backups,
-        moments);
+        moments, split);
   }
 
   /**
@@ -183,42 +186,60 @@ public final class Ring implements WireMessage {
     next.add(tombstone);
     Ring ring = withShard(shard);
     return new Ring(clusterName, clusterId, ring.epoch, redundancy, featureLevel, nodes, ring.shards, next, backups,
-        moments);
+        moments, split);
   }
 
   /** Returns the next table, with these tombstones. */
   public Ring withTombstones(List<Tombstone> next) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next, backups, moments);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, next, backups, moments,
+        split);
   }
 
   /** Returns the same table with a later epoch. */
   public Ring withEpoch(long later) {
     return new Ring(clusterName, clusterId, later, redundancy, featureLevel, nodes, shards, tombstones, backups,
-        moments);
+        moments, split);
   }
 
   /** Returns the next table, with this redundancy. */
   public Ring withRedundancy(int next) {
-    return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones, backups, moments);
+    return new Ring(clusterName, clusterId, epoch + 1, next, featureLevel, nodes, shards, tombstones, backups, moments,
+        split);
   }
 
   /** Returns the next table, with this feature level and these rows of all nodes. */
   public Ring withFeatureLevel(int next, List<RingNode> rows) {
-    return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones, backups, moments);
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, next, rows, shards, tombstones, backups, moments,
+        split);
   }
 
   /** Returns the next table, with this state of backups. Throws {@code UNSUPPORTED} below their feature level. */
   public Ring withBackups(RingBackups next) {
     Feature.BACKUPS.require(featureLevel);
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, next,
-        moments);
+        moments, split);
   }
 
   /** Returns the next table, with this state of moments. Throws {@code UNSUPPORTED} below their feature level. */
   Ring withMoments(RingMoments next) {
     Feature.MOMENTS.require(featureLevel);
     return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, shards, tombstones, backups,
-        next);
+        next, split);
+  }
+
+  /**
+   * Returns the next table, with this as its last split, and with the child's row if the split is committed. Throws
+   * {@code UNSUPPORTED} below the feature level of splits.
+   */
+  public Ring withSplit(RingSplit next) {
+    Feature.SPLITS.require(featureLevel);
+    List<RingShard> rows = new ArrayList<>(shards);
+    if (next.state() == RingSplit.State.COMMITTED) {
+      rows.add(new RingShard(next.child(), next.point(), next.groupId(), 1, null, shard(next.parent()).replicas(),
+          null));
+    }
+    return new Ring(clusterName, clusterId, epoch + 1, redundancy, featureLevel, nodes, rows, tombstones, backups,
+        moments, next);
   }
 
   /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
@@ -284,6 +305,11 @@ public final class Ring implements WireMessage {
     return moments;
   }
 
+  /** Returns the last split that was begun, or {@link RingSplit#NONE}. */
+  public RingSplit split() {
+    return split;
+  }
+
   /** Returns the number of the last attempt at a backup or a moment; 0 before the first. */
   public long lastAttempt() {
     return Math.max(backups.begun(), moments.begun());
@@ -328,12 +354,16 @@ public final class Ring implements WireMessage {
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.forEach(node -> wire.message(node.life()));
     }
-    boolean hasMoments = !moments.equals(RingMoments.NONE);
+    boolean hasSplit = !split.equals(RingSplit.NONE);
+    boolean hasMoments = hasSplit || !moments.equals(RingMoments.NONE);
     if (hasMoments || !backups.equals(RingBackups.NONE)) {
       wire.bytes(WireWriter.bytesOf(backups));
     }
-    if (hasMoments) { // a later field must be preceded by both in any case
+    if (hasMoments) {
       wire.bytes(WireWriter.bytesOf(moments));
+    }
+    if (hasSplit) { // a later field must be preceded by all three in any case
+      wire.bytes(WireWriter.bytesOf(split));
     }
   }
 
@@ -378,9 +408,11 @@ public final class Ring implements WireMessage {
         hasBackups ? RecordCodec.of(RingBackups.class).read(wire.part(wire.int32())) : RingBackups.NONE;
     RingMoments moments = hasBackups && Feature.MOMENTS.isAvailable(featureLevel) && wire.remaining() > 0
         ? RecordCodec.of(RingMoments.class).read(wire.part(wire.int32())) : RingMoments.NONE;
+    RingSplit split = hasBackups && Feature.SPLITS.isAvailable(featureLevel) && wire.remaining() > 0
+        ? RecordCodec.of(RingSplit.class).read(wire.part(wire.int32())) : RingSplit.NONE;
     try {
       return new Ring(clusterName, clusterId, epoch, redundancy, featureLevel, nodes, shards, tombstones, backups,
-          moments);
+          moments, split);
     } catch (IllegalArgumentException e) {
       throw new WireFormatException(e.getMessage());
     }
@@ -391,7 +423,8 @@ public final class Ring implements WireMessage {
     return other instanceof Ring ring && clusterName.equals(ring.clusterName) && clusterId.equals(ring.clusterId)
         && epoch == ring.epoch && redundancy == ring.redundancy && featureLevel == ring.featureLevel
         && nodes.equals(ring.nodes) && shards.equals(ring.shards)
-        && tombstones.equals(ring.tombstones) && backups.equals(ring.backups) && moments.equals(ring.moments);
+        && tombstones.equals(ring.tombstones) && backups.equals(ring.backups) && moments.equals(ring.moments)
+        && split.equals(ring.split);
   }
 
   @Override

@@ -1,0 +1,36 @@
+package io.borough.impl.message;
+
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordMessage;
+import java.util.List;
+import java.util.UUID;
+
+/** The requests by which a shard is split. */
+public sealed interface SplitMessages extends RecordMessage {
+  /**
+   * Asks the coordinator to begin a split; answered with a {@link RingMessages.RingReply} that has the split.
+   *
+   * @param groupId of the child, random. A request that is sent again has the same, and begins no second split
+   */
+  record SplitRequest(ShardId shard, UUID groupId) implements SplitMessages {}
+
+  /**
+   * The parent's leader asks a replica to complete its seed of the child; answered with {@link Ack} when the seed is on
+   * the disk. Fails with the reason for which the replica declines.
+   */
+  record PrepareSeed(RingSplit split) implements SplitMessages {}
+
+  /**
+   * The parent's leader asks the coordinator to end a split; answered with a {@link RingMessages.RingReply}.
+   *
+   * @param seeds the nodes that have a seed
+   * @param failure why the split must be abandoned; empty when all replicas have a seed
+   */
+  record EndSplit(long number, List<NodeId> seeds, String failure) implements SplitMessages {
+    public EndSplit {
+      seeds = List.copyOf(seeds);
+    }
+  }
+}
