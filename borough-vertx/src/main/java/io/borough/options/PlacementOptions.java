@@ -3,7 +3,7 @@ package io.borough.options;
 import io.vertx.core.json.JsonObject;
 
 /**
- * The options of the moves of replicas: when they move, and how many at once.
+ * The options of the moves of replicas and of the splits of shards: when they begin, and how many there may be.
  *
  * <p>The node that leads the system shard plans with its own options, so every node should have the same.
  */
@@ -29,6 +29,12 @@ public final class PlacementOptions extends AbstractOptions<PlacementOptions> {
   /** 500 ms: twenty checks before a silent node is DOWN, at almost no cost. */
   public static final long DEFAULT_TICK_MS = 500;
 
+  /** 64: a Raft group costs threads and memory on each of its nodes, and the whole ring travels with each change. */
+  public static final int DEFAULT_MAX_SHARDS = 64;
+
+  /** 600,000 ms: longer than an old node runs beside the one that replaces it, since a split is never undone. */
+  public static final long DEFAULT_SPLIT_AFTER_MS = 600_000;
+
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> DOWN_AFTER_MS = SCHEMA.int64("downAfterMs", DEFAULT_DOWN_AFTER_MS, 100, 3_600_000);
   private static final Option<Long> REPLACE_AFTER_MS =
@@ -40,6 +46,9 @@ public final class PlacementOptions extends AbstractOptions<PlacementOptions> {
   private static final Option<Long> SNAPSHOT_BYTES_PER_SECOND =
       SCHEMA.int64("snapshotBytesPerSecond", DEFAULT_SNAPSHOT_BYTES_PER_SECOND, 0, 64 * Checks.GIB);
   private static final Option<Long> TICK_MS = SCHEMA.int64("tickMs", DEFAULT_TICK_MS, 10, 60_000);
+  private static final Option<Integer> MAX_SHARDS = SCHEMA.int32("maxShards", DEFAULT_MAX_SHARDS, 0, 1_024);
+  private static final Option<Long> SPLIT_AFTER_MS =
+      SCHEMA.int64("splitAfterMs", DEFAULT_SPLIT_AFTER_MS, 100, 604_800_000);
 
   /** Makes the default options. */
   public PlacementOptions() {
@@ -166,5 +175,38 @@ public final class PlacementOptions extends AbstractOptions<PlacementOptions> {
    */
   public PlacementOptions setTickMs(long tickMs) {
     return set(TICK_MS, tickMs);
+  }
+
+  /** {@return the number of data shards from which on none is split; 0 to 1,024, and 0 for no automatic splits} */
+  public int getMaxShards() {
+    return get(MAX_SHARDS);
+  }
+
+  /**
+   * Sets the number of data shards from which on none is split, neither automatically nor by an operator.
+   *
+   * @param maxShards 0 to 1,024; 64 by default; with 0 only an operator splits, up to 1,024 shards
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public PlacementOptions setMaxShards(int maxShards) {
+    return set(MAX_SHARDS, maxShards);
+  }
+
+  /** {@return how long there are more nodes than shards before a shard is split; milliseconds, 100 to 604,800,000} */
+  public long getSplitAfterMs() {
+    return get(SPLIT_AFTER_MS);
+  }
+
+  /**
+   * Sets how long the nodes that are UP must outnumber both the data shards and a shard's replicas before shards are
+   * split for them.
+   *
+   * @param splitAfterMs milliseconds, 100 to 604,800,000; 600,000 by default
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public PlacementOptions setSplitAfterMs(long splitAfterMs) {
+    return set(SPLIT_AFTER_MS, splitAfterMs);
   }
 }

@@ -70,6 +70,7 @@ class OptionRangesTest {
         arguments("downAfterMs", placement, 100, 3_600_000), arguments("replaceAfterMs", placement, 100, 604_800_000),
         arguments("maxMovesPerNode", placement, 1, 64), arguments("maxMovesPerCluster", placement, 1, 1_024),
         arguments("snapshotBytesPerSecond", placement, 0, 64 * GIB), arguments("tickMs", placement, 10, 60_000),
+        arguments("maxShards", placement, 0, 1_024), arguments("splitAfterMs", placement, 100, 604_800_000),
         arguments("timeoutMs", request, 1, 3_600_000), arguments("timeoutMs", read, 1, 3_600_000));
   }
 
