@@ -113,6 +113,11 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
     return levels;
   }
 
+  /** Returns the live clients that do not read a feature level: see {@link LiveNodes#olderClients}. */
+  List<NodeAnnouncement> olderClients(int level) {
+    return liveNodes.olderClients(level);
+  }
+
   /** Returns the ids of the live data nodes of this node's cluster, its own among them. */
   Set<NodeId> live() {
     Set<NodeId> live = new HashSet<>();

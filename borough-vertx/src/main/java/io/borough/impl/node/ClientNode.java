@@ -19,6 +19,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
@@ -211,7 +212,8 @@ public final class ClientNode extends AbstractNode {
 
     private Future<RingFollower> follow(Vertx vertx) {
       String host = options.getAdvertisedHost().isEmpty() ? options.getHost() : options.getAdvertisedHost();
-      RingNode self = new RingNode(nodeId, "", host, 0, 0, 0, -1, options.getZone(), 1, NodeState.UP);
+      RingNode self = new RingNode(nodeId, "", host, 0, 0, 0, -1, options.getZone(), 1, NodeState.UP,
+          FeatureLevel.NEWEST);
       RingFollower next = new RingFollower(client.messenger(), client.membership(), client.routes(),
           new NodeAnnouncement(client.messenger().busId(), false, self, "", options.getBase(), true));
       follower = next;

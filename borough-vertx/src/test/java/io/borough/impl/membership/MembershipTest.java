@@ -135,6 +135,23 @@ class MembershipTest {
     assertThat(a.directory.byNodeId(nodeId("n1"))).isEqualTo(a.directory.self());
   }
 
+  @Test
+  void aClientThatAnnouncesNoLevelIsOlderUntilItStopsAndADataNodeNever() {
+    Node a = node(vertxA);
+    Node old = node(vertxB);
+    Node current = node(vertxB);
+    a.directory.setSelf(a.hello("n1"));
+    old.directory.setSelf(
+        new NodeAnnouncement(old.messenger.busId(), false, old.hello("n2").node(), "", List.of(), true));
+    current.directory.setSelf(new NodeAnnouncement(current.messenger.busId(), false,
+        current.hello("n3").node().withFeatureLevel(11), "", List.of(), true));
+    await().until(() -> a.directory.all().size() == 3);
+    assertThat(a.directory.olderClients(11)).extracting(NodeAnnouncement::busId).containsExactly(old.messenger.busId());
+    nodes.remove(old);
+    close(old);
+    await().until(() -> a.directory.olderClients(11).isEmpty());
+  }
+
   /** By one of two ways an old hello may come late: a cluster's founder seemed to belong to none. */
   @Test
   void aHelloThatWasOvertakenIsNotBelieved() {
