@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Makes and lists the backups of a cluster, resumes one that was restored, finds out which code its stored state still
- * needs, and erases partitions. From {@link Borough#admin}.
+ * needs, erases partitions, and splits shards. From {@link Borough#admin}.
  *
  * <p>The target is the data nodes' option {@link io.borough.options.BackupOptions#setTo backup.to}; without it the
  * calls for backups fail with {@code INVALID_OPTION}. They need feature level 10, and fail with {@code UNSUPPORTED}
@@ -171,5 +171,20 @@ public interface Admin {
    */
   default Future<List<ErasureInfo>> erasures(String partition) {
     return Unimplemented.future(this, "erasures");
+  }
+
+  /**
+   * Splits a shard while it serves. The lower half of its arc stays, and the upper half becomes a new shard on the same
+   * nodes. Calls for the upper half wait meanwhile. A split cannot be undone.
+   *
+   * @param shard its number
+   * @return the number of the new shard, when the ring has it. These failures change nothing: {@code NOT_FOUND} for an
+   *     unknown shard; {@code INVALID_ARGUMENT} for the system shard, or beyond the bound on shards;
+   *     {@code UNSUPPORTED} below feature level 11; {@code UNAVAILABLE} beside another split, a move or a backup, while
+   *     a replica is down, or when the split was abandoned. After an {@link io.borough.error.UnknownOutcomeException}
+   *     the split may go on, and {@link Borough#ring} shows its end
+   */
+  default Future<Integer> split(int shard) {
+    return Unimplemented.future(this, "split");
   }
 }

@@ -18,6 +18,7 @@ import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.client.admin.OutboxSearch;
 import io.borough.impl.client.admin.PartitionNames;
 import io.borough.impl.client.admin.PartitionSearch;
+import io.borough.impl.client.admin.SplitClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.call.PartitionCalls;
@@ -205,7 +206,8 @@ public final class ClusterClient {
 
   /** Returns the calls for operators, with this deadline for each but a whole backup and the sweeps. */
   public Admin admin(long timeoutMs) {
-    return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps(), erasures(timeoutMs));
+    return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps(), erasures(timeoutMs),
+        new SplitClient(state, timeoutMs));
   }
 
   /** Returns the calls for erasures, with this deadline for each. */

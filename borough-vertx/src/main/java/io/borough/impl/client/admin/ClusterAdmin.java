@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Passes each call of {@link Admin} to the client that sends it. Thread: any. */
-public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureClient ofErasures) implements Admin {
+public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureClient ofErasures, SplitClient splits)
+    implements Admin {
 
   private static final long PAGE_TIMEOUT_MS = 60_000; // a long count outlasts elections
 
@@ -81,5 +82,10 @@ public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureCl
   @Override
   public Future<List<ErasureInfo>> erasures(String partition) {
     return ofErasures.list(partition);
+  }
+
+  @Override
+  public Future<Integer> split(int shard) {
+    return splits.split(shard);
   }
 }

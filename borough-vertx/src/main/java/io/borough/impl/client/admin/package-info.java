@@ -1,5 +1,6 @@
 /**
- * The calls that concern the whole cluster: backups, erasures, migrations, and the listings that visit every shard.
+ * The calls that concern the whole cluster: backups, erasures, migrations, splits, and the listings that visit every
+ * shard.
  *
  * <p>Start reading at {@code ClusterAdmin} or {@code PartitionNames}. Thread: any.
  */

@@ -30,6 +30,8 @@ public enum RetryPolicy {
   TURN,
   /** A request that an actor answers by reading: sent again as a read is, but given all the time that it may take. */
   READ_TURN,
+  /** A request with an id to the coordinator: sent again also when its outcome is unknown, but not when refused. */
+  DECISION,
   /** A call that is sent again only when the failure says that it did not begin. */
   ONCE;
 
@@ -54,6 +56,7 @@ public enum RetryPolicy {
           unknown && (this == WRITE || this == IDEMPOTENT || this == TURN);
       case NO_HANDLER -> this == TURN || this == READ_TURN; // another node has the turns, and this one may be starting
       case FORMAT_TOO_NEW -> this == READ_TURN; // a leader of an earlier build, which is about to be replaced
+      case UNAVAILABLE -> this != DECISION || unknown; // a refusal's cause is the answer
       case SESSION_EXPIRED, SCAN_EXPIRED, STREAM_RESET, STREAM_BROKEN -> false; // the caller must decide
       case TIMEOUT, CONNECTION_LOST, LEADERSHIP_LOST, READ_TIMEOUT -> this != ONCE;
       default -> failure instanceof UnavailableException;
