@@ -120,7 +120,7 @@ final class BackupCoordinator {
   }
 
   private void pollBackups(Ring ring, long nowMs) {
-    if (busy || moments.isBusy() || pause != null && !pause.hasPassed()) {
+    if (busy || moments.isBusy() || ring.split().isOpen() || pause != null && !pause.hasPassed()) {
       return;
     } else if (ring.backups().isWanted()) {
       whileBusy(() -> begin(ring));

@@ -9,6 +9,7 @@ import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.MessageHold.Position;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
@@ -27,6 +28,9 @@ import java.util.function.Function;
  * turn that sent it. And one that its sender's checkpoint has removed had taken effect by then too.
  *
  * <p>A moment's logs end with the entries of the second step, for which the same is true.
+ *
+ * <p>No attempt begins while a split is open, and a step fails if a later split has narrowed its shard. So the release
+ * also proves that each store has the whole arc that the attempt's ring gives it. An untrimmed store may have more.
  *
  * <p>Thread: the event loop.
  */
@@ -125,8 +129,17 @@ final class ClusterCut {
                 + " holds its messages");
           }
           steps.put(shard.shard(), hold.step());
+          if (isSplitSince(ring.arcOf(shard.shard()), held.reply().arc())) {
+            throw ErrorCode.UNAVAILABLE.failure("a split of shard " + shard.shard() + " has begun since the attempt");
+          }
           latest.put(shard.shard(), held.reply());
           return held.reply();
         });
+  }
+
+  /** An arc of the same ring or an older one may differ, until the shard has logged how an earlier split has ended. */
+  static boolean isSplitSince(Arc expected, Arc stored) {
+    return stored != null && stored.epoch() > expected.epoch()
+        && (stored.first() != expected.first() || stored.last() != expected.last());
   }
 }

@@ -105,7 +105,7 @@ final class MomentCoordinator {
     boolean hasBase = ring.moments().hasBase(backups);
     refuse(request -> request.expiresWithin(REPLY_MS), () -> ErrorCode.BACKUP_FAILED.failure(hasBase
         ? "the backup of the log has not ended in time, and goes on" : "the log still waits for a full backup"));
-    if (busy || !mayCut || everyMs(ring) == 0 || pause != null && !pause.hasPassed()) {
+    if (busy || !mayCut || ring.split().isOpen() || everyMs(ring) == 0 || pause != null && !pause.hasPassed()) {
       return;
     }
     long nowMs = setup.clock().wallMs();
@@ -122,13 +122,21 @@ final class MomentCoordinator {
       busy = true;
       attempts++;
       BackupCoordinator.changeRing(messenger, new BeginMoment())
-          .compose(begun -> make(begun, nowMs).recover(cause -> failed(begun, Failures.of(cause))))
+          .compose(begun -> begun.moments().hasChain()
+              ? make(begun, nowMs).recover(cause -> failed(begun, Failures.of(cause))) : awaitBackup())
           .onComplete(done -> {
             busy = false;
             pause = done.succeeded() ? null
                 : Deadline.after(messenger.ticker(), BackupSchedule.AGAIN.delayMs(attempts));
           });
     }
+  }
+
+  /** The ring has ended the chain, which makes a backup due. That is no failure. */
+  private Future<Void> awaitBackup() {
+    LOG.info("The cluster has a new shard, so the backup of the log begins anew with a full backup");
+    attempts = 0;
+    return Future.succeededFuture();
   }
 
   /** Holds no message while the target or a shard is known to be away. */
@@ -214,7 +222,9 @@ final class MomentCoordinator {
   /** Fails if the attempt is to be repeated. A log that stays damaged on the replicas is a gap too. */
   private Future<Void> failed(Ring ring, BoroughException failure) {
     String why = Failures.messageOf(failure);
-    if (!MomentAttempt.isGap(failure) && BackupSchedule.mayRepeat(failure, attempts)) {
+    boolean metSplit = router.routes().ring().split().number() > ring.split().number();
+    if (metSplit || !MomentAttempt.isGap(failure) && BackupSchedule.mayRepeat(failure, attempts)) {
+      attempts -= metSplit ? 1 : 0; // each split interrupts at most one attempt
       LOG.debug("Moment {} was interrupted, and begins again: {}", ring.lastAttempt(), why);
       return Future.failedFuture(failure);
     }

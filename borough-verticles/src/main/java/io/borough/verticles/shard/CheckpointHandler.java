@@ -74,11 +74,12 @@ final class CheckpointHandler {
       MessageHold.State state = store.hold();
       if (state.isOf(hold)) {
         MessageHold.Position at = store.heldAt();
-        inbound.reply(new MessagesHeld(state.index(), at != null && at.index() == state.index() ? at : null));
+        inbound.reply(new MessagesHeld(state.index(), at != null && at.index() == state.index() ? at : null,
+            store.arc()));
       } else if (state.admits(hold, store.timeMs())) { // so the entry was not applied
         inbound.fail(notYet(group));
       } else {
-        inbound.reply(new MessagesHeld(-1, null));
+        inbound.reply(new MessagesHeld(-1, null, store.arc()));
       }
     });
   }

@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.BackupMessages.Checkpointed;
 import io.borough.impl.node.UnusedOptions;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingShard;
@@ -104,6 +105,17 @@ class BackupDecisionsTest {
   @CsvSource({"a b c, a b d, false", "a b c, a d e, true", "a b, b c, true", "a, a b, false"})
   void aMomentIsDueBeforeTheLastReplicaWithItsEntriesMoves(String before, String now, boolean isDue) {
     assertThat(BackupSchedule.isMovingAway(rowOn(before), rowOn(now))).isEqualTo(isDue);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100, 149, 8, true", // narrowed by a split that the attempt's ring does not know
+    "100, 199, 9, false", // widened again
+    "100, 149, 5, false", // not widened yet after an earlier split
+    "0, 99, 5, false"}) // a child before its first trim
+  void onlyALaterSplitFailsACut(long first, long last, long epoch, boolean fails) {
+    assertThat(ClusterCut.isSplitSince(new Arc(100, 199, 7, List.of(), List.of()),
+        new Arc(first, last, epoch, List.of(), List.of()))).isEqualTo(fails);
   }
 
   private static RingShard rowOn(String nodes) {

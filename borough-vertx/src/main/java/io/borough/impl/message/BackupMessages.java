@@ -1,6 +1,7 @@
 package io.borough.impl.message;
 
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.ShardId;
@@ -71,8 +72,10 @@ public sealed interface BackupMessages extends RecordMessage {
    *
    * @param index of the step's entry; -1 when the hold had lapsed or was replaced
    * @param position null when the leader has opened its store since that entry
+   * @param arc of the leader's store, at that entry or later; null when the store knows none
    */
-  record MessagesHeld(long index, @Added @Nullable MessageHold.Position position) implements BackupMessages {}
+  record MessagesHeld(long index, @Added @Nullable MessageHold.Position position, @Added @Nullable Arc arc)
+      implements BackupMessages {}
 
   /**
    * Asks a node for a checkpoint of its replica, or for a part of its log; answered with {@link Checkpointed}, or with

@@ -40,26 +40,46 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
     return hasBase(backups) ? Math.max(0, nowMs - complete.timeMs()) : -1;
   }
 
-  /** Gives the next number to an attempt at a moment. */
+  /**
+   * Gives the next number to an attempt at a moment. Ends the chain if a shard was split since its last moment, because
+   * no backup has the child.
+   *
+   * @throws io.borough.error.BoroughException {@code STALE_EPOCH} while a split is open
+   */
   public static Ring begin(Ring ring) {
+    requireNoOpenSplit(ring);
     RingMoments now = ring.moments();
-    return ring.withMoments(
-        new RingMoments(ring.lastAttempt() + 1, now.first, now.ended, now.complete, now.marks, now.changes + 1));
+    long number = ring.lastAttempt() + 1;
+    return ring.withMoments(new RingMoments(number, lacksShards(ring) ? number + 1 : now.first, now.ended, now.complete,
+        now.marks, now.changes + 1));
+  }
+
+  /** A cut could not tell whether the parent still has the upper half. */
+  private static void requireNoOpenSplit(Ring ring) {
+    if (ring.split().isOpen()) {
+      throw ErrorCode.STALE_EPOCH.failure("shard " + ring.split().parent() + " is being split");
+    }
+  }
+
+  private static boolean lacksShards(Ring ring) {
+    return ring.moments().hasChain() && ring.moments().marks.size() < ring.shards().size() - 1; // but the system shard
   }
 
   /**
    * Gives a number to an attempt at a backup. A number that skips others ends the chain: the target then has attempts
-   * which this ring has forgotten, so the logs may have forgotten their entries.
+   * which this ring has forgotten, so the logs may have forgotten their entries. A split ends the chain too.
    *
-   * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when the number is taken, or no backup is wanted
+   * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when the number is taken, no backup is wanted, or a
+   *     split is open
    */
   public static Ring beginBackup(Ring ring, long number) {
+    requireNoOpenSplit(ring);
     RingMoments now = ring.moments();
     if (number <= now.begun) {
       throw ErrorCode.STALE_EPOCH.failure("the number of backup " + number + " was taken by a moment");
     }
     Ring next = ring.withBackups(ring.backups().begin(number));
-    return now.equals(NONE) || number == ring.lastAttempt() + 1 ? next
+    return now.equals(NONE) || number == ring.lastAttempt() + 1 && !lacksShards(ring) ? next
         : next.withMoments(new RingMoments(now.begun, number, now.ended, now.complete, now.marks, now.changes + 1));
   }
 

@@ -43,6 +43,21 @@ class RingMomentsTest {
   }
 
   @Test
+  void noAttemptBeginsWhileASplitIsOpenAndOnlyACommittedOneEndsTheChain() {
+    RingSplit split =
+        new RingSplit(9, ShardId.of(1), 1L << 63, ShardId.of(2), new UUID(7, 9), RingSplit.State.OPEN, "");
+    Ring open = UPLOADING.withSplit(split);
+    assertThatThrownBy(() -> RingMoments.begin(open)).hasMessageContaining("shard 1 is being split");
+    assertThatThrownBy(() -> beginBackup(open, 2)).hasMessageContaining("shard 1 is being split");
+    assertThat(RingMoments.begin(open.withSplit(split.ended("a replica is away"))).moments().hasChain()).isTrue();
+
+    Ring grown = open.withSplit(split.ended(""));
+    assertThat(RingMoments.begin(grown).moments()).returns(false, RingMoments::hasChain)
+        .returns(false, moments -> moments.ended().hasFailed());
+    assertThat(beginBackup(grown, 2).moments().first()).isEqualTo(2);
+  }
+
+  @Test
   void momentsDoNotMakeAClusterLookRestored() {
     Ring ring = complete(RingMoments.begin(UPLOADING.withEpoch(Ring.EPOCH_LEAP - 1)), 2);
     assertThat(ring.epoch()).isGreaterThan(Ring.EPOCH_LEAP);

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * <p>A <em>run</em> is the moment of a complete backup with the moments that continue it. Numbers give the order, since
  * clocks may go back. A deposed coordinator may leave a moment that no other continues; the run passes it by.
  *
- * <p>Any thread. A method that returns a route reads one manifest, and fails as {@link BackupTarget#manifest} does.
+ * <p>Any thread. Returning a route or naming a gap reads manifests, and fails as {@link BackupTarget#manifest} does.
  */
 public final class Chain {
   private static final int MAX_NAMED_SPANS = 8;
@@ -215,8 +215,16 @@ public final class Chain {
   }
 
   private String whyGap(long next) {
-    return losses().getOrDefault(next, "the cluster began it anew with moment " + moments.get(next)
+    return losses().getOrDefault(next, (followsSplit(next) ? "a shard was split, and " : "")
+        + "the cluster began it anew with moment " + moments.get(next)
         + (backups.contains(next) ? "" : ", whose backup is not complete"));
+  }
+
+  private boolean followsSplit(long number) {
+    Long lower = moments.lowerKey(number);
+    Moment before = lower == null ? null : target.log().intactMoment(moments.get(lower));
+    Moment after = target.log().intactMoment(moments.get(number));
+    return before != null && after != null && before.cuts().size() < after.cuts().size();
   }
 
   private String reach() {

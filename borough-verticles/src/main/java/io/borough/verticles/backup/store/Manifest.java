@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * <p>Format 1 is {@link SealedJson}, and every later release reads it.
  *
  * @param timeMs when the backup began
- * @param ringEpoch of the ring when it began; no arc in its stores has a higher one
+ * @param ringEpoch of the ring when it began; a shard may have logged its arc by a slightly later ring
  * @param addedBytes the size of the files that the backup before it does not have
  * @param shards without the system shard
  */
