@@ -36,8 +36,19 @@ final class NodeLoads {
     return loads;
   }
 
+  /** Counts the replicas of data shards. */
+  static NodeLoads ofDataShards(Ring ring, NodeIndex nodes) {
+    NodeLoads loads = new NodeLoads(nodes);
+    ring.shards().stream().filter(row -> !row.shard().isSystem()).forEach(row -> row.replicas().forEach(loads::add));
+    return loads;
+  }
+
   void add(int node) {
     counts[node]++;
+  }
+
+  void add(int node, int count) {
+    counts[node] += count;
   }
 
   void remove(int node) {
@@ -79,6 +90,11 @@ final class NodeLoads {
    */
   boolean isBetterMoved(int from, int to) {
     return afterAdding(to) * nodes.weight(from) < beforeRemoving(from) * nodes.weight(to);
+  }
+
+  /** Returns whether moving one item between nodes that are UP makes the sum of n²/weight greater. */
+  boolean isWorseMoved(int from, int to) {
+    return afterAdding(to) * nodes.weight(from) > beforeRemoving(from) * nodes.weight(to);
   }
 
   private long afterAdding(int node) {

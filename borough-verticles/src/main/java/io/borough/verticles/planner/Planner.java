@@ -17,7 +17,8 @@ import java.util.Set;
  * <p>First the replicas that shards lack ({@link ReplicaAdditions}), then the replicas that should be elsewhere or
  * nowhere ({@link ReplicaRemovals}). When neither is left and every node is live, replicas are evened out ({@link
  * ReplicaBalance}). A shard has one move at a time. When no move begins, leaders are evened out ({@link
- * LeaderBalance}). With an unchanging set of nodes the steps come to an end.
+ * LeaderBalance}), and last a replica is moved for a node that still leads nothing. No move begins while a split is
+ * open. With an unchanging set of nodes the steps come to an end.
  *
  * @param redundancy replicas of a shard besides the first one, when there are enough nodes
  * @param maxMovesPerNode most moves at once that add a replica to a node or remove one from it
@@ -39,12 +40,17 @@ public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluste
     PlannedMoves moves = new PlannedMoves(this, ring, nodes);
     boolean complete = ReplicaAdditions.begin(this, ring, nodes, moves);
     boolean settled = ReplicaRemovals.begin(this, ring, nodes, moves, expired) && complete;
-    if (settled && isWhole(ring, live, expired)) {
+    boolean balances = settled && isWhole(ring, live, expired);
+    if (balances) {
       ReplicaBalance.begin(ring, nodes, moves);
     }
     Map<ShardId, RingShard> changed = moves.begun();
     if (changed.isEmpty()) {
       changed = LeaderBalance.reordered(ring, nodes, replicasWanted(nodes.upCount()));
+    }
+    if (changed.isEmpty() && balances && ring.shards().stream().allMatch(row -> row.move() == null)) {
+      ReplicaBalance.beginForIdleNode(ring, nodes, moves);
+      changed = moves.begun();
     }
     return changed.isEmpty() ? Optional.empty() : Optional.of(with(ring, changed));
   }

@@ -1,19 +1,23 @@
 package io.borough.verticles.planner;
 
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Moves replicas where that improves the whole: first out of a zone that holds two of a shard while another zone holds
  * none, then from heavily to lightly loaded nodes, to zones that hold no more of the shard than the former one.
  *
- * <p>Every move makes a number strictly smaller (the replicas that share a zone, or the sum of n²/weight), so balancing
- * ends. A node stays as it is when every shard that it could be given has a tombstone there.
+ * <p>Every move makes one of three numbers smaller and none before it greater, so balancing ends: the replicas that
+ * share a zone, the sum of n²/weight, and that sum for data shards. A node stays as it is when every shard that it
+ * could be given has a tombstone there.
  */
 final class ReplicaBalance {
   private final NodeIndex nodes;
@@ -47,6 +51,34 @@ final class ReplicaBalance {
     boolean moved = true;
     while (moved && !moves.isLimitReached()) {
       moved = balance.relieve();
+    }
+  }
+
+  /**
+   * Begins one move if a node leads nothing although there are enough data shards. That happens where the system shard
+   * stands in for a data shard in the counts of replicas. So the move evens out the replicas of data shards alone, and
+   * leaves all replicas as even as they are. To be called when nothing else is planned or under way.
+   */
+  static void beginForIdleNode(Ring ring, NodeIndex nodes, PlannedMoves moves) {
+    Set<NodeId> leaders = ring.shards().stream().filter(row -> !row.shard().isSystem())
+        .map(row -> row.replicas().get(0)).collect(Collectors.toSet());
+    if (!moves.isLimitReached() && ring.shards().size() > nodes.upCount()
+        && nodes.up().anyMatch(node -> nodes.isFit(node) && !leaders.contains(nodes.id(node)))) {
+      new ReplicaBalance(ring, nodes, moves).evenOut(NodeLoads.ofDataShards(ring, nodes));
+    }
+  }
+
+  private void evenOut(NodeLoads data) {
+    int[] light = nodes.up().boxed().sorted(data::lighterFirst).mapToInt(node -> node).toArray();
+    for (int from : nodes.up().boxed().sorted(data::heavierFirst).toList()) {
+      for (int to : IntStream.of(light).takeWhile(node -> data.isBetterMoved(from, node)).toArray()) {
+        for (Movable row : held.get(from)) {
+          if (!row.row.shard().isSystem() && !loads.isWorseMoved(from, to) && mayMove(row, from, to)) {
+            move(row, from, to);
+            return;
+          }
+        }
+      }
     }
   }
 

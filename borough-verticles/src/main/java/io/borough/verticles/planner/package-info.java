@@ -1,7 +1,8 @@
 /**
- * Plans which node holds and which node leads each shard: pure functions of the ring and of the nodes that are live.
+ * Plans which node holds and which node leads each shard, as pure functions of the ring and of the nodes that are live,
+ * and when a shard is split.
  *
- * <p>No I/O, no clock, no Vert.x: two coordinators with the same ring and the same live nodes plan the same. {@code
- * NodeLoads} alone compares how loaded nodes are. Start with {@link io.borough.verticles.planner.Planner}.
+ * <p>No I/O, no clock, no Vert.x: two coordinators with the same ring and the same live nodes plan the same. Start with
+ * {@link io.borough.verticles.planner.Planner} and {@link io.borough.verticles.planner.SplitPlan}.
  */
 package io.borough.verticles.planner;

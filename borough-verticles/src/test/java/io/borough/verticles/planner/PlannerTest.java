@@ -5,6 +5,7 @@ import static io.borough.testing.Ids.nodeIdSet;
 import static io.borough.testing.Ids.nodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -19,12 +20,16 @@ import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -455,6 +460,128 @@ class PlannerTest {
     ring = ring.withShard(ring.shard(ShardId.of(3)).withReplicas(nodeIds("n2", "n3")));
     Ring next = new Planner(1, 1, 0).next(ring, ids(ring), Set.of()).orElseThrow(); // leaders alone
     assertThat(leaders(next).values()).containsOnly(1);
+  }
+
+  private static Ring splittable(int shards, int redundancy) {
+    return founded(node(1, "z1", 1).withFeatureLevel(FeatureLevel.NEWEST), shards).withRedundancy(redundancy);
+  }
+
+  /** Adds nodes up to a number, and moves and splits until neither plan has a step. */
+  private static Ring grown(Ring start, int nodes, int zones, Random random) {
+    Ring ring = start;
+    while (ring.nodes().size() < nodes) {
+      ring = ring.withNode(node(ring.nodes().size() + 1, "z" + (1 + ring.nodes().size() % zones), 1));
+    }
+    SplitPlan splits = new SplitPlan(64, 0);
+    while (true) {
+      ring = converge(new Planner(ring.redundancy(), 1, 4), ring, random);
+      splits.observe(ring, 0);
+      Optional<SplitPlan.Step> next = splits.next(ring, ids(ring), false, 0);
+      if (next.isEmpty()) {
+        return ring;
+      }
+      assertThat(next.get().waitsFor()).isEqualTo(SplitPlan.Wait.NOTHING);
+      ring = SplitRings.split(ring, next.get().shard());
+    }
+  }
+
+  /** Returns each node's share of the partitions in parts of a whole, the greatest first. */
+  private static List<Long> shares(Ring ring, int whole) {
+    return ids(ring).stream().map(node -> Math.round(whole * ring.shards().stream()
+        .filter(row -> !row.shard().isSystem() && row.replicas().get(0).equals(node))
+        .mapToDouble(row -> SplitRings.share(ring, row.shard())).sum())).sorted(Comparator.reverseOrder()).toList();
+  }
+
+  @Test
+  void everyNodeLeadsADataShardWhileAClusterGrowsFromOneNodeToTwelve() {
+    Trials.run(40, values -> {
+      int redundancy = values.between(0, 4);
+      int founded = values.between(1, 5);
+      int zones = values.between(1, 3);
+      Ring ring = splittable(founded, redundancy);
+      for (int nodes = 1; nodes <= 12; nodes++) {
+        ring = grown(ring, nodes, zones, values.random());
+        int shards = nodes > redundancy + 1 ? Math.max(nodes, founded) : founded;
+        assertThat(ring.shards()).hasSize(shards + 1);
+        assertThat(leaders(ring).values()).as("%d nodes", nodes).filteredOn(led -> led > 0)
+            .hasSize(Math.min(nodes, shards));
+      }
+    });
+  }
+
+  @Test
+  void theSharesOfAClusterOfThreeShardsAreAsEvenAsItsArcsAtEverySize() {
+    Map<Integer, List<Long>> twelfths = Map.of(4, List.of(4L, 4L, 2L, 2L), 5, List.of(4L, 2L, 2L, 2L, 2L),
+        6, Collections.nCopies(6, 2L), 12, Collections.nCopies(12, 1L));
+    Trials.run(20, values -> {
+      int zones = values.between(1, 3);
+      Ring three = grown(splittable(3, 2), 3, zones, values.random());
+      assertThat(shares(three, 12)).containsExactly(4L, 4L, 4L);
+      for (int nodes : new int[] {4, 5, 6, 12}) {
+        assertThat(shares(grown(three, nodes, zones, values.random()), 12)).isEqualTo(twelfths.get(nodes));
+      }
+    });
+  }
+
+  /** Every node holds every shard here, so the best is known: each arc, the widest first, to the smallest share. */
+  @Test
+  void leadersShareUnequalArcsAsEvenlyAsCanBe() {
+    Trials.run(60, values -> {
+      int nodes = values.between(2, 5);
+      int founded = values.between(1, 6);
+      Random random = values.random();
+      Ring ring = grown(splittable(founded, 4), nodes, 1, random);
+      for (int splits = 0; splits < 8; splits++) {
+        Ring split = SplitRings.split(ring, ShardId.of(1 + random.nextInt(founded + splits)));
+        ring = converge(new Planner(4, 1, 4), split, random);
+        int whole = founded * 256;
+        Queue<Long> best = new PriorityQueue<>(Collections.nCopies(nodes, 0L));
+        split.shards().stream().skip(1).map(row -> Math.round(whole * SplitRings.share(split, row.shard())))
+            .sorted(Comparator.reverseOrder()).forEach(arc -> best.add(best.remove() + arc));
+        assertThat(shares(ring, whole)).containsExactlyInAnyOrderElementsOf(best);
+      }
+    });
+  }
+
+  @Test
+  void plansEndWithUnequalArcsWeightsAndZones() {
+    Trials.run(60, values -> {
+      Random random = values.random();
+      Ring ring = splittable(values.between(1, 6), values.between(0, 3));
+      for (int i = 2; i <= 10; i++) {
+        ring = ring.withNode(node(i, "z" + random.nextInt(3), 1 + random.nextInt(7)));
+        for (int splits = random.nextInt(4); splits > 0; splits--) {
+          ring = SplitRings.split(ring, ShardId.of(1 + random.nextInt(ring.shards().size() - 1)));
+        }
+        ring = converge(new Planner(ring.redundancy(), 1, 4), ring, random); // fails if there is no end
+      }
+    });
+  }
+
+  /** The numbers of replicas are even, but the system shard's three nodes share two data shards. */
+  @Test
+  void theSystemShardKeepsNoNodeFromLeading() {
+    Ring ring = founded(node(1, "", 1), 6);
+    for (int i = 2; i <= 6; i++) {
+      ring = ring.withNode(node(i, "", 1));
+    }
+    ring = ring.withShards(ring.shards().stream().map(row ->
+        row.withReplicas(row.shard().number() < 3 ? nodeIds("n1", "n2", "n3") : nodeIds("n4", "n5", "n6"))).toList());
+    Ring end = converge(new Planner(2, 1, 4), ring, new Random(1));
+    assertThat(leaders(end).values()).containsOnly(1);
+    assertThat(end.shards()).filteredOn(row -> row.replicas().containsAll(nodeIds("n4", "n5", "n6")))
+        .as("one move is enough").hasSize(3);
+  }
+
+  /** The child is born on the replicas that the parent had when the split began. */
+  @Test
+  void anOpenSplitKeepsAllReplicasAndTheParentsLeaderInPlace() {
+    Planner planner = new Planner(2, 1, 4);
+    Ring open = SplitRings.begun(grown(splittable(3, 2), 3, 1, new Random(1)), SHARD).withNode(node(4, "z1", 1));
+    assertThat(planner.next(open, ids(open), Set.of())).isEmpty();
+    assertThat(planner.next(open, ids(open), Set.of(), Set.of(), Set.of(open.shard(SHARD).replicas().get(0))))
+        .isEmpty();
+    assertThat(planner.next(open.withSplit(open.split().ended("no")), ids(open), Set.of())).isPresent();
   }
 
   @Test

@@ -1,0 +1,174 @@
+package io.borough.verticles.planner;
+
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
+import io.borough.info.NodeState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when a shard is split because a node would otherwise lead nothing, and what such a split waits for.
+ *
+ * <p>A split is wanted while the nodes that are UP outnumber both the data shards and the replicas that a shard should
+ * have. It is due when that many nodes have been UP for {@code splitAfterMs}. So nodes that came together get their
+ * shards after one wait, and a node that replaces another one gets none.
+ *
+ * <p>Remembers only what it was shown, with the times that it was given. Not thread-safe. Bound: the ring's nodes.
+ */
+public final class SplitPlan {
+  /** 10 s, doubled by each further abandoned split: every attempt ends the shard's actors. */
+  private static final long FIRST_PAUSE_MS = 10_000;
+  private static final long LONGEST_PAUSE_MS = TimeUnit.HOURS.toMillis(1);
+  private static final long WARNING_MS = TimeUnit.MINUTES.toMillis(15);
+
+  /** What a split waits for; the first that applies counts. Clients get the names. */
+  public enum Wait {
+    /** The split is open, and waits for nothing but its end. */
+    END,
+    MAX_SHARDS, FEATURE_LEVEL, OLDER_CLIENT, TIME, PAUSE, NODE, MOVE, BACKUP,
+    /** The split may begin. */
+    NOTHING
+  }
+
+  /**
+   * The split that is open, or else the next one that is wanted.
+   *
+   * @param message a sentence for an operator
+   */
+  public record Step(ShardId shard, Wait waitsFor, String message) {}
+
+  private final int maxShards;
+  private final long splitAfterMs;
+  private final List<Long> upSince = new ArrayList<>(); // at index i: since when more than i nodes are UP
+  private RingSplit last; // null before the first ring
+  private int abandonedInARow;
+  private long abandonedNanos;
+
+  /**
+   * Creates a plan that has seen no ring.
+   *
+   * @param maxShards no split is begun from this number of data shards on
+   */
+  public SplitPlan(int maxShards, long splitAfterMs) {
+    this.maxShards = maxShards;
+    this.splitAfterMs = splitAfterMs;
+  }
+
+  /**
+   * Notes the present ring. To be called before the other methods get that ring.
+   *
+   * @return whether a split has ended since the last call
+   */
+  public boolean observe(Ring ring, long nowNanos) {
+    int up = upCount(ring);
+    upSince.subList(Math.min(up, upSince.size()), upSince.size()).clear();
+    while (upSince.size() < up) {
+      upSince.add(nowNanos);
+    }
+    boolean ended = last != null && !last.equals(ring.split()) && !ring.split().isOpen();
+    last = ring.split();
+    if (ended) {
+      abandonedInARow = isAbandoned(last) ? abandonedInARow + 1 : 0;
+      abandonedNanos = nowNanos;
+    }
+    return ended;
+  }
+
+  /**
+   * Returns the split that is open or wanted, or nothing.
+   *
+   * @param live ids of the nodes that are reachable now
+   * @param olderClients whether a client is live that cannot follow a split
+   */
+  public Optional<Step> next(Ring ring, Set<NodeId> live, boolean olderClients, long nowNanos) {
+    RingSplit split = ring.split();
+    if (split.isOpen()) {
+      return Optional.of(new Step(split.parent(), Wait.END,
+          "Shard " + split.parent() + " is being split, and its upper half becomes shard " + split.child() + "."));
+    }
+    return isWanted(ring) ? Optional.of(wanted(ring, live, olderClients, nowNanos)) : Optional.empty();
+  }
+
+  /** Returns whether the last split was abandoned, and either that was lately or another one is to follow. */
+  public boolean warnsOfAbandoned(Ring ring, long nowNanos) {
+    return isAbandoned(ring.split()) && (isWanted(ring) && shardCount(ring) < maxShards
+        || abandonedInARow > 0 && msSince(abandonedNanos, nowNanos) < WARNING_MS);
+  }
+
+  private Step wanted(Ring ring, Set<NodeId> live, boolean olderClients, long nowNanos) {
+    ShardId shard = new ArcSizes(ring).widest();
+    String waits = "The split of shard " + shard + " for " + upCount(ring) + " nodes waits ";
+    long dueInMs = splitAfterMs - msSince(upSince.get(nodesWithoutSplit(ring)), nowNanos);
+    long pauseLeftMs = abandonedInARow == 0 ? 0 : pauseMs() - msSince(abandonedNanos, nowNanos);
+    Optional<NodeId> absent = ring.nodes().stream().filter(node -> isMissed(ring, node, live)).map(RingNode::nodeId)
+        .findFirst();
+    if (shardCount(ring) >= maxShards) {
+      return new Step(shard, Wait.MAX_SHARDS, waits + "for a higher placement.maxShards than " + maxShards + ".");
+    } else if (!Feature.SPLITS.isAvailable(ring.featureLevel())) {
+      return new Step(shard, Wait.FEATURE_LEVEL,
+          waits + "for feature level " + Feature.SPLITS.level() + ": upgrade Borough on all nodes.");
+    } else if (olderClients) {
+      return new Step(shard, Wait.OLDER_CLIENT, waits + "until no client runs an older version of Borough.");
+    } else if (dueInMs > 0) {
+      return new Step(shard, Wait.TIME,
+          waits + seconds(dueInMs) + " more, in case a node is only being replaced (placement.splitAfterMs).");
+    } else if (pauseLeftMs > 0) {
+      return new Step(shard, Wait.PAUSE,
+          waits + seconds(pauseLeftMs) + " more, because the last split was abandoned: " + last.failure());
+    } else if (absent.isPresent()) {
+      return new Step(shard, Wait.NODE, waits + "until node " + absent.get() + " is UP or holds no replica.");
+    } else if (ring.shards().stream().anyMatch(row -> row.move() != null)) {
+      return new Step(shard, Wait.MOVE, waits + "for the moves of replicas.");
+    } else if (ring.backups().isWanted()) {
+      return new Step(shard, Wait.BACKUP, waits + "for the end of a backup.");
+    }
+    return new Step(shard, Wait.NOTHING, "Shard " + shard + " is split next, since " + upCount(ring)
+        + " nodes outnumber the data shards.");
+  }
+
+  /** A dead node whose replicas were rebuilt elsewhere may stay in the ring for ever, and is not waited for. */
+  private static boolean isMissed(Ring ring, RingNode node, Set<NodeId> live) {
+    return node.state() == NodeState.UP ? !live.contains(node.nodeId())
+        : ring.shards().stream().anyMatch(row -> row.concerns(node.nodeId()));
+  }
+
+  private long pauseMs() {
+    return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(abandonedInARow - 1, 20));
+  }
+
+  private static boolean isWanted(Ring ring) {
+    return upCount(ring) > nodesWithoutSplit(ring);
+  }
+
+  /** Returns the most nodes for which nothing is split. */
+  private static int nodesWithoutSplit(Ring ring) {
+    return Math.max(shardCount(ring), ring.redundancy() + 1);
+  }
+
+  private static int shardCount(Ring ring) {
+    return ring.shards().size() - 1;
+  }
+
+  private static int upCount(Ring ring) {
+    return (int) ring.nodes().stream().filter(node -> node.state() == NodeState.UP).count();
+  }
+
+  private static boolean isAbandoned(RingSplit split) {
+    return split.state() == RingSplit.State.ABANDONED && !split.equals(RingSplit.NONE);
+  }
+
+  private static long msSince(long thenNanos, long nowNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(nowNanos - thenNanos);
+  }
+
+  private static String seconds(long ms) {
+    return (ms + 999) / 1_000 + " s";
+  }
+}
