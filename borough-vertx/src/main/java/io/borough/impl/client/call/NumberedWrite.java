@@ -3,8 +3,6 @@ package io.borough.impl.client.call;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.routing.ClientSessions;
@@ -19,7 +17,6 @@ import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
 
 /**
@@ -30,7 +27,6 @@ import java.util.List;
 public final class NumberedWrite {
   private static final long REGISTRATION_MS = 5_000; // the next write registers again
   private static final int MAX_SESSIONS = 3; // a write fails after three sessions were evicted in a row
-  private static final long NEWER_RING_MS = 50; // by then this node has the ring of the node that refused a partition
 
   private final ClientState node;
   private final String partition;
@@ -62,10 +58,7 @@ public final class NumberedWrite {
     return revision;
   }
 
-  /**
-   * Registers a new session when the shard evicted this node's. A shard that does not hold the partition never applies
-   * the write, so that it is a new one for the right shard.
-   */
+  /** Registers a new session when the shard evicted this node's. */
   private Future<Long> send(int session) {
     ClientSessions.Write write;
     RequestRouter router;
@@ -76,8 +69,7 @@ public final class NumberedWrite {
       return node.failed(e);
     }
     long remainingMs = Math.max(1, deadline.remainingMs());
-    return router.<WriteReply>call(partition, (shard, busId) -> attempt(write, shard), RetryPolicy.WRITE, null,
-        remainingMs)
+    return router.<WriteReply>write(partition, write, (shard, busId) -> attempt(write, shard), remainingMs)
         .map(answer -> answer.reply().revision())
         .onComplete(done -> write.end())
         .recover(cause -> {
@@ -86,10 +78,7 @@ public final class NumberedWrite {
             // A leader that knows no feature levels takes a newer kind of change for a malformed one.
             Feature.requireForWrite(CommandView.checked(command).level(), FeatureLevel.BASE);
           }
-          if (code == ErrorCode.PARTITION_MOVED && deadline.remainingMs() > NEWER_RING_MS) {
-            return newerRing().compose(waited -> // a late timer may have left no time for an answer
-                deadline.remainingMs() > NEWER_RING_MS ? send(session) : Future.failedFuture(cause));
-          } else if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
+          if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
             return Future.failedFuture(cause);
           }
           write.forgetSession();
@@ -101,12 +90,6 @@ public final class NumberedWrite {
     WriteRequest attempt = write.attempt(shard);
     lastId = attempt.id();
     return attempt;
-  }
-
-  private Future<Void> newerRing() {
-    Promise<Void> waited = CallerContext.promise(node.parts().vertx());
-    Contexts.setTimer(CallerContext.ofNode(node.parts().vertx()), NEWER_RING_MS, timer -> waited.complete());
-    return waited.future();
   }
 
   /** Registers this node's session with the shard; may be repeated. */

@@ -46,7 +46,8 @@ public final class ClientSessions {
   }
 
   /**
-   * One write with its attempts. It has a number of its shard's session from its first attempt until {@link #end}.
+   * One write with its attempts. It has a number of one shard's session from its first attempt until {@link #end} or
+   * {@link #beginAnew}. Only that shard's log knows the outcome, even when the partition has come to another shard.
    *
    * <p>Thread: one after the other.
    */
@@ -54,7 +55,7 @@ public final class ClientSessions {
     private final byte[] command;
     private final BiFunction<ShardId, WriteId, Future<?>> registration;
     private ShardSession session; // null before the write has its number
-    private ShardId shard;
+    private volatile ShardId shard; // of that session
     private long sequence;
 
     private Write(byte[] command, BiFunction<ShardId, WriteId, Future<?>> registration) {
@@ -66,8 +67,7 @@ public final class ClientSessions {
      * Returns the message of the next attempt.
      *
      * @throws PendingException when the shard does not know the session yet
-     * @throws BoroughException when the shard has refused the session, or when the partition was in another shard at
-     *     the first attempt
+     * @throws BoroughException when the shard has refused the session, or when the write has a number of another shard
      */
     public WriteRequest attempt(ShardId to) {
       if (session == null) {
@@ -78,6 +78,18 @@ public final class ClientSessions {
       synchronized (ClientSessions.this) {
         return new WriteRequest(to, new WriteId(session.id, sequence, session.open.first()), command);
       }
+    }
+
+    /** Returns the shard that must get the next attempt, or null when any may. Any thread. */
+    ShardId shard() {
+      return shard;
+    }
+
+    /** Gives up the number, because the shard's log has refused it for ever. The next attempt gets another one. */
+    void beginAnew() {
+      end();
+      session = null;
+      shard = null;
     }
 
     /** Marks the write as ended: it is not sent again. */

@@ -84,17 +84,29 @@ public final class RequestRouter {
    */
   public <R extends WireMessage> Future<RoutedReply<R>> call(String partition,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
-    return send(partition, PartitionHash.of(partition), request, kind, fence, timeoutMs);
+    return send(partition, PartitionHash.of(partition), request, kind, fence, null, timeoutMs);
+  }
+
+  /**
+   * Sends a write with an id, otherwise as {@link #call} does. The write stays with the shard that has numbered it
+   * until that shard's log refuses the partition, and is then a new one for the shard that the ring names.
+   *
+   * @param request returns {@link ClientSessions.Write#attempt}
+   */
+  public <R extends WireMessage> Future<RoutedReply<R>> write(String partition, ClientSessions.Write write,
+      BiFunction<ShardId, BusId, WireMessage> request, long timeoutMs) {
+    return send(partition, PartitionHash.of(partition), request, RetryPolicy.WRITE, null, write, timeoutMs);
   }
 
   private <R extends WireMessage> Future<RoutedReply<R>> send(String partition, long point,
-      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
+      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, ClientSessions.Write write,
+      long timeoutMs) {
     Context context = CallerContext.of(vertx);
     if (waiting.size() >= maxWaiting) {
       return Contexts.failed(context,
           ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
     }
-    RoutedCall<R> call = new RoutedCall<>(shared, context, partition, point, request, kind, fence, timeoutMs);
+    RoutedCall<R> call = new RoutedCall<>(shared, context, partition, point, request, kind, fence, write, timeoutMs);
     if (fence == null && kind.mayRedirect()) {
       asking.add(call); // until it completes
       checkLater();
@@ -110,12 +122,12 @@ public final class RequestRouter {
    */
   public <R extends WireMessage> Future<RoutedReply<R>> callAt(
       long point, BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs) {
-    return send("", point, request, kind, null, timeoutMs);
+    return send("", point, request, kind, null, null, timeoutMs);
   }
 
   /** Sends a message to the leader of the system shard, otherwise as {@link #call} does. */
   public <R extends WireMessage> Future<R> callCoordinator(WireMessage request, RetryPolicy kind, long timeoutMs) {
-    return this.<R>send(null, 0, (shard, busId) -> request, kind, null, timeoutMs).map(RoutedReply::reply);
+    return this.<R>send(null, 0, (shard, busId) -> request, kind, null, null, timeoutMs).map(RoutedReply::reply);
   }
 
   /**

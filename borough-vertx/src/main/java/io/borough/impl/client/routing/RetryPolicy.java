@@ -113,7 +113,7 @@ public enum RetryPolicy {
    */
   boolean settles(BoroughException failure) {
     ErrorCode code = failure.code();
-    return this == WRITE && (code == ErrorCode.REVISION_MISMATCH || code == ErrorCode.PARTITION_MOVED)
+    return this == WRITE && code == ErrorCode.REVISION_MISMATCH
         || this == TURN && failure instanceof RejectedException && code != ErrorCode.UNSUPPORTED
             && code != ErrorCode.FORMAT_TOO_NEW
             && code != ErrorCode.NO_HANDLER

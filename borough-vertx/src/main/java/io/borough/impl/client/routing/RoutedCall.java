@@ -30,6 +30,9 @@ import java.util.random.RandomGenerator;
  * <p>Thread: the caller's context, except where a method says otherwise.
  */
 final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
+  /** A refused write is not sent anew with less time, because its outcome would become unknown. */
+  private static final long LEAST_ANEW_MS = 50;
+
   private final Shared shared;
   private final Context context;
   private final String partition; // null for a call to the system shard
@@ -37,11 +40,14 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final BiFunction<ShardId, BusId, WireMessage> request;
   private final RetryPolicy kind;
   private final LeaderHint fence;
+  private final ClientSessions.Write write; // null unless the call is a write with an id
   private final long deadlineNanos;
   private final Promise<RoutedReply<R>> promise;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
   private int attempts;
+  private int movedCount; // of refusals with PARTITION_MOVED while this node had the ring of movedEpoch
+  private long movedEpoch;
   private volatile boolean onlyTurns = true; // every node that was asked answers the partition's requests by turns
   private volatile BoroughException last;
   private BoroughException unknown; // the failure of the first attempt with an unknown outcome
@@ -58,7 +64,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private record Asked(int number, ShardId shard, BusId busId, long nanos) {}
 
   RoutedCall(Shared shared, Context context, String partition, long point,
-      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
+      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, ClientSessions.Write write,
+      long timeoutMs) {
     this.shared = shared;
     this.context = context;
     this.partition = partition;
@@ -66,6 +73,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.request = request;
     this.kind = kind;
     this.fence = fence;
+    this.write = write;
     this.deadlineNanos = shared.messenger().ticker().nanos() + timeoutMs * 1_000_000;
     this.promise = Contexts.promise(context);
   }
@@ -80,7 +88,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       return; // an earlier attempt got its reply while this one waited
     }
     long remainingMs = remainingMs();
-    if (remainingMs <= 0) {
+    if (remainingMs <= (write != null && last != null && isMoved(last) ? LEAST_ANEW_MS : 0)) {
       end(kind.atDeadline(last));
       return;
     }
@@ -130,10 +138,13 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
             promise.tryComplete(new RoutedReply<>(busId, answer.result())); // whichever attempt it answers
             if (kind != RetryPolicy.LOCAL_READ) { // which says nothing of the leader
               shared.waiting().succeeded(shard.shard());
+              if (movedCount > 0) { // a shard serves the moved partitions only some time after the ring has changed
+                shared.waiting().succeeded(ShardId.SYSTEM);
+              }
             }
           } else {
             BoroughException failure = Failures.of(answer.cause());
-            if (failure.code() == ErrorCode.PARTITION_MOVED) {
+            if (isMoved(failure)) {
               shared.rings().ask(busId);
             }
             failed(number, shard.shard(), failure);
@@ -141,8 +152,16 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
         });
   }
 
+  /** Returns the shard of the next attempt. A term and a write's id count in one shard alone. Thread: any. */
   private RingShard shardIn(Ring ring) {
-    return partition == null ? ring.shard(ShardId.SYSTEM) : ring.shardAt(point);
+    ShardId only = partition == null ? ShardId.SYSTEM
+        : fence != null ? fence.shard() : write != null ? write.shard() : null;
+    RingShard row = only == null ? null : ring.shard(only);
+    return row != null ? row : ring.shardAt(point);
+  }
+
+  private static boolean isMoved(BoroughException failure) {
+    return failure.code() == ErrorCode.PARTITION_MOVED;
   }
 
   /** Forgets that the call waits for another attempt; returns false when it does not wait. */
@@ -161,9 +180,23 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     if (kind.settles(failure) && (kind != RetryPolicy.TURN || number == attempts)) {
       stopWaiting();
       end(failure); // settles the call for all attempts
+    } else if (number == attempts && isMoved(failure)) {
+      retryMoved(failure);
     } else if (number == attempts) {
-      retry(failure.code() == ErrorCode.PARTITION_MOVED ? ShardId.SYSTEM : shard, failure);
+      retry(shard, failure);
     }
+  }
+
+  /** Waits for a newer ring, or for the end of a split. The waits begin short again with each ring. */
+  private void retryMoved(BoroughException failure) {
+    if (write != null) { // the log keeps this refusal with the id, so no attempt has taken effect, and none will
+      write.beginAnew();
+      unknown = null;
+    }
+    long epoch = shared.routes().ring().epoch();
+    movedCount = epoch == movedEpoch ? movedCount + 1 : 1;
+    movedEpoch = epoch;
+    retry(ShardId.SYSTEM, failure);
   }
 
   /**
@@ -229,7 +262,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     last = last != null && failure.code() == ErrorCode.TIMEOUT ? last : failure; // a time-out keeps the earlier cause
     int others = waitsForActors() ? shared.waiting().forActors() : shared.waiting().size(shard);
     RandomGenerator random = shared.messenger().ticker().environment().random();
-    long waitMs = Math.min(RetryPolicy.waitMs(attempts, failure.code(), others, random), remainingMs());
+    int failures = isMoved(failure) ? movedCount : attempts;
+    long waitMs = Math.min(RetryPolicy.waitMs(failures, failure.code(), others, random), remainingMs());
     if (waitMs <= 0 || waitsForActors() && !shared.retries().mayWaitForActors()) {
       end(kind.atDeadline(last));
       return;

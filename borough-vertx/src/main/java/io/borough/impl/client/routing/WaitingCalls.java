@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * <p>Calls that wait for the actors of their partition say nothing of the shard. They are counted by themselves, so
  * that they neither lengthen the waits of other calls nor take all their capacity.
  *
- * <p>Calls that wait for a newer ring are those of the system shard, which holds it. Thread: any.
+ * <p>Calls that wait for a newer ring or for the end of a split count for the system shard, which holds the ring.
+ * Thread: any.
  */
 final class WaitingCalls {
   /** 250 ms: a shard that fails every other call does not have all of them sent after each success. */
