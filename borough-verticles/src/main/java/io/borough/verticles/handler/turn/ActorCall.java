@@ -341,7 +341,7 @@ final class ActorCall {
     } else if (cause instanceof CallDeadlines.Passed) {
       return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
     }
-    if (DeadlockDetector.isWithdrawal(cause)) { // no bug of the actor's: its caller may send the request again
+    if (DeadlockDetector.isWithdrawal(cause) || ReadView.isMoved(cause)) { // no bug of the actor's: it may be repeated
       LOG.debug("a turn of partition {} failed: {}", request.message().partition(), cause.getMessage());
       return (BoroughException) cause;
     }

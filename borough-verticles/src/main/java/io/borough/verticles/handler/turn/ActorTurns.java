@@ -142,7 +142,7 @@ final class ActorTurns {
   private Future<?> begun(TurnRequest request) {
     LeaderHint leader = request.leader();
     if (chain != null) {
-      if (chain.leader().term() == leader.term() && hasActor()) {
+      if (chain.leader().equals(leader) && hasActor()) {
         return Future.succeededFuture();
       }
       endChain();
@@ -257,7 +257,7 @@ final class ActorTurns {
 
   /** Notes that an activation has failed, and returns the failure for the caller. */
   private Throwable notActivated(ActorCall call, TurnChain begun, Throwable failure) {
-    if (failure instanceof HandlerException || DeadlockDetector.isWithdrawal(failure)) {
+    if (failure instanceof HandlerException || DeadlockDetector.isWithdrawal(failure) || ReadView.isMoved(failure)) {
       return failure;
     }
     TurnRequest request = call.request();

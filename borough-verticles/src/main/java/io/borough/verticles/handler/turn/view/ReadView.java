@@ -357,7 +357,22 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   }
 
   final Future<Buffer> readApplied(Buffer key) {
-    return partition.readOwnReplica(leader.shard(), List.of(key), READ_MS).map(reply -> reply.found().get(0).value());
+    return whileHeld(partition.readOwnReplica(leader.shard(), List.of(key), READ_MS))
+        .map(reply -> reply.found().get(0).value());
+  }
+
+  /** Returns whether a read has failed because the partition has left its shard. */
+  public static boolean isMoved(Throwable cause) {
+    return cause instanceof BoroughException known && known.code() == ErrorCode.PARTITION_MOVED;
+  }
+
+  /** Fails the call when a split takes the partition away, whatever the actor makes of that: it runs again. */
+  private <T> Future<T> whileHeld(Future<T> read) {
+    return read.andThen(done -> {
+      if (isMoved(done.cause())) {
+        operations.fail(done.cause());
+      }
+    });
   }
 
   /** Returns a read of the replica, which fails if the actor must not see the entries of these revisions. */
@@ -412,7 +427,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     }
     long writesBefore = values.writes();
     List<Buffer> asked = keys.stream().map(Buffer::copy).toList(); // the actor may change its own buffers
-    Future<ReadReply> read = partition.readOwnReplica(leader.shard(), asked, READ_MS);
+    Future<ReadReply> read = whileHeld(partition.readOwnReplica(leader.shard(), asked, READ_MS));
     return screened(read, reply -> reply.found().stream().mapToLong(ReadResult::revision)).map(reply -> {
       values.fill(asked, reply.found(), writesBefore);
       return reply.found().stream().map(ReadResult::value).toList();
@@ -466,7 +481,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   }
 
   private Future<ScanPage> screenedPage(Future<ScanPage> read) {
-    Future<ScanPage> page = screened(read, found -> found.entries().stream().mapToLong(ScanEntry::revision));
+    Future<ScanPage> page =
+        screened(whileHeld(read), found -> found.entries().stream().mapToLong(ScanEntry::revision));
     return page.transform(done -> hasEnded() ? Future.failedFuture(isOver()) : page);
   }
 
