@@ -7,6 +7,7 @@ import io.borough.impl.message.OutboxMessages.QueueCursor;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.OutboxMessages.ReceiverCursors;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import java.util.ArrayDeque;
@@ -94,15 +95,17 @@ final class ActiveQueues {
   /** A partition with its queues. */
   static final class Receiver {
     private final String name;
-    private final Destination destination;
+    private final long point;
     private final Map<String, Queue> queues = new HashMap<>();
     private final Set<Queue> unread = new LinkedHashSet<>(); // that may have further messages, in the order of service
     private List<Queue> open = List.of(); // that are being read or delivered
+    private Destination destination;
     private State state = State.IDLE;
     private int pauses; // in a row
 
     private Receiver(String name, Destination destination) {
       this.name = name;
+      this.point = PartitionHash.of(name);
       this.destination = destination;
     }
 
@@ -171,12 +174,11 @@ final class ActiveQueues {
     Receiver receiver = receivers.get(name.receiver());
     Queue queue = receiver == null ? null : receiver.queues.get(name.sender());
     if (queue == null) {
-      Ring now = ring.get();
-      if (now == null) {
+      if (ring.get() == null) {
         return false;
       }
       Destination destination = receiver != null ? receiver.destination
-          : destinations.computeIfAbsent(now.shardOf(name.receiver()).shard(), shard -> new Destination());
+          : destinationAt(PartitionHash.of(name.receiver()));
       if (destination.queues >= ALL_QUEUES / dataShards()
           || receiver != null && receiver.queues.size() >= RECEIVER_QUEUES) {
         return false;
@@ -191,12 +193,19 @@ final class ActiveQueues {
     return true;
   }
 
+  private Destination destinationAt(long point) {
+    return destinations.computeIfAbsent(ring.get().shardAt(point).shard(), shard -> new Destination());
+  }
+
   private int dataShards() {
     return Math.max(1, ring.get().shards().size() - 1);
   }
 
   private void schedule(Receiver receiver) {
     if (receiver.state == State.IDLE && !receiver.unread.isEmpty()) {
+      receiver.destination.queues -= receiver.queues.size();
+      receiver.destination = destinationAt(receiver.point); // another one after a split
+      receiver.destination.queues += receiver.queues.size();
       receiver.state = State.READY;
       receiver.destination.ready.add(receiver);
     }
