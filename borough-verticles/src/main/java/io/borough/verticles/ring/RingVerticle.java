@@ -10,6 +10,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
@@ -296,7 +297,7 @@ public final class RingVerticle extends VerticleBase {
     }
     int shards = node.options().getShards();
     int founded = ring.shards().size() - 1; // without the system shard
-    if (shards != founded) {
+    if (shards != founded && ring.split().equals(RingSplit.NONE)) {
       LOG.atLevel(shards == BoroughOptions.DEFAULT_SHARDS ? Level.INFO : Level.WARN) // perhaps nobody has set it
           .log("shards: this node was started with {}, but the cluster was founded with {}, which it keeps", shards,
               founded);

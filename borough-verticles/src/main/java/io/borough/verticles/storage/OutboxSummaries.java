@@ -67,17 +67,18 @@ final class OutboxSummaries {
     }
   }
 
-  /** Returns the ages of the next queues of any partitions. */
+  /** Returns the ages of the next queues of the shard's partitions. */
   static QueueAges ages(RocksStore store, QueueAgesRequest request) {
     QueueName after = request.after();
-    byte[] first = after == null ? KeySpace.QUEUE.prefix()
+    Arc arc = store.arc();
+    byte[] first = after == null ? startOf(KeySpace.QUEUE, arc)
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
     return store.onCurrent(current -> current.use("read the ages of messages", db -> {
       Ages ages = new Ages(request.nowMs());
-      List<String> withLetters = after == null ? withDeadLetters(db) : List.of();
+      List<String> withLetters = after == null ? withDeadLetters(db, arc) : List.of();
       try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
         RocksIterator queues = range.first();
-        for (int read = 1; queues.isValid(); read++, queues.next()) {
+        for (int read = 1; queues.isValid() && !KeyLayout.isBehind(arc, queues.key()); read++, queues.next()) {
           ages.add(db, queues.key(), Queue.of(queues.value()));
           if (read >= request.limit()) {
             return new QueueAges(ages.stuck, ages.oldestMs, OutboxLayout.queueName(queues.key()),
@@ -90,12 +91,17 @@ final class OutboxSummaries {
     }));
   }
 
+  /** Returns the key before an arc's records. A store has others too until a split has ended. */
+  private static byte[] startOf(KeySpace space, Arc arc) {
+    return arc == null ? space.prefix() : space.key(KeyLayout.from(arc.first()));
+  }
+
   /** Returns the first few partitions that have dead letters, with one seek for each. */
-  private static List<String> withDeadLetters(RocksDB db) throws RocksDBException {
+  private static List<String> withDeadLetters(RocksDB db, Arc arc) throws RocksDBException {
     List<String> names = new ArrayList<>();
-    try (RangeIterator range = RangeIterator.toEndOfSpace(db, DEAD_LETTER.prefix())) {
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, startOf(DEAD_LETTER, arc))) {
       RocksIterator letters = range.first();
-      while (letters.isValid() && names.size() < Affected.MAX_NAMED) {
+      while (letters.isValid() && !KeyLayout.isBehind(arc, letters.key()) && names.size() < Affected.MAX_NAMED) {
         String partition = KeyLayout.partition(letters.key());
         names.add(partition);
         letters.seek(KeyLayout.afterAll(DEAD_LETTER.key(KeyLayout.prefix(partition))));
@@ -107,10 +113,9 @@ final class OutboxSummaries {
 
   /** Returns the next outboxes; perhaps none, although there are more. */
   static OutboxesPage list(RocksStore store, OutboxesRequest request, Ticker ticker) {
-    Arc arc = PartitionQueries.arcWith(store, request.shard(), request.point());
     long untilNanos = ticker.nanos() + MAX_NANOS;
-    return store.onCurrent(current -> current.use("list outboxes",
-        db -> list(db, arc, request, () -> ticker.nanos() - untilNanos >= 0)));
+    return PartitionQueries.withinArc(store, request.shard(), request.point(), arc -> store.onCurrent(current ->
+        current.use("list outboxes", db -> list(db, arc, request, () -> ticker.nanos() - untilNanos >= 0))));
   }
 
   private static OutboxesPage list(RocksDB db, Arc arc, OutboxesRequest request, BooleanSupplier isLate)
@@ -122,7 +127,7 @@ final class OutboxSummaries {
     try (PartitionWalk partitions = new PartitionWalk(db, spaces, request.point(), request.after())) {
       do {
         byte[] next = partitions.next();
-        if (next == null) {
+        if (next == null || KeyLayout.isBehind(arc, next)) {
           return new OutboxesPage(request.shard(), found, null, end);
         }
         last = KeyLayout.partition(next);

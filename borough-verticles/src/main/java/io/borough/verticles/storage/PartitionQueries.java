@@ -12,7 +12,9 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -32,8 +34,8 @@ final class PartitionQueries {
 
   /** Returns the next names, at least one that was examined, and as many as can be found by a time. */
   static PartitionsPage list(RocksStore store, PartitionsRequest request, long untilNanos, Ticker ticker) {
-    Arc arc = arcWith(store, request.shard(), request.point());
-    return store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos, ticker)));
+    return withinArc(store, request.shard(), request.point(), arc ->
+        store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos, ticker))));
   }
 
   private static PartitionsPage list(RocksDB db, Arc arc, PartitionsRequest request, long untilNanos, Ticker ticker)
@@ -45,7 +47,7 @@ final class PartitionQueries {
       for (int looked = 0; looked < MAX_LOOKED_AT && names.size() < request.limit()
           && (looked == 0 || ticker.nanos() - untilNanos < 0); looked++) {
         byte[] next = partitions.next();
-        if (next == null) {
+        if (next == null || KeyLayout.isBehind(arc, next)) {
           return new PartitionsPage(request.shard(), names, null, end);
         }
         last = KeyLayout.partition(next);
@@ -57,12 +59,19 @@ final class PartitionQueries {
     return new PartitionsPage(request.shard(), names, last, end);
   }
 
-  /** Returns a store's arc, or null while it has none. Throws {@code PARTITION_MOVED} for a hash outside it. */
-  static Arc arcWith(RocksStore store, ShardId shard, long point) {
+  /**
+   * Reads a page of the store's arc, which is null while the store has none. Throws {@code PARTITION_MOVED} for a hash
+   * outside the arc, and when the arc has changed during the read, since a split may have removed records of the page.
+   */
+  static <T> T withinArc(RocksStore store, ShardId shard, long point, Function<Arc, T> reading) {
     Arc arc = store.arc();
     if (arc != null && (Long.compareUnsigned(point, arc.first()) < 0 || Long.compareUnsigned(point, arc.last()) > 0)) {
       throw ErrorCode.PARTITION_MOVED.failure("these partitions do not belong to shard " + shard);
     }
-    return arc;
+    T page = reading.apply(arc);
+    if (!Objects.equals(arc, store.arc())) {
+      throw ErrorCode.PARTITION_MOVED.failure("the arc of shard " + shard + " has just changed");
+    }
+    return page;
   }
 }

@@ -59,9 +59,8 @@ final class PendingQuery {
     if (from != null && (from.length() == 0 || SPACES.stream().noneMatch(space -> space.id() == from.getByte(0)))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("no page of pending work begins at this key");
     }
-    Arc arc = PartitionQueries.arcWith(store, request.shard(), request.point());
-    return store.onCurrent(
-        current -> current.use("count pending work", db -> new PendingQuery(request, arc, ticker).read(db)));
+    return PartitionQueries.withinArc(store, request.shard(), request.point(), arc -> store.onCurrent(
+        current -> current.use("count pending work", db -> new PendingQuery(request, arc, ticker).read(db))));
   }
 
   private PendingPage read(RocksDB db) throws RocksDBException {
@@ -71,7 +70,9 @@ final class PendingQuery {
         RocksIterator records = range.first();
         for (; records.isValid(); records.next()) {
           byte[] key = records.key();
-          if (arc == null || KeyLayout.isWithin(arc, key)) {
+          if (KeyLayout.isBehind(arc, key)) {
+            break;
+          } else if (arc == null || KeyLayout.isWithin(arc, key)) {
             addRecord(space, key, records.value());
           }
           if (counts.size() >= PAGE_GROUPS || pageEnd.hasPassed()) {

@@ -312,8 +312,12 @@ final class StoreQueries {
   }
 
   void size(Inbound<SizeRequest> inbound) {
-    answer(inbound, size ->
-        new SizeReply(store(size.shard()).approximateBytes(size.partition(), size.from(), size.to())));
+    answer(inbound, size -> {
+      RocksStore store = store(size.shard());
+      long bytes = store.approximateBytes(size.partition(), size.from(), size.to());
+      store.ensureHeld(KeyLayout.prefix(size.partition()));
+      return new SizeReply(bytes);
+    });
   }
 
   void property(Inbound<PropertyRequest> inbound) {
@@ -322,7 +326,9 @@ final class StoreQueries {
 
   void compact(Inbound<CompactRequest> inbound) {
     answer(inbound, compact -> {
-      store(compact.shard()).compact(compact.partition(), compact.from(), compact.to());
+      RocksStore store = store(compact.shard());
+      store.ensureHeld(KeyLayout.prefix(compact.partition()));
+      store.compact(compact.partition(), compact.from(), compact.to());
       return new Ack();
     });
   }

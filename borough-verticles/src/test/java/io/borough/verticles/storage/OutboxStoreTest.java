@@ -1,11 +1,15 @@
 package io.borough.verticles.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.OutboxListMessages.ListedMessage;
@@ -16,7 +20,13 @@ import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.PendingMessages.PendingCount;
+import io.borough.impl.message.PendingMessages.PendingRequest;
+import io.borough.impl.message.StorageMessages.PartitionsPage;
+import io.borough.impl.message.StorageMessages.PartitionsRequest;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.storage.format.KeySpace;
@@ -25,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +104,41 @@ class OutboxStoreTest extends OpenStore {
     assertThat(pages.get(1).last()).isNull();
     assertThat(pages.get(0).stuck() + pages.get(1).stuck()).isEqualTo(2);
     assertThat(pages).map(QueueAges::oldestAgeMs).contains(600_000L);
+  }
+
+  /** Until a split has ended, a store has the records of the other half too. */
+  @Test
+  void noListingOrCountHasTheRecordsOutsideTheArc() {
+    List<String> names = Stream.of("a", "b", "c")
+        .sorted(Comparator.comparing(PartitionHash::of, Long::compareUnsigned)).toList();
+    names.forEach(name -> apply(1_000, send(name, "r"), StoreFixture.put(name, "k", "v"),
+        Command.of(name, new OutboxChange.AddDeadLetter(7, "r", MESSAGE, refusal(7)))));
+    String held = names.get(1);
+    long point = PartitionHash.of(held);
+    setArc(new Arc(point, point, 1, List.of(), List.of()));
+
+    assertThat(PartitionQueries.list(store, new PartitionsRequest(SHARD, point, null, "", 2), new ManualTicker()))
+        .isEqualTo(new PartitionsPage(SHARD, List.of(held), null, point));
+    assertThat(OutboxSummaries.list(store, new OutboxesRequest(SHARD, point, null, "", true, 0, 9), new ManualTicker())
+        .outboxes()).map(ListedOutbox::partition).containsExactly(held);
+    assertThat(ages(null)).isEqualTo(new QueueAges(1, 600_000, null, List.of(held), List.of(held)));
+    assertThat(PendingQuery.page(store, new PendingRequest(SHARD, point, null, "*", List.of()), new ManualTicker())
+        .counts()).map(PendingCount::count).containsExactly(1L, 1L);
+  }
+
+  /** The page would claim the whole former arc, of which the split may have removed a half. */
+  @Test
+  void aPageIsRefusedWhenTheArcChangesWhileItIsRead() {
+    setArc(new Arc(0, -1, 1, List.of(), List.of()));
+    assertThatThrownBy(() -> PartitionQueries.withinArc(store, SHARD, 0, arc -> {
+      setArc(new Arc(0, Long.MAX_VALUE, 2, List.of(), List.of()));
+      return arc;
+    })).isInstanceOfSatisfying(BoroughException.class,
+        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.PARTITION_MOVED));
+  }
+
+  private void setArc(Arc arc) {
+    store.apply(1, store.appliedIndex() + 1, LogEntry.setArc(1, 0, arc));
   }
 
   private QueueAges ages(QueueName after) {

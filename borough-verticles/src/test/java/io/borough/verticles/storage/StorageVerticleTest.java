@@ -159,6 +159,8 @@ class StorageVerticleTest {
     assertThat(await(asked.get(3).answer())).isEqualTo(new ReadReply(List.of(new ReadResult(bytes("s2"), 3))));
     assertFails(ErrorCode.PARTITION_MOVED, asked.get(4));
     assertThat(stores.scans().count()).isZero();
+    messenger.ask(new SizeRequest(SHARD, "q", bytes(""), null), new CompactRequest(SHARD, "q", bytes(""), null))
+        .forEach(each -> assertFails(ErrorCode.PARTITION_MOVED, each));
   }
 
   /** A request whose stored reply seemed absent would run a second time. */

@@ -140,6 +140,11 @@ public final class KeyLayout {
     return arc.contains((long) INT64.get(stored, 1), stored, NAME_AT, nameLength(stored));
   }
 
+  /** Returns whether a stored key comes after all keys of an arc in its space; false for a null arc. */
+  public static boolean isBehind(Arc arc, byte[] stored) {
+    return arc != null && Long.compareUnsigned((long) INT64.get(stored, 1), arc.last()) > 0;
+  }
+
   /** Returns whether a stored key has a whole name of a partition, and that name's hash. */
   public static boolean namesPartition(byte[] stored) {
     return stored.length >= NAME_AT && nameLength(stored) <= stored.length - NAME_AT && (long) INT64.get(stored, 1)
