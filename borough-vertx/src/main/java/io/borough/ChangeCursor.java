@@ -41,7 +41,8 @@ public interface ChangeCursor {
 
   /**
    * Returns by how many revisions this position is ahead of another one, summed over the shards. Writes to all
-   * partitions count, so a reader can tell when a saved cursor is worth replacing.
+   * partitions count, so a reader can tell when a saved cursor is worth replacing. Revisions from before a split may
+   * count for both halves.
    *
    * @param earlier any cursor
    * @return 0 or more; {@link Long#MAX_VALUE} for a cursor of another feed, and when either was taken within a snapshot
@@ -51,7 +52,8 @@ public interface ChangeCursor {
   /**
    * Returns the cursor as text.
    *
-   * @return letters, digits, '-' and '_': about 40, and for a prefix up to 12 more for each further shard
+   * @return letters, digits, '-' and '_': about 40, and for a prefix up to 12 more for each further shard, or 24
+   *     once shards have split
    */
   @Override
   String toString();

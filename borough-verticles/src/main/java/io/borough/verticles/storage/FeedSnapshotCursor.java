@@ -8,7 +8,6 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
-import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
@@ -44,12 +43,7 @@ final class FeedSnapshotCursor extends SnapshotCursor {
     super(database, scope.name(), owner, onFailure);
     this.scope = scope;
     this.pageBytes = pageBytes;
-    this.end = KeyLayout.afterAll(start());
-  }
-
-  /** Returns what all keys of the scan begin with. */
-  private byte[] start() {
-    return scope.byPrefix() ? KeySpace.ENTRY.prefix() : prefix();
+    this.end = KeyLayout.afterAll(scope.byPrefix() ? KeyLayout.from(scope.lastPoint()) : prefix());
   }
 
   @Override
@@ -63,7 +57,7 @@ final class FeedSnapshotCursor extends SnapshotCursor {
       return new ScanPage(id, List.of(), false);
     }
     if (from == null) {
-      from = start();
+      from = scope.byPrefix() ? KeyLayout.from(scope.firstPoint()) : prefix();
       return new ScanPage(id, List.of(new ScanEntry(null, null, revision(db))), false);
     }
     try (RangeIterator range = new RangeIterator(db, from, end, snapshot())) {

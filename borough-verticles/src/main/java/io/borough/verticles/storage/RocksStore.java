@@ -49,6 +49,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -141,9 +142,13 @@ final class RocksStore implements ShardStore {
         return List.of();
       }
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
+      Arc before = arc();
       List<CommandResult> outcomes = database.use("apply entry " + index,
           db -> entries.apply(db, entry, decoded, term, index, history, this::messagesAdded, this::tasksAdded));
       done = true;
+      if (!Objects.equals(before, arc())) {
+        history.arcChanged();
+      }
       if (decoded.hold() != null) {
         holdEnd = Deadline.after(settings.ticker(), Math.max(0, hold().untilMs() - timeMs()));
       }
@@ -395,7 +400,7 @@ final class RocksStore implements ShardStore {
       folder.clean(); // what a failed installation has left
     }
     TablePurge tables = new TablePurge(database, settings, partitions, this::rewrite);
-    history.scrub(); // after the flush, or a restart would record the erased entries again
+    history.scrub(null); // after the flush, or a restart would record the erased entries again
     return tables::advance;
   }
 

@@ -259,7 +259,14 @@ final class StoreQueries {
 
   /** Answers with the store's last revision. Does not block. */
   void feedHead(Inbound<FeedHeadRequest> inbound) {
-    answer(inbound, request -> new FeedHead(store(request.shard()).revision()));
+    answer(inbound, request -> {
+      RocksStore store = store(request.shard());
+      long revision = store.revision();
+      if (request.scope() != null) {
+        request.scope().ensureHeldBy(store.arc()); // after the read, which may have found a revision after a split
+      }
+      return new FeedHead(revision);
+    });
   }
 
   private void open(Inbound<?> inbound, ShardId shard, String partition, Function<RocksStore, ScanPage> opening) {

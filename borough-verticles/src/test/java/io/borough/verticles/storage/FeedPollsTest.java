@@ -30,6 +30,7 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.FeedOptions;
@@ -51,7 +52,9 @@ import org.junit.jupiter.api.Test;
 /** What a store records for feeds, and how its node answers polls from that. */
 @UnitTest
 class FeedPollsTest extends OpenStore {
-  private static final FeedScope ALL = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true);
+  private static final FeedScope ALL = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true, true);
+  private static final FeedScope LOWER =
+      new FeedScope(SHARD, 0, Long.MAX_VALUE, "", true, Buffer.buffer(), null, true, true);
 
   @BeforeEach
   @Override
@@ -156,7 +159,45 @@ class FeedPollsTest extends OpenStore {
   @Test
   void aShardWithAnotherArcThanTheFeedExpectsSkipsNothing() {
     apply(LogEntry.setArc(FeatureLevel.NEWEST, 0, new Arc(0, -1, 1, List.of(), List.of("hot"))));
-    assertThat(failureCode(poll(0, 0))).isEqualTo(ErrorCode.COMPACTED);
+    assertThat(failureCode(poll(0, 0))).isEqualTo(ErrorCode.PARTITION_MOVED);
+  }
+
+  /** As when a split is abandoned. */
+  @Test
+  void aNarrowedShardServesOnlyItsHalfAndHasTheOtherHalfsExpiriesWhenItIsWholeAgain() {
+    String lower = nameIn(false);
+    String upper = nameIn(true);
+    apply(100, putFor(1, lower, "k", "v"), putFor(1, upper, "k", "v"), put(upper, "kept", "v"));
+    Future<FeedPage> waiting = poll(3, 10_000);
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, 100, new Arc(0, Long.MAX_VALUE, 1, List.of(), List.of())));
+    assertThat(failureCode(waiting)).isEqualTo(ErrorCode.PARTITION_MOVED);
+    assertThat(stores.scans().next(new ScanNext(stores.scans().open(store, LOWER, new BusId("reader.1")).scanId(),
+        null)).entries()).extracting(ScanEntry::value).containsExactly(bytes(lower), bytes("v"));
+    apply(LogEntry.expire(FeatureLevel.NEWEST, 200, 10));
+
+    assertThat(changes(ask(stores.feeds(), new FeedPoll(LOWER, 0, 0, 1 << 16, true, false))))
+        .extracting(Change::partition, Change::kind, Change::last)
+        .containsExactly(tuple(lower, Kind.PUT, true), tuple(lower, Kind.EXPIRED, true));
+    FeedScope ofOlderReader = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true, false);
+    assertThat(failureCode(ask(stores.feeds(), new FeedPoll(ofOlderReader, 3, 0, 1 << 16, true, false))))
+        .isEqualTo(ErrorCode.COMPACTED);
+
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, 200, new Arc(0, -1, 2, List.of(), List.of())));
+    assertThat(changes(poll(3, 0))).extracting(Change::partition, Change::kind)
+        .containsExactlyInAnyOrder(tuple(lower, Kind.EXPIRED), tuple(upper, Kind.EXPIRED));
+  }
+
+  /** The child may still have that history. */
+  @Test
+  void aShardThatLacksBothThePartitionsAndTheHistoryTellsThatTheyHaveMoved() {
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, 0, new Arc(0, Long.MAX_VALUE, 1, List.of(), List.of())));
+    store.leap(1_000);
+    assertThat(failureCode(poll(0, 0))).isEqualTo(ErrorCode.PARTITION_MOVED);
+  }
+
+  private static String nameIn(boolean upperHalf) {
+    return IntStream.range(0, 100).mapToObj(i -> "p" + i).filter(name -> PartitionHash.of(name) < 0 == upperHalf)
+        .findFirst().orElseThrow();
   }
 
   @Test

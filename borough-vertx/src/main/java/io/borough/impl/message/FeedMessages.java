@@ -3,24 +3,30 @@ package io.borough.impl.message;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The messages of change feeds. Polls go to any replica's store; the others pass the leader's read barrier first. */
 public sealed interface FeedMessages extends RecordMessage {
   /**
    * What a feed reads from one shard.
    *
-   * @param firstPoint with {@code lastPoint} the arc that the reader takes for the shard's; for one partition its hash
+   * @param firstPoint with {@code lastPoint} the hashes that are read; for one partition its hash
    * @param name of the partition, or the beginning of the partitions' names
    * @param from the first key; empty is a partition's first
    * @param to the key after the last, or null
+   * @param followsSplits whether the reader finds the partitions that have left the shard; false before level 11
    */
   record FeedScope(ShardId shard, long firstPoint, long lastPoint, String name, boolean byPrefix, Buffer from,
-      @Nullable Buffer to, boolean values) {
+      @Nullable Buffer to, boolean values, @Added boolean followsSplits) {
     /**
      * What the names of the partitions of views begin with. No feed and no history has them: the rows of a large build
      * would push that build's own cursor out of the history, and it would begin again for ever.
@@ -34,34 +40,63 @@ public sealed interface FeedMessages extends RecordMessage {
       return partition.equals(SCHEMA_PARTITION) ? prefix.equals(partition) : partition.startsWith(prefix);
     }
 
-    /** Returns whether a partition is one of the feed's. */
+    /** Returns whether a partition is read. A shard that has split also has entries and history of the other half. */
     public boolean has(String partition) {
-      return (byPrefix ? isFoundBy(name, partition) : partition.equals(name)) && !partition.startsWith(VIEW_PREFIX);
+      return (byPrefix ? isFoundBy(name, partition) && hasPoint(PartitionHash.of(partition)) : partition.equals(name))
+          && !partition.startsWith(VIEW_PREFIX);
+    }
+
+    private boolean hasPoint(long point) {
+      return Long.compareUnsigned(firstPoint, point) <= 0 && Long.compareUnsigned(point, lastPoint) <= 0;
+    }
+
+    /** Returns whether a ring gives all of this scope to its shard. */
+    public boolean agreesWith(Ring ring) {
+      return ring.shardAt(firstPoint).shard().equals(shard) && ring.shardAt(lastPoint).shard().equals(shard);
+    }
+
+    /** Returns what each shard of a ring holds of this scope, in the order of the arcs. */
+    public List<FeedScope> partsIn(Ring ring) {
+      List<FeedScope> parts = new ArrayList<>();
+      ShardId lastHolder = ring.shardAt(lastPoint).shard();
+      long last = firstPoint - 1;
+      do {
+        long first = last + 1;
+        ShardId holder = ring.shardAt(first).shard();
+        last = holder.equals(lastHolder) ? lastPoint : ring.arcOf(holder).last();
+        parts.add(new FeedScope(holder, first, last, name, byPrefix, from, to, values, followsSplits));
+      } while (last != lastPoint);
+      return parts;
     }
 
     /**
-     * Throws {@code COMPACTED} unless the shard holds what the reader expects. The changes of a partition that has
-     * come from another shard, or has gone to one, would otherwise be skipped.
+     * Throws {@link #moved} unless the shard holds all that is read. So no reader passes the revision of a split in the
+     * parent for a partition of the child, where the later revisions are other writes.
      *
      * @param arc of the shard; null while it does not know its arc
      */
     public void ensureHeldBy(Arc arc) {
-      if (arc != null && !isHeldBy(arc)) {
+      if (!isHeldBy(arc)) {
         throw moved();
       }
     }
 
-    private boolean isHeldBy(Arc arc) {
-      if (byPrefix) {
-        return arc.first() == firstPoint && arc.last() == lastPoint && arc.in().isEmpty() && arc.out().isEmpty();
+    /** Returns whether {@link #ensureHeldBy} would return. */
+    public boolean isHeldBy(Arc arc) {
+      if (arc == null) {
+        return true;
+      } else if (byPrefix) {
+        return Long.compareUnsigned(arc.first(), firstPoint) <= 0 && Long.compareUnsigned(lastPoint, arc.last()) <= 0
+            && arc.in().isEmpty() && arc.out().isEmpty();
       }
       byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
       return arc.contains(firstPoint, bytes, 0, bytes.length);
     }
 
-    /** Returns the failure of a feed whose partitions are not those of the shard any more. */
+    /** Returns {@code PARTITION_MOVED}, or {@code COMPACTED} for a reader that would ask the same shard for ever. */
     public BoroughException moved() {
-      return ErrorCode.COMPACTED.failure("shard " + shard + " holds other partitions than when the feed began");
+      return (followsSplits ? ErrorCode.PARTITION_MOVED : ErrorCode.COMPACTED)
+          .failure("shard " + shard + " holds other partitions than when the feed began");
     }
   }
 
@@ -91,8 +126,12 @@ public sealed interface FeedMessages extends RecordMessage {
     }
   }
 
-  /** Asks the leader for the shard's last revision, linearizably; answered with {@link FeedHead}. */
-  record FeedHeadRequest(ShardId shard) implements FeedMessages, ShardRead {}
+  /**
+   * Asks the leader for the shard's last revision, linearizably; answered with {@link FeedHead}.
+   *
+   * @param scope what the shard must hold; null from a reader before level 11
+   */
+  record FeedHeadRequest(ShardId shard, @Added @Nullable FeedScope scope) implements FeedMessages, ShardRead {}
 
   /** A shard's last revision. */
   record FeedHead(long revision) implements FeedMessages {}

@@ -16,6 +16,14 @@ final class ErasedPartitions {
     return !revisions.isEmpty() && revision < revisions.getOrDefault(partition, 0L);
   }
 
+  /** Returns a copy that also has the erasures of another. */
+  ErasedPartitions and(ErasedPartitions other) {
+    ErasedPartitions both = new ErasedPartitions();
+    both.revisions.putAll(revisions);
+    other.revisions.forEach(both::add);
+    return both;
+  }
+
   /** Returns a copy with the erasures after a revision. A page that is being built may still need the others. */
   ErasedPartitions after(long revision) {
     ErasedPartitions later = new ErasedPartitions();

@@ -2,6 +2,7 @@ package io.borough.verticles.storage.feed;
 
 import io.borough.impl.command.CommandView;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.storage.format.AppliedState;
@@ -88,14 +89,21 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
   /**
    * Returns this record without the changes that precede an erasure of their partition, and without the entry's other
    * commands, which may be replies, timers or refused writes of that partition. Returns itself if it has neither.
+   *
+   * @param arc the changes outside it are left out too; may be null
    */
-  FeedRecord without(ErasedPartitions erased) {
-    int[] kept = IntStream.range(0, writeCount()).filter(write -> !erased.hides(partitionOf(write), revisionOf(write)))
+  FeedRecord without(ErasedPartitions erased, Arc arc) {
+    int[] kept = IntStream.range(0, writeCount())
+        .filter(write -> stays(partitionOf(write), revisionOf(write), erased, arc))
         .flatMap(write -> Arrays.stream(writes, WRITE_FIELDS * write, WRITE_FIELDS * (write + 1))).toArray();
     byte[] commands = Builder.extract(entry, kept);
-    List<Expired> left = expired.stream().filter(each -> !erased.hides(each.partition(), revision)).toList();
+    List<Expired> left = expired.stream().filter(each -> stays(each.partition(), revision, erased, arc)).toList();
     return commands.length == entry.length && left.size() == expired.size() ? this
         : new FeedRecord(term, index, timeMs, timeOfDayMs, afterRevision, revision, commands, kept, left);
+  }
+
+  private static boolean stays(String partition, long revision, ErasedPartitions erased, Arc arc) {
+    return !erased.hides(partition, revision) && (arc == null || KeyLayout.isWithin(arc, KeyLayout.prefix(partition)));
   }
 
   int writeCount() {

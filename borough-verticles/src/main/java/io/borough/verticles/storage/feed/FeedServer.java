@@ -189,6 +189,7 @@ public final class FeedServer implements MetricSource {
     } else if (poll.window().isClosed()) {
       fail(poll, noReplica(request));
     } else {
+      request.scope().ensureHeldBy(poll.window().arc()); // another shard may have the history
       compacted.increment();
       fail(poll, ErrorCode.COMPACTED.failure(
           "this replica of shard " + request.scope().shard() + " lacks changes after revision " + request.after()));

@@ -5,6 +5,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.history.FeedLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,6 +19,9 @@ import java.util.function.Supplier;
  * <p>The window has every change after its floor and up to its head, which is the store's revision. A poll waits only
  * at the head, and each record that has one of its partitions wakes it. So a waiting poll is known to have no change up
  * to the head: it reads nothing that it has passed, and eviction cannot overtake it.
+ *
+ * <p>The child of a split reads the records up to the split from its parent's window. Copies would count twice, and
+ * evict the history that they are to keep.
  *
  * <p>Thread: the public methods are the store's, which calls one at a time. The others may be called from any thread.
  */
@@ -42,6 +46,15 @@ public final class FeedWindow {
   private long head;
   private long oldestWaiting; // a poll whose reader has an earlier cursor is answered, also without a change
   private boolean closed;
+  private volatile Split lastSplit; // of this shard; null before the first
+  private volatile Split origin; // null unless the window continues that of its parent
+
+  /**
+   * Where a history has forked.
+   *
+   * @param arc what the split's entry has left to the parent, with the split's number; also the child's first arc
+   */
+  private record Split(FeedWindow parent, Arc arc, long revision) {}
 
   FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc, FeedLog files) {
     this.all = all;
@@ -101,6 +114,35 @@ public final class FeedWindow {
     }
   }
 
+  /** Has the polls answered whose partitions the shard does not hold any more. */
+  public void arcChanged() {
+    all.wake(takeIf(poll -> !isHeld(poll)));
+  }
+
+  private boolean isHeld(OpenPoll poll) {
+    return poll.request().scope().isHeldBy(arc());
+  }
+
+  /**
+   * Leaves the history up to now to the child of the split whose entry the store has just applied. Blocks.
+   *
+   * @param root the folder that becomes that of the child's group
+   */
+  public void seed(Path root) {
+    lastSplit = new Split(this, arc(), head());
+    if (files != null) {
+      files.seed(root);
+    }
+  }
+
+  /** Continues another window, if this one's store is just what that shard's last split has seeded. */
+  void inheritFrom(FeedWindow other) {
+    Split split = other.lastSplit;
+    if (split != null && split.revision() == head() && split.arc().equals(arc())) {
+      origin = split;
+    }
+  }
+
   /**
    * Has feeds skip a partition's changes before the revision of its erasure. The store tells this before it appends
    * that revision, and again at each opening until a {@link #scrub} has succeeded.
@@ -118,15 +160,16 @@ public final class FeedWindow {
    * Removes the bytes of the hidden changes from the files, durably. Every cursor stays valid, unless the disk refuses
    * a copy. One thread at a time, which may block, and runs beside the store's.
    *
+   * @param kept the changes outside this arc are removed too; null while the shard may get such partitions back
    * @throws IOException when a file may still have such bytes
    */
-  public void scrub() throws IOException {
+  public void scrub(Arc kept) throws IOException {
     long through = head();
     ErasedPartitions hidden = erased();
     if (files != null) {
       files.rewrite((after, last, content) -> {
         FeedRecord record = FeedRecord.read(after, last, content);
-        FeedRecord rest = record.without(hidden);
+        FeedRecord rest = record.without(hidden, kept);
         return rest == record ? content : rest.toBytes();
       });
     }
@@ -156,6 +199,7 @@ public final class FeedWindow {
   }
 
   private void empty(long revision, boolean closes) {
+    origin = null;
     all.evictAll(this);
     List<OpenPoll> released;
     synchronized (this) {
@@ -182,7 +226,19 @@ public final class FeedWindow {
   }
 
   /** Returns the next records after a revision, or null when the window lacks some or is closed. */
-  synchronized FeedSlice after(long revision) {
+  FeedSlice after(long revision) {
+    Split split = origin;
+    if (split == null || revision >= split.revision()) {
+      return ownAfter(revision);
+    }
+    ErasedPartitions hidden = erased(); // before the read, as for the files
+    FeedSlice inherited = split.parent().after(revision);
+    return inherited == null || inherited.end() == revision ? null : new FeedSlice(
+        inherited.records().stream().takeWhile(record -> record.revision() <= split.revision()).toList(),
+        Math.min(inherited.end(), split.revision()), head(), hidden.and(inherited.erased()));
+  }
+
+  private synchronized FeedSlice ownAfter(long revision) {
     if (closed || revision < floor) {
       return null;
     }
@@ -223,11 +279,11 @@ public final class FeedWindow {
   }
 
   /**
-   * Keeps a poll until it is woken. Returns false, and does not keep it, when it has not reached the head or its
-   * reader's cursor is outdated.
+   * Keeps a poll until it is woken. Returns false, and does not keep it, when it has not reached the head, or its
+   * reader's cursor or ring is outdated.
    */
   synchronized boolean await(OpenPoll poll) {
-    if (poll.request().after() < oldestWaiting) {
+    if (poll.request().after() < oldestWaiting || !isHeld(poll)) {
       poll.endWait();
       return false;
     } else if (closed || poll.position() < head) {

@@ -47,7 +47,7 @@ public final class FeedWindows {
   }
 
   /**
-   * Opens the window of a store, whose history is what its files have. Blocks.
+   * Opens the window of a store, whose history is what its files have, and after a split its parent's. Blocks.
    *
    * @param root the folder of the store's group
    * @param revision the store's
@@ -62,6 +62,7 @@ public final class FeedWindows {
     FeedLog files = shard.equals(ShardId.SYSTEM) ? null : logs.open(shard, root, revision); // no feed reads the ring
     FeedWindow window = new FeedWindow(this, shard, revision, arc, files);
     window.hide(erasures);
+    windows.values().forEach(window::inheritFrom);
     windows.put(shard, window);
     return window;
   }

@@ -79,6 +79,9 @@ public final class FeedLog implements AutoCloseable {
         }
         FeedSegment segment = FeedSegment.of(file, floor);
         if (segments.isEmpty()) {
+          if (!file.equals(files.get(0))) { // an older file may also be linked to the other half of a split
+            segment = segment.replaceBy(Files.copy(file, folder.resolve(COPY)));
+          }
           segment.cut();
         }
         add(segment);
@@ -184,6 +187,32 @@ public final class FeedLog implements AutoCloseable {
       } else if (!passed[0]) {
         read(after, reader); // the file was rewritten or evicted before it was opened
       }
+    }
+  }
+
+  /**
+   * Gives the child of a split this history, or none if the disk refuses. The newest file is copied, since both halves
+   * append to it. The others never change in place, and are linked.
+   *
+   * @param root the folder that becomes that of the child's group
+   */
+  public synchronized void seed(Path root) {
+    if (segments.isEmpty()) {
+      return;
+    }
+    Path target = root.resolve(FeedLogs.FOLDER);
+    try {
+      logs.requireSpace(folder);
+      Files.createDirectory(target);
+      for (FeedSegment older : segments.headMap(segments.lastKey()).values()) {
+        DurableFiles.linkOrCopy(older.file(), target.resolve(older.file().getFileName()));
+      }
+      Path newest = segments.lastEntry().getValue().file();
+      Files.copy(newest, target.resolve(newest.getFileName()));
+    } catch (IOException e) { // the child's opening deletes files that do not reach its store
+      logs.failed();
+      LOG.warn("shard {}: the other half of the split gets no files of the history of changes: {}",
+          shard, e.toString());
     }
   }
 

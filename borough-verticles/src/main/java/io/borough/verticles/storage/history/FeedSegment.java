@@ -79,6 +79,10 @@ final class FeedSegment {
     return NAME.matcher(name).matches() ? Long.parseLong(name.substring(0, DIGITS)) : Long.MAX_VALUE;
   }
 
+  Path file() {
+    return file;
+  }
+
   long after() {
     return after;
   }

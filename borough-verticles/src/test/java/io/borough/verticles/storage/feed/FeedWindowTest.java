@@ -58,7 +58,7 @@ class FeedWindowTest {
   }
 
   private OpenPoll waiting(String name, boolean byPrefix) {
-    FeedScope scope = new FeedScope(SHARD, 0, -1, name, byPrefix, Buffer.buffer(), null, true);
+    FeedScope scope = new FeedScope(SHARD, 0, -1, name, byPrefix, Buffer.buffer(), null, true, true);
     FeedPoll request = new FeedPoll(scope, window.head(), 1_000, 1_000, true, false);
     Inbound<FeedPoll> inbound = new Inbound.OneWay<>(new BusId("reader.1"), MessageType.FEED_POLL, request, ticker);
     OpenPoll poll = new OpenPoll(inbound, window, 1_000);
@@ -141,7 +141,7 @@ class FeedWindowTest {
 
     assertThat(changesOf(history.after(0))).isEqualTo(changesOf(history.fromFiles(0))).isEqualTo(left);
     assertThat(file).content(StandardCharsets.ISO_8859_1).contains("secret-put", "secret-refused", "secret-expired");
-    history.scrub();
+    history.scrub(null);
     assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("secret");
     assertThat(changesOf(history.after(0))).isEqualTo(left);
     history.close();
@@ -155,7 +155,7 @@ class FeedWindowTest {
   }
 
   private static List<String> changesOf(FeedSlice slice) {
-    FeedScope all = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true);
+    FeedScope all = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true, true);
     List<String> changes = new ArrayList<>();
     new ChangeReader(PageBuilder.pageOf(new FeedPoll(all, 0, 0, 1_000, true, false), 0, slice).changes(),
         KeyRange.all()).forEachRemaining(each -> changes.add(each.revision() + " " + each.kind() + " " + each.key()));

@@ -11,11 +11,12 @@ import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32;
 
 /**
- * A cursor: a revision for each arc of a prefix, or the one revision of a partition.
+ * A cursor: a revision for each arc of a prefix, or the one revision of a partition. The revision of an arc is also
+ * that of its parts, because both halves of a split continue the revisions of the whole.
  *
  * <p>Its text is Base64 for URLs, without padding, of format 1: the format (1 byte), flags (1), the hash of the
  * cluster's id (8), the hash of the name (8), the name's length in characters, the number of arcs, each arc's start and
@@ -27,6 +28,7 @@ public final class FeedCursor implements ChangeCursor {
   private static final int FLAG_PREFIX = 1;
   private static final int FLAG_SNAPSHOT = 2;
   private static final int MAX_CHARS = 65_536; // twice what 1,024 arcs can take
+  private static final int MAX_UNKNOWN_SPLITS = 64; // each arc takes a poll, and anybody can write a cursor
 
   private final Origin origin;
   private final long[] starts; // ascending as unsigned numbers, from 0; none within a snapshot
@@ -144,18 +146,18 @@ public final class FeedCursor implements ChangeCursor {
   /**
    * Throws {@code INVALID_CURSOR} or {@code COMPACTED} unless a feed can resume here. A restore gives a cluster a new
    * id, so a restored cluster cannot tell its former cursors from those of other clusters.
-   *
-   * @param arcStarts of the feed in the ring
    */
-  void ensureResumes(Origin feed, long[] arcStarts, Ring ring) {
+  void ensureResumes(Origin feed, Ring ring) {
     boolean isOfCluster = origin.cluster() == feed.cluster();
     if (!origin.hasNameOf(feed)) {
       throw ErrorCode.INVALID_CURSOR.failure("the cursor belongs to the feed of another partition or prefix");
     } else if (!isOfCluster && !ring.mayBeRestored()) {
       throw ErrorCode.INVALID_CURSOR.failure("the cursor belongs to another cluster");
-    } else if (!isWithinSnapshot() && !(isOfCluster && hasArcs(arcStarts))) {
-      throw ErrorCode.COMPACTED.failure(isOfCluster ? "the shards have changed since the cursor was taken"
-          : "the cursor is from before the restore of this cluster, or belongs to another one");
+    } else if (!isOfCluster && !isWithinSnapshot()) {
+      throw ErrorCode.COMPACTED.failure(
+          "the cursor is from before the restore of this cluster, or belongs to another one");
+    } else if (starts.length > ring.shards().size() + MAX_UNKNOWN_SPLITS) {
+      throw ErrorCode.INVALID_CURSOR.failure("the cursor has " + starts.length + " arcs, far more than the cluster");
     }
   }
 
@@ -163,46 +165,56 @@ public final class FeedCursor implements ChangeCursor {
     return starts.length == 0;
   }
 
-  /** Returns whether the cursor's arcs begin at these points. */
-  private boolean hasArcs(long[] arcStarts) {
-    return Arrays.equals(starts, arcStarts);
+  /** Returns the points at which the arcs begin. Nobody changes the array. */
+  long[] starts() {
+    return starts;
   }
 
-  long revision(int arc) {
+  /** Returns the revision of the arc with a point. Not within a snapshot. */
+  long revisionAt(long point) {
+    int arc = 0;
+    for (int after = starts.length; after - arc > 1;) {
+      int middle = arc + after >>> 1;
+      if (Long.compareUnsigned(starts[middle], point) <= 0) {
+        arc = middle;
+      } else {
+        after = middle;
+      }
+    }
     return revisions[arc];
   }
 
   @Override
   public boolean includes(String partition, long revision) {
-    if (isWithinSnapshot() || !origin.has(partition)) {
-      return false;
-    }
-    long point = PartitionHash.of(partition);
-    int arc = starts.length - 1;
-    while (Long.compareUnsigned(starts[arc], point) > 0) {
-      arc--;
-    }
-    return revisions[arc] >= revision;
+    return !isWithinSnapshot() && origin.has(partition) && revisionAt(PartitionHash.of(partition)) >= revision;
   }
 
   @Override
   public boolean includes(ChangeCursor other) {
     FeedCursor earlier = of(other);
-    return !isWithinSnapshot() && origin.equals(earlier.origin) && earlier.hasArcs(starts)
-        && IntStream.range(0, starts.length).allMatch(arc -> revisions[arc] >= earlier.revisions[arc]);
+    return isComparable(earlier) && leadsOver(earlier).allMatch(lead -> lead >= 0);
   }
 
   @Override
   public long revisionsSince(ChangeCursor other) {
     FeedCursor earlier = of(other);
-    return isWithinSnapshot() || !origin.equals(earlier.origin) || !earlier.hasArcs(starts) ? Long.MAX_VALUE
-        : IntStream.range(0, starts.length).mapToLong(arc -> Math.max(0, revisions[arc] - earlier.revisions[arc]))
-            .sum();
+    return isComparable(earlier) ? leadsOver(earlier).filter(lead -> lead > 0).sum() : Long.MAX_VALUE;
+  }
+
+  private boolean isComparable(FeedCursor other) {
+    return !isWithinSnapshot() && !other.isWithinSnapshot() && origin.equals(other.origin);
+  }
+
+  /** Returns the difference of the revisions for each of the finer arcs of both cursors. */
+  private LongStream leadsOver(FeedCursor other) {
+    LongStream points = Arrays.equals(starts, other.starts) ? Arrays.stream(starts)
+        : LongStream.concat(Arrays.stream(starts), Arrays.stream(other.starts)).distinct();
+    return points.map(point -> revisionAt(point) - other.revisionAt(point));
   }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof FeedCursor cursor && origin.equals(cursor.origin) && cursor.hasArcs(starts)
+    return other instanceof FeedCursor cursor && origin.equals(cursor.origin) && Arrays.equals(starts, cursor.starts)
         && Arrays.equals(revisions, cursor.revisions);
   }
 

@@ -1,19 +1,25 @@
 package io.borough.impl.client.feed;
 
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
 /**
  * How far a feed has delivered each arc. An arc whose position is not known yet has revision 0, from which a resumed
- * feed skips nothing.
+ * feed skips nothing. The arcs are numbered as they were added, so a split renumbers none.
  *
  * <p>Thread: any, since applications ask for the cursor on any thread.
  */
 final class FeedPosition {
   private final FeedCursor.Origin origin;
-  private final long[] starts;
-  private final long[] revisions;
+  private final BitSet rememberedArcs = new BitSet(); // one, and those that were divided from it
+  private long[] starts;
+  private long[] revisions;
+  private int[] order; // the arcs by their starts
+  private long[] orderedStarts; // shared by the cursors
   private boolean withinSnapshot;
   private boolean known;
   private FeedCursor cursor; // null when the position has changed since it was made
-  private int rememberedArc;
   private long rememberedRevision;
   private boolean rememberedWithinSnapshot;
 
@@ -23,6 +29,31 @@ final class FeedPosition {
     this.revisions = new long[starts.length];
     this.withinSnapshot = withinSnapshot;
     this.known = withinSnapshot;
+    sort();
+  }
+
+  private void sort() {
+    order = IntStream.range(0, starts.length).boxed()
+        .sorted((one, other) -> Long.compareUnsigned(starts[one], starts[other])).mapToInt(arc -> arc).toArray();
+    orderedStarts = ordered(starts);
+  }
+
+  private long[] ordered(long[] byArc) {
+    long[] values = new long[order.length];
+    Arrays.setAll(values, place -> byArc[order[place]]);
+    return values;
+  }
+
+  /** Adds an arc with the next number: the part of another arc from a point on, with that arc's revision. */
+  synchronized void divide(int arc, long point) {
+    int added = starts.length;
+    starts = Arrays.copyOf(starts, added + 1);
+    revisions = Arrays.copyOf(revisions, added + 1);
+    starts[added] = point;
+    revisions[added] = revisions[arc];
+    rememberedArcs.set(added, rememberedArcs.get(arc));
+    sort();
+    cursor = null;
   }
 
   /** Sets an arc's revision, and returns whether that has changed it. */
@@ -43,14 +74,15 @@ final class FeedPosition {
 
   /** Notes the position before the next item, which moves at most this arc. */
   synchronized void remember(int arc) {
-    rememberedArc = arc;
+    rememberedArcs.clear();
+    rememberedArcs.set(arc);
     rememberedRevision = revisions[arc];
     rememberedWithinSnapshot = withinSnapshot;
   }
 
   /** Returns to the position before the last item, which the reader has failed to handle. */
   synchronized void rewind() {
-    revisions[rememberedArc] = rememberedRevision;
+    rememberedArcs.stream().forEach(arc -> revisions[arc] = rememberedRevision);
     withinSnapshot = rememberedWithinSnapshot;
     cursor = null;
   }
@@ -58,7 +90,8 @@ final class FeedPosition {
   /** Returns the position, or null while no arc has one. */
   synchronized FeedCursor cursor() {
     if (cursor == null && known) {
-      cursor = withinSnapshot ? FeedCursor.withinSnapshot(origin) : new FeedCursor(origin, starts, revisions.clone());
+      cursor = withinSnapshot ? FeedCursor.withinSnapshot(origin)
+          : new FeedCursor(origin, orderedStarts, ordered(revisions));
     }
     return cursor;
   }

@@ -7,7 +7,6 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
-import io.borough.impl.topology.ShardId;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,18 +40,21 @@ public record FeedRequest(String name, boolean byPrefix, ChangeOptions options) 
     return new FeedRequest(name, byPrefix, new ChangeOptions(options));
   }
 
-  /** Returns what the feed reads from each of its shards, in the order of their arcs. */
-  List<FeedScope> scopes(Ring ring) {
+  /**
+   * Returns what the feed reads from each of its shards, in the order of their arcs.
+   *
+   * @param starts of the arcs that have a revision of their own, even where the ring does not know of that split yet
+   */
+  List<FeedScope> scopes(Ring ring, long[] starts) {
     Buffer from = options.getRange().startInclusive();
     Buffer to = options.getRange().endExclusive();
     List<FeedScope> scopes = new ArrayList<>();
-    long first = byPrefix ? 0 : PartitionHash.of(name);
-    do {
-      ShardId shard = ring.shardAt(first).shard();
-      long last = byPrefix ? ring.arcOf(shard).last() : first;
-      scopes.add(new FeedScope(shard, first, last, name, byPrefix, from, to, options.isValues()));
-      first = last + 1;
-    } while (byPrefix && first != 0); // the circle ends at -1
+    for (int arc = 0; arc < starts.length; arc++) {
+      long first = byPrefix ? starts[arc] : PartitionHash.of(name);
+      long last = !byPrefix ? first : arc + 1 < starts.length ? starts[arc + 1] - 1 : -1;
+      scopes.addAll(new FeedScope(ring.shardAt(first).shard(), first, last, name, byPrefix, from, to,
+          options.isValues(), true).partsIn(ring));
+    }
     return scopes;
   }
 }

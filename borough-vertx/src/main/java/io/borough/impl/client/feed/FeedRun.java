@@ -13,15 +13,18 @@ import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * A feed from one beginning until it fails: merges the pages of its shards in the order of their arrival, adds the
- * marks, and moves the position. A feed that starts over has a new run.
+ * marks, and moves the position. A feed that starts over has a new run. When a shard splits, the run goes on with
+ * one more arc.
  *
  * <p>A shard is asked for its next page only when the last one was delivered. That bounds the memory, and serves the
  * shards in turn. Thread: the feed's context, except where a method says otherwise.
@@ -33,12 +36,15 @@ final class FeedRun implements ShardSource.Sink {
   private final Feeds node;
   private final Context context;
   private final ChangeOptions options;
-  private final List<FeedScope> scopes;
+  private final List<FeedScope> scopes; // by arc
   private final FeedCursor after; // null unless the run resumes
   private final FeedPosition position;
   private final Runnable onChange;
-  private final Map<ShardId, ShardPoller> pollers = new HashMap<>(); // filled by the constructor
+  private final List<ShardPoller> pollers = new ArrayList<>(); // also those that were replaced, as the next
   private final List<ShardSnapshot> snapshots = new ArrayList<>();
+  private final Set<ShardId> polled = ConcurrentHashMap.newKeySet();
+  private final Permits largePages = new Permits(ShardPoller.LARGE_PAGES);
+  private final Permits scans = new Permits(ShardSnapshot.OPEN_SCANS);
   private final Queue<Page> pages = new ArrayDeque<>(); // the first one is being delivered
   private final BitSet served = new BitSet(); // by arc, as the next
   private final BitSet caughtUp = new BitSet();
@@ -64,54 +70,107 @@ final class FeedRun implements ShardSource.Sink {
     this.node = node;
     this.context = context;
     this.options = request.options();
-    this.scopes = request.scopes(ring);
     this.onChange = onChange;
     FeedCursor.Origin origin = FeedCursor.Origin.of(ring.clusterId(), request.name(), request.byPrefix());
-    long[] starts = request.byPrefix() ? scopes.stream().mapToLong(FeedScope::firstPoint).toArray() : new long[1];
     after = startsOver || options.getAfter() == null ? null : FeedCursor.of(options.getAfter());
     if (after != null) {
-      after.ensureResumes(origin, starts, ring);
+      after.ensureResumes(origin, ring);
     }
     boolean hasSnapshot = after == null ? startsOver || options.isSnapshot() : after.isWithinSnapshot();
+    boolean resumes = after != null && !hasSnapshot;
     phase = hasSnapshot ? Phase.BEFORE_SNAPSHOT : Phase.CHANGES;
+    scopes = request.scopes(ring, resumes ? after.starts() : new long[1]);
+    long[] starts = request.byPrefix() ? scopes.stream().mapToLong(FeedScope::firstPoint).toArray() : new long[1];
     position = new FeedPosition(origin, starts, hasSnapshot);
-    Permits largePages = new Permits(ShardPoller.LARGE_PAGES);
-    for (int arc = 0; arc < scopes.size(); arc++) {
-      FeedScope scope = scopes.get(arc);
-      pollers.put(scope.shard(), new ShardPoller(node, context, this, scope, arc, options, scopes.size(), largePages));
-      if (after != null && !hasSnapshot) {
-        position.set(arc, after.revision(arc));
-      }
+    for (int arc = 0; resumes && arc < starts.length; arc++) {
+      position.set(arc, after.revisionAt(starts[arc]));
     }
     node.reserve(scopes.size());
   }
 
   void begin() {
-    Permits scans = new Permits(ShardSnapshot.OPEN_SCANS);
-    boolean hasSnapshot = phase == Phase.BEFORE_SNAPSHOT;
-    unscanned = hasSnapshot ? scopes.size() : 0;
     keptOpenNanos = node.messenger().ticker().nanos();
-    for (int arc = 0; arc < scopes.size() && !stopped; arc++) {
-      ShardPoller poller = pollers.get(scopes.get(arc).shard());
+    boolean hasSnapshot = phase == Phase.BEFORE_SNAPSHOT;
+    int arcs = scopes.size(); // an arc that is added meanwhile has begun
+    for (int arc = 0; arc < arcs && !stopped; arc++) {
       if (hasSnapshot) {
-        served.set(arc); // a snapshot needs no history, and has every write that begins from now on
-        ShardSnapshot snapshot = new ShardSnapshot(node, context, this, scopes.get(arc), arc, scans, revision -> {
-          unscanned--;
-          poller.beginAfterRead(revision);
-        });
-        snapshots.add(snapshot);
-        snapshot.begin();
+        scan(arc);
       } else if (after == null) {
-        poller.beginNow();
+        newPoller(arc).beginNow();
       } else {
-        poller.beginAfter(after.revision(arc));
+        newPoller(arc).beginAfter(after.revisionAt(scopes.get(arc).firstPoint()));
       }
     }
   }
 
-  /** Returns the poller of a shard, or null when the run does not read that shard. Any thread. */
-  ShardPoller pollerOf(ShardId shard) {
-    return pollers.get(shard);
+  private void scan(int arc) {
+    served.set(arc); // a snapshot needs no history, and has every write that begins from now on
+    unscanned++;
+    ShardSnapshot snapshot = new ShardSnapshot(node, context, this, scopes.get(arc), arc, scans, revision -> {
+      unscanned--;
+      if (!stopped) {
+        newPoller(arc).beginAfterRead(revision);
+      }
+    });
+    snapshots.add(snapshot);
+    snapshot.begin();
+  }
+
+  private ShardPoller newPoller(int arc) {
+    ShardPoller poller = new ShardPoller(node, context, this, scopes.get(arc), arc, options, largePages);
+    pollers.add(poller);
+    polled.add(poller.scope.shard());
+    return poller;
+  }
+
+  @Override
+  public void pollParts(int arc, Consumer<ShardPoller> begin) {
+    divide(arc, part -> begin.accept(newPoller(part)));
+  }
+
+  @Override
+  public void scanParts(int arc) {
+    divide(arc, this::scan);
+    unscanned--;
+  }
+
+  /** Gives each shard that holds a part of an arc its own arc, and begins these. The first keeps the number. */
+  private void divide(int arc, IntConsumer begin) {
+    if (stopped) {
+      return;
+    }
+    List<FeedScope> parts = scopes.get(arc).partsIn(node.ring());
+    try {
+      node.reserve(parts.size() - 1);
+    } catch (BoroughException e) {
+      fail(e);
+      return;
+    }
+    int firstAdded = scopes.size();
+    scopes.set(arc, parts.get(0));
+    caughtUp.clear(arc);
+    for (FeedScope part : parts.subList(1, parts.size())) {
+      served.set(scopes.size(), served.get(arc));
+      position.divide(arc, part.firstPoint());
+      scopes.add(part);
+    }
+    for (int part = 0; part < parts.size() && !stopped; part++) {
+      begin.accept(part == 0 ? arc : firstAdded + part - 1);
+    }
+  }
+
+  @Override
+  public int arcs() {
+    return scopes.size();
+  }
+
+  /** Returns whether the run has had a poller of a shard. Any thread. */
+  boolean hasPolled(ShardId shard) {
+    return polled.contains(shard);
+  }
+
+  void leaderChanged(ShardId shard) {
+    pollers.stream().filter(poller -> poller.scope.shard().equals(shard)).toList().forEach(ShardPoller::leaderChanged);
   }
 
   /** Returns the position; null until the reader has been told to discard what it holds. */
@@ -230,7 +289,7 @@ final class FeedRun implements ShardSource.Sink {
     if (!stopped) {
       stopped = true;
       node.release(scopes.size());
-      pollers.values().forEach(ShardSource::stop);
+      pollers.forEach(ShardSource::stop);
       snapshots.forEach(ShardSource::stop);
     }
   }

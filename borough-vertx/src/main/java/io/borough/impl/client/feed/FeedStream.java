@@ -251,9 +251,8 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
     @Override
     public void leaderChanged(ShardId shard) {
       FeedRun current = run;
-      ShardPoller poller = current == null ? null : current.pollerOf(shard);
-      if (poller != null) {
-        CallerContext.runLater(context, poller::leaderChanged);
+      if (current != null && current.hasPolled(shard)) {
+        CallerContext.runLater(context, () -> current.leaderChanged(shard));
       }
     }
 

@@ -123,10 +123,10 @@ public final class Feeds {
     return node == null ? null : node.busId();
   }
 
-  /** Sends a linearizable read to the leader of a feed's shard. */
+  /** Sends a linearizable read to the leader of a feed's shard, until the ring gives a part to another shard. */
   <R extends WireMessage> Future<RoutedReply<R>> askLeader(FeedScope scope, WireMessage request) {
     return router.callAt(scope.firstPoint(), (shard, busId) -> {
-      if (!shard.equals(scope.shard())) {
+      if (!scope.agreesWith(ring())) {
         throw scope.moved();
       }
       return request;

@@ -26,7 +26,10 @@ import java.util.function.LongConsumer;
  * <p>A feed that is behind reads from this node's replica or else from a follower, which spares the leader. A feed that
  * has caught up waits at the leader: a follower learns of a commit only with the next entry or heartbeat, and one that
  * is cut off cannot tell that from an idle shard. Where the leader is unknown or fails, the feed waits at the other
- * replicas, and changes the replica after each wait in vain. Thread: the feed's context.
+ * replicas, and changes the replica after each wait in vain.
+ *
+ * <p>A shard that splits refuses the polls for its upper half. The poller then waits until the shard takes them again,
+ * or until the ring has the child, and new pollers continue at its position. Thread: the feed's context.
  */
 final class ShardPoller extends ShardSource {
   /** The longest wait of a poll, and so the time for which a node keeps the poll of a reader that has vanished. */
@@ -39,8 +42,7 @@ final class ShardPoller extends ShardSource {
   private static final int SMALL_PAGES_BYTES = 4 << 20; // of all shards together
 
   private final ChangeOptions options;
-  private final Permits largePages; // null when the feed has so few shards that each page may be large
-  private final int smallPageBytes;
+  private final Permits largePages;
   private final ReplicaChoice replicas = new ReplicaChoice();
   private final int spread = random().nextInt(1 << 16); // feeds begin at different followers
   private long position;
@@ -54,19 +56,21 @@ final class ShardPoller extends ShardSource {
   /**
    * Creates a poller that has not begun.
    *
-   * @param shards how many the feed has
    * @param largePages shared by the feed's pollers
    */
-  ShardPoller(Feeds node, Context context, Sink sink, FeedScope scope, int arc, ChangeOptions options, int shards,
+  ShardPoller(Feeds node, Context context, Sink sink, FeedScope scope, int arc, ChangeOptions options,
       Permits largePages) {
     super(node, context, sink, scope, arc);
     this.options = options;
-    this.largePages = shards <= LARGE_PAGES ? null : largePages;
-    this.smallPageBytes = Math.min(LARGE_PAGE_BYTES, SMALL_PAGES_BYTES / shards);
+    this.largePages = largePages;
   }
 
   /** Begins at the shard's last revision. */
   void beginNow() {
+    if (hasMoved()) {
+      sink.pollParts(arc, ShardPoller::beginNow);
+      return;
+    }
     askHead(this::beginNow, head -> sink.add(new Page(arc, Collections.emptyIterator(), head, false,
         () -> beginAfterRead(head))));
   }
@@ -96,7 +100,7 @@ final class ShardPoller extends ShardSource {
   }
 
   private void askHead(Runnable again, LongConsumer then) {
-    node.<FeedHead>askLeader(scope, new FeedHeadRequest(scope.shard())).onComplete(answer -> {
+    node.<FeedHead>askLeader(scope, new FeedHeadRequest(scope.shard(), scope)).onComplete(answer -> {
       if (isStopped()) {
         return;
       }
@@ -114,11 +118,12 @@ final class ShardPoller extends ShardSource {
     }
     int number = ++polls; // the reply to an earlier poll is ignored from here on
     asked = null;
-    RingShard row = node.ring().shard(scope.shard());
-    if (row == null) {
-      sink.fail(scope.moved());
+    if (hasMoved()) {
+      releasePermit();
+      sink.pollParts(arc, part -> part.beginAfter(position));
       return;
     }
+    RingShard row = node.ring().shard(scope.shard());
     List<BusId> live = liveReplicas(row);
     BusId target = replicas.next(live, now());
     if (replicas.isHopeless(live, row.replicas().size(), now())) {
@@ -131,7 +136,8 @@ final class ShardPoller extends ShardSource {
   }
 
   private void send(BusId target, int number) {
-    boolean large = hasPermit || largePages == null;
+    boolean large = hasPermit || !needsPermits();
+    int smallPageBytes = Math.min(LARGE_PAGE_BYTES, SMALL_PAGES_BYTES / sink.arcs());
     FeedPoll poll = new FeedPoll(scope, position, caughtUp ? WAIT_MS : 0, large ? LARGE_PAGE_BYTES : smallPageBytes,
         large, options.isProgress());
     asked = target;
@@ -198,7 +204,7 @@ final class ShardPoller extends ShardSource {
 
   private void next(boolean hasMore) {
     releasePermit();
-    if (hasMore && largePages != null) {
+    if (hasMore && needsPermits()) {
       largePages.acquire(() -> {
         hasPermit = true;
         poll();
@@ -239,6 +245,10 @@ final class ShardPoller extends ShardSource {
         replicas.keepsNone(replica);
         poll();
       }
+      case PARTITION_MOVED -> {
+        replicas.overloaded(replica, now()); // it too may have the history
+        failed(failure, this::awaitDecision);
+      }
       case OVERLOADED -> {
         replicas.overloaded(replica, now());
         failed(failure);
@@ -250,10 +260,26 @@ final class ShardPoller extends ShardSource {
     }
   }
 
+  /** Polls again when the leader holds the whole scope, or the ring has changed. The call also fetches that ring. */
+  private void awaitDecision() {
+    askHead(this::poll, head -> {
+      leaderChanged();
+      poll();
+    });
+  }
+
   private void failed(BoroughException failure) {
+    failed(failure, this::poll);
+  }
+
+  private void failed(BoroughException failure, Runnable next) {
     caughtUp = false; // the next poll does not wait, so that the feed soon knows again where it is
     releasePermit(); // an unavailable shard must not hold up the others
-    retry(failure, this::poll);
+    retry(failure, next);
+  }
+
+  private boolean needsPermits() {
+    return sink.arcs() > LARGE_PAGES;
   }
 
   private void releasePermit() {

@@ -20,7 +20,9 @@ import java.util.function.LongConsumer;
 
 /**
  * Reads a feed's entries in one shard from one snapshot, on the node that led the shard when the scan began. Fails the
- * feed with {@code SCAN_EXPIRED} when the snapshot is lost. Thread: the feed's context.
+ * feed with {@code SCAN_EXPIRED} when the snapshot is lost, which a split does not cause.
+ *
+ * <p>Thread: the feed's context.
  */
 final class ShardSnapshot extends ShardSource {
   /** How many shards of a feed are scanned at once: each scan holds a page here, and a snapshot on its node. */
@@ -55,6 +57,10 @@ final class ShardSnapshot extends ShardSource {
 
   private void open() {
     if (isStopped()) {
+      return;
+    } else if (hasMoved()) {
+      scans.release();
+      sink.scanParts(arc);
       return;
     }
     node.<ScanPage>askLeader(scope, new FeedSnapshotOpen(scope)).onComplete(answer -> {

@@ -12,6 +12,7 @@ import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The part of a feed that reads from one shard, one page at a time. Thread: the feed's context. */
@@ -51,6 +52,15 @@ abstract class ShardSource {
     /** Notes that a call has failed and is repeated. */
     void stalled(int arc);
 
+    /** Replaces the poller of an arc that has moved or split by one for each of its shards, and begins these. */
+    void pollParts(int arc, Consumer<ShardPoller> begin);
+
+    /** Replaces the unopened scan of an arc that has moved or split by one for each of its shards. */
+    void scanParts(int arc);
+
+    /** Returns how many arcs the feed has now. */
+    int arcs();
+
     /** Ends all sources of the feed. */
     void fail(BoroughException failure);
   }
@@ -58,7 +68,7 @@ abstract class ShardSource {
   /**
    * Creates a source that has not begun.
    *
-   * @param arc the shard's place among those of the feed
+   * @param arc the number of the scope's arc in the feed
    */
   ShardSource(Feeds node, Context context, Sink sink, FeedScope scope, int arc) {
     this.node = node;
@@ -75,6 +85,11 @@ abstract class ShardSource {
 
   final boolean isStopped() {
     return stopped;
+  }
+
+  /** Returns whether a split has given the scope, or a part of it, to another shard. */
+  final boolean hasMoved() {
+    return !scope.agreesWith(node.ring());
   }
 
   /** Resets the back-off. */

@@ -76,14 +76,42 @@ class FeedCursorTest {
   }
 
   @Test
-  void aCursorFromBeforeARestoreOrWithOtherArcsIsCompacted() {
+  void aCursorFromBeforeARestoreIsCompactedAndOneWithFarTooManyArcsInvalid() {
     Ring ring = ((RingMessages.RingChanged) MessageSamples.of(MessageType.RING_CHANGED)).ring();
     FeedCursor cursor = new FeedCursor(ORDERS, HALVES, new long[] {10, 20});
     FeedCursor.Origin restored = FeedCursor.Origin.of("new id", "order/", true);
-    cursor.ensureResumes(ORDERS, HALVES, ring);
-    assertRefused(() -> cursor.ensureResumes(restored, HALVES, ring), ErrorCode.INVALID_CURSOR);
-    assertRefused(() -> cursor.ensureResumes(restored, HALVES, ring.withEpoch(Ring.EPOCH_LEAP)), ErrorCode.COMPACTED);
-    assertRefused(() -> cursor.ensureResumes(ORDERS, new long[] {0, 5}, ring), ErrorCode.COMPACTED);
+    cursor.ensureResumes(ORDERS, ring);
+    assertRefused(() -> cursor.ensureResumes(restored, ring), ErrorCode.INVALID_CURSOR);
+    assertRefused(() -> cursor.ensureResumes(restored, ring.withEpoch(Ring.EPOCH_LEAP)), ErrorCode.COMPACTED);
+    FeedCursor forged = new FeedCursor(ORDERS, LongStream.range(0, 100).toArray(), new long[100]);
+    assertRefused(() -> forged.ensureResumes(ORDERS, ring), ErrorCode.INVALID_CURSOR);
+  }
+
+  @Test
+  void cursorsFromBeforeAndAfterSplitsAreComparedOverTheFinerArcs() {
+    FeedCursor before = new FeedCursor(ORDERS, HALVES, new long[] {10, 20});
+    FeedCursor lowerSplit = new FeedCursor(ORDERS, new long[] {0, 1L << 62, Long.MIN_VALUE}, new long[] {12, 10, 21});
+    FeedCursor upperSplit = new FeedCursor(ORDERS, new long[] {0, Long.MIN_VALUE, 3L << 62}, new long[] {10, 20, 25});
+    assertThat(List.of(lowerSplit, upperSplit)).allMatch(later -> later.includes(before) && !before.includes(later));
+    assertThat(lowerSplit.includes(upperSplit) || upperSplit.includes(lowerSplit)).isFalse();
+    assertThat(lowerSplit.revisionsSince(before)).isEqualTo(3);
+    assertThat(upperSplit.revisionsSince(lowerSplit)).isEqualTo(4);
+    assertThat(before.revisionsSince(lowerSplit)).isZero();
+  }
+
+  /** The poller of a page finds the split before the reader's handler gets that page's last change. */
+  @Test
+  void aChangeWhoseHandlerFailsIsRepeatedInBothHalvesOfAnArcThatHasSplitMeanwhile() {
+    FeedPosition position = new FeedPosition(ORDERS, HALVES, false);
+    position.set(0, 10);
+    position.set(1, 20);
+    position.remember(0);
+    position.set(0, 11);
+    position.divide(0, 1L << 62);
+    long[] starts = {0, 1L << 62, Long.MIN_VALUE};
+    assertThat(position.cursor()).isEqualTo(new FeedCursor(ORDERS, starts, new long[] {11, 11, 20}));
+    position.rewind();
+    assertThat(position.cursor()).isEqualTo(new FeedCursor(ORDERS, starts, new long[] {10, 10, 20}));
   }
 
   private static void assertRefused(Runnable call, ErrorCode code) {
