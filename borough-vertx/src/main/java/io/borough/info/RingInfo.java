@@ -57,7 +57,7 @@ public record RingInfo(
 
   /**
    * Returns whether the cluster is at rest: every shard has all its replicas, on nodes that are UP, none of them is
-   * being moved, and the preferred leader leads.
+   * being moved, no shard is being split, and the preferred leader leads.
    *
    * <p>A shard has one replica more than {@link #redundancy()}, or one on each node where there are fewer nodes. A ring
    * that knows too few nodes, because others have just started, may be settled: count {@link #nodes()}, too.

@@ -27,6 +27,16 @@ class InfoTest {
 
   /** Pinned likewise. */
   @Test
+  void aShardThatIsBeingSplitHasTheseNamesAndIsNotSettled() {
+    ShardInfo shard = new ShardInfo(2, 1, "a", List.of("a"), null, new ShardInfo.Arc(Long.MIN_VALUE, -1), true);
+    assertThat(shard.toJson().encode()).endsWith("\"move\":null,"
+        + "\"arc\":{\"first\":\"8000000000000000\",\"last\":\"ffffffffffffffff\",\"share\":0.5},\"splitting\":true}");
+    assertThat(isSettled(0, List.of(node("a", NodeState.UP)), shard)).isFalse();
+    assertThat(new ShardInfo.Arc(0, -1).share()).isEqualTo(1);
+  }
+
+  /** Pinned likewise. */
+  @Test
   void aPartitionHasTheseNames() {
     ReplicaInfo leader = new ReplicaInfo("n1", ReplicaRole.LEADER, 9, 0);
     assertThat(new PartitionInfo("orders", 2, "n1", 3, List.of(leader)).toJson().encode())

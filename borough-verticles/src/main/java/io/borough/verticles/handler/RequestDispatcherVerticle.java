@@ -30,6 +30,7 @@ import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
+import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.Context;
@@ -189,10 +190,13 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       awaitHandlers(inbound);
     } else if (missing) {
       refuse(inbound, lacking != null ? lacking : deployment.pattern());
-    } else if (deployment == null) {
-      handlerRunner.take(inbound, leader);
     } else {
-      handlerRunner.take(inbound, leader, pool);
+      registry.metrics().busy().count(request.partition(), Work.CALL);
+      if (deployment == null) {
+        handlerRunner.take(inbound, leader);
+      } else {
+        handlerRunner.take(inbound, leader, pool);
+      }
     }
   }
 

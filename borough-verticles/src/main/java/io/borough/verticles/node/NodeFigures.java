@@ -8,6 +8,7 @@ import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
 import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
+import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.security.NodeCertificates;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Measures a node for the status of its cluster, from what its metrics hold anyway.
@@ -73,7 +75,9 @@ final class NodeFigures implements Supplier<StatusReply> {
             metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
             metric("storage.damaged.total"), turns.versions().failedPartitions(),
             turns.versions().refusedPartitions()),
-        views.kept());
+        views.kept(),
+        PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
+            .limit(PartitionLoad.MAX_NAMED).toList());
   }
 
   private long metric(String name) {

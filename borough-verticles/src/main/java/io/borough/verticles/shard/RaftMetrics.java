@@ -1,5 +1,7 @@
 package io.borough.verticles.shard;
 
+import io.borough.impl.async.Ticker;
+import io.borough.verticles.metrics.BusyPartitions;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.replica.Replica;
@@ -12,9 +14,19 @@ final class RaftMetrics implements MetricSource {
   private final LongAdder writes = new LongAdder();
   private final LongAdder reads = new LongAdder();
   private final LongAdder readRounds = new LongAdder();
+  private final BusyPartitions busy;
   private volatile int led;
   private volatile int held;
   private volatile int waitingWrites;
+
+  RaftMetrics(Ticker ticker) {
+    busy = new BusyPartitions(ticker);
+  }
+
+  /** Returns the counts of the reads and writes of partitions. */
+  BusyPartitions busy() {
+    return busy;
+  }
 
   void replicaFailed() {
     failedReplicas.increment();

@@ -9,9 +9,12 @@ import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.ShardRead;
+import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.shard.read.ReadIndexBarrier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.Replica;
@@ -72,8 +75,17 @@ final class ReadHandler {
   private void serve(List<Inbound<?>> reads) {
     metrics.readAfterRound(reads.size());
     reads.removeIf(this::isConfirmation);
+    reads.forEach(this::count);
     if (!reads.isEmpty()) {
       messenger.forward(Service.STORAGE, reads);
+    }
+  }
+
+  private void count(Inbound<?> read) {
+    if (read.message() instanceof ReadRequest get && !get.keys().isEmpty() && !get.shard().isSystem()) {
+      metrics.busy().count(get.partition(), Work.READ);
+    } else if (read.message() instanceof ScanOpen scan && !scan.shard().isSystem()) {
+      metrics.busy().count(scan.partition(), Work.READ);
     }
   }
 

@@ -46,6 +46,7 @@ import io.borough.impl.message.TaskMessages.TasksRequest;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
+import io.borough.verticles.metrics.BusyPartitions;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.monitor.ConsistencyChecker;
@@ -96,7 +97,7 @@ public final class ShardService implements MetricSource {
   private final Vertx vertx;
   private final RaftOptions options;
   private final RoutingTable routes;
-  private final RaftMetrics metrics = new RaftMetrics();
+  private final RaftMetrics metrics;
   private final ShardMetrics shards;
   private final DiskSpaceGuard space;
   private final FullDisks fullDisks;
@@ -142,6 +143,7 @@ public final class ShardService implements MetricSource {
     Executor eventLoop = task -> context.runOnContext(now -> runUnlessStopped(task));
     Scheduler scheduler = (ms, task) -> vertx.setTimer(ms, timer -> runUnlessStopped(task));
     LeadershipTransfer transfers = new LeadershipTransfer(vertx, messenger, electionTimeoutMs, this::changed);
+    metrics = new RaftMetrics(setup.ticker());
     shards = new ShardMetrics(electionTimeoutMs);
     space = new DiskSpaceGuard(setup.minFreeBytes(), resources.disk());
     fullDisks = new FullDisks(messenger, peers, setup.ticker());
@@ -304,6 +306,11 @@ public final class ShardService implements MetricSource {
   /** Returns the size and the lags of each shard that this node leads. Any thread that may wait. */
   public List<ShardFigures> ledShards() {
     return shards.figures();
+  }
+
+  /** Returns the counts of the reads and writes that this node has taken as a leader. Any thread. */
+  public BusyPartitions busy() {
+    return metrics.busy();
   }
 
   /** Returns the stuck timers of the shards that this node leads. Any thread. */

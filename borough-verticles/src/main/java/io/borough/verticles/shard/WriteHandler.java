@@ -12,6 +12,7 @@ import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
 import io.borough.verticles.shard.replica.FullDisks;
 import io.borough.verticles.shard.replica.RaftConfig;
@@ -59,7 +60,10 @@ final class WriteHandler {
       return;
     }
     metrics.wrote();
-    group.batcher().add(message);
+    String partition = group.batcher().add(message);
+    if (partition != null && !shard.isSystem()) {
+      metrics.busy().count(partition, Work.WRITE);
+    }
     noteWritten(group);
   }
 

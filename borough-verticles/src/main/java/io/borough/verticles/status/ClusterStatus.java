@@ -1,16 +1,20 @@
 package io.borough.verticles.status;
 
+import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
 import io.borough.info.RingInfo;
+import io.borough.info.ShardInfo;
 import io.borough.info.ViewInfo;
 import io.borough.options.BackupOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What one node has gathered of its cluster at one moment.
@@ -61,6 +65,20 @@ public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<Stri
   /** Returns the nodes that have figures. */
   public List<NodeReport> answered() {
     return nodes.stream().filter(node -> node.figures() != null).toList();
+  }
+
+  /** Returns the partitions that the nodes have named as their busiest, the busiest first. */
+  public Stream<PartitionLoad> hot() {
+    return PartitionLoad.ranked(
+        answered().stream().flatMap(node -> Stream.ofNullable(node.figures().hot())).flatMap(List::stream));
+  }
+
+  /** Returns the row of the shard that holds a partition. */
+  public ShardInfo shardOf(String partition) {
+    long point = PartitionHash.of(partition);
+    return ring.shards().stream().filter(shard -> shard.arc() != null
+        && Long.compareUnsigned(point - shard.arc().first(), shard.arc().last() - shard.arc().first()) <= 0)
+        .findFirst().orElseThrow();
   }
 
   /** Returns the shards by number. Where two nodes claim to lead one, the leader that the ring names counts. */

@@ -80,6 +80,8 @@ class HeededHeadersTest {
       read("GET", "/status"), read("HEAD", "/status"), read("GET", "/events"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),
       write("POST", "/nodes/{node}/leave", null, 404), // of a node that does not exist
+      write("POST", "/shards/{shard}/split", null, 400), // of no number
+      read("GET", "/hot"), read("HEAD", "/hot"),
       read("GET", "/backups/status"), read("HEAD", "/backups/status"), write("POST", "/resume", null, 200),
       new Sample("GET", "/backups", null, 400, false), new Sample("HEAD", "/backups", null, 400, false), // no target
       write("POST", "/backups", null, 400), write("POST", "/backups/log", null, 400),
@@ -192,7 +194,7 @@ class HeededHeadersTest {
 
     String target() {
       return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
-          .replace("{file}", "main.js").replace("{name}", "v").replace("{pattern}", "p")
+          .replace("{file}", "main.js").replace("{name}", "v").replace("{pattern}", "p").replace("{shard}", "x")
           .replace("{node}", writes ? "nobody" : node.nodeId());
     }
 

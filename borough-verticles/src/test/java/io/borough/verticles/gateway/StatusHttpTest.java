@@ -222,13 +222,46 @@ class StatusHttpTest {
   }
 
   @Test
+  void theBusiestPartitionsAreNamedWithTheirWorkToThoseWhoMayInspectThem() {
+    node.turns("busy/actor", turn -> Future.succeededFuture(BODY));
+    List<String> rates = List.of("callsPerSecond", "readsPerSecond", "writesPerSecond");
+    Buffer key = Buffer.buffer("key");
+
+    List<JsonObject> hot = eventually(() -> {
+      await(Future.all(node.request("busy/actor", BODY), node.partition("busy/read").get(key),
+          node.partition("other/written").put(key, key)));
+      return items(hot(operator), "hot");
+    }, now -> load(now, "busy/actor").getDouble(rates.get(0), 0.0) > 0
+        && load(now, "busy/read").getDouble(rates.get(1), 0.0) > 0
+        && load(now, "other/written").getDouble(rates.get(2), 0.0) > 0);
+
+    assertThat(load(hot, "busy/read").getMap()).containsEntry("shard", 1).containsEntry("node", node.nodeId())
+        .containsEntry(rates.get(0), 0.0).containsEntry(rates.get(2), 0.0);
+    assertThat(hot(operator).getJsonArray("missing")).isEmpty();
+    assertThat(items(status(monitor), "hot")).isEmpty();
+    assertThat(eventually(() -> {
+      await(Future.all(node.partition("busy/read").get(key), node.partition("other/written").put(key, key)));
+      return items(hot(readerOfOthers), "hot");
+    }, now -> !now.isEmpty())).map(load -> load.getString("partition")).containsExactly("other/written");
+  }
+
+  private static JsonObject hot(String token) {
+    return new JsonObject(RawHttp.ask(port, "GET", "/hot", token).text());
+  }
+
+  private static JsonObject load(List<JsonObject> hot, String partition) {
+    return hot.stream().filter(load -> load.getString("partition").equals(partition)).findFirst()
+        .orElse(new JsonObject());
+  }
+
+  @Test
   void aStreamBeginsWithTheRingAndTheStatusAndEndsWithItsToken() throws IOException {
     try (FeedClient lines = new FeedClient(port, "/events", withdrawn);
         FeedClient events = new FeedClient(port, "/events", monitor, FeedClient.EVENTS)) {
       assertThat(lines.next()).isEqualTo(new JsonObject(JsonObject.of("type", "ring", "node", node.nodeId(),
           "ring", await(node.ring()).toJson(), "unreachable", new JsonArray()).encode()));
       assertThat(lines.next().fieldNames())
-          .containsExactly("type", "node", "time", "attention", "nodes", "shards", "openTurns", "backup");
+          .containsExactly("type", "node", "time", "attention", "nodes", "shards", "openTurns", "hot", "backup");
       assertThat(events.event().type()).isEqualTo("ring");
       FeedClient.Event first = events.event();
       assertThat(first.type()).isEqualTo("status");

@@ -80,7 +80,13 @@ public final class HttpApi {
             NodeState.valueOf(row.getString("state")), row.getString("zone"), row.getInteger("weight"),
             row.getInteger("featureLevel", 0))),
         rows(ring, "shards", row -> new ShardInfo(row.getInteger("shard"), row.getLong("epoch"),
-            row.getString("leader"), names(row.getJsonArray("replicas")), row.getJsonObject("move"))));
+            row.getString("leader"), names(row.getJsonArray("replicas")), row.getJsonObject("move"),
+            arc(row.getJsonObject("arc")), row.getBoolean("splitting", false))));
+  }
+
+  private static ShardInfo.Arc arc(JsonObject arc) {
+    return arc == null ? null : new ShardInfo.Arc(
+        Long.parseUnsignedLong(arc.getString("first"), 16), Long.parseUnsignedLong(arc.getString("last"), 16));
   }
 
   private static <T> List<T> rows(JsonObject ring, String field, Function<JsonObject, T> row) {

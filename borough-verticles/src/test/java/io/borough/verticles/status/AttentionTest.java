@@ -56,7 +56,7 @@ class AttentionTest {
   private List<Concern> concerns() {
     List<NodeInfo> nodes = NODES.stream().map(id -> new NodeInfo(id, "host", 1, 2, 3, 4, NodeState.UP, "", 1, 10))
         .toList();
-    StatusReply figures = new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of());
+    StatusReply figures = new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null);
     return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting),
         unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup,
         List.of()));

@@ -5,7 +5,10 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
+import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a gateway and the data nodes exchange for the status of the cluster. */
@@ -21,10 +24,12 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param shards those that the node leads
    * @param openTurns the oldest few, the oldest first
    * @param views those that the node has declared in their stored version or a higher one; null from an earlier build
+   * @param hot the busiest partitions; null from an earlier build
    */
   record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
       @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
-      Troubles troubles, @Added @Nullable List<String> views) implements StatusMessages {}
+      Troubles troubles, @Added @Nullable List<String> views, @Added @Nullable List<PartitionLoad> hot)
+      implements StatusMessages {}
 
   /** The disk of the data folder. Below {@code minFreeBytes} the node takes only removals. */
   record DiskFigures(long freeBytes, long totalBytes, long minFreeBytes) {}
@@ -54,6 +59,27 @@ public sealed interface StatusMessages extends RecordMessage {
 
   /** A turn that has not ended, and the number of requests that wait for it. */
   record OpenTurn(String partition, long ageMs, int waiting) {}
+
+  /**
+   * The work of a partition in the last seconds, as rates for a minute.
+   *
+   * @param calls of its actor or handler
+   * @param reads of its entries, without local ones
+   */
+  record PartitionLoad(String partition, long calls, long reads, long writes) {
+    /** The most partitions that a node or a gateway names. */
+    public static final int MAX_NAMED = 20;
+
+    /** Adds up the loads of each partition, and returns the sums, the highest first. */
+    public static Stream<PartitionLoad> ranked(Stream<PartitionLoad> loads) {
+      return loads.collect(Collectors.toMap(PartitionLoad::partition, load -> load, PartitionLoad::plus, TreeMap::new))
+          .values().stream().sorted(Comparator.comparingLong(load -> -(load.calls + load.reads + load.writes)));
+    }
+
+    private PartitionLoad plus(PartitionLoad other) {
+      return new PartitionLoad(partition, calls + other.calls, reads + other.reads, writes + other.writes);
+    }
+  }
 
   /** What waits for an operator at one node. */
   record Troubles(Affected stuckTimers, Affected stuckTasks, Affected stuckQueues, Affected deadLetters,

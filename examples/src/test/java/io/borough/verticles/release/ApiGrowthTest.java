@@ -19,7 +19,7 @@ class ApiGrowthTest {
       "AddedParameter", "MethodName", "Migration",
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
       "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
-      "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions");
+      "info.ShardInfo$Arc", "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions");
 
   @Test
   void everyPublicTypeIsReleasedOrIntended() throws Exception {

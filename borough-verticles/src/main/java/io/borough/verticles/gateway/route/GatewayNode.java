@@ -255,7 +255,7 @@ public interface GatewayNode {
   }
 
   /**
-   * Returns the calls for backups.
+   * Returns the calls for backups and splits.
    *
    * @param timeoutMs the deadline of each call
    * @throws io.borough.error.RejectedException {@code UNSUPPORTED} by default

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 public final class OperatorRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
   private static final int NODE = 1;
+  private static final int SHARD = 1;
 
   private final Vertx vertx;
   private final GatewayNode node;
@@ -49,6 +50,7 @@ public final class OperatorRoutes {
     get("/ring", Permission.VIEW, json(RingInfo::toJson));
     get("/status", Permission.VIEW,
         (exchange, path) -> respond(exchange, 200, status.status(exchange).map(json -> json)));
+    get("/hot", Permission.INSPECT, (exchange, path) -> respond(exchange, 200, status.hot(exchange).map(json -> json)));
     routes.add("/events")
         .on(HttpMethod.GET, Permission.VIEW, Heeds.reading(), (exchange, path) -> status.events(exchange));
     get("/nodes", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("nodes")));
@@ -56,6 +58,7 @@ public final class OperatorRoutes {
     get("/nodes/{node}", Permission.VIEW, this::node);
     routes.add("/nodes/{node}/leave")
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave);
+    routes.add("/shards/{shard}/split").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::split);
     routes.add("/backups")
         .onGet(Permission.VIEW, Heeds.reading(), admin(200, false, OperatorRoutes::backups))
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
@@ -114,6 +117,16 @@ public final class OperatorRoutes {
     exchange.mayWrite();
     String nodeId = path.text(NODE);
     respond(exchange, 202, nodeRow(nodeId).compose(known -> node.leave(nodeId)).compose(accepted -> nodeRow(nodeId)));
+  }
+
+  private void split(HttpExchange exchange, RawPath path) {
+    String number = path.text(SHARD);
+    if (!number.matches("[0-9]{1,9}")) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the path has no number of a shard");
+    }
+    int shard = Integer.parseInt(number);
+    admin(200, true, admin -> admin.split(shard).map(child -> JsonObject.of("shard", shard, "newShard", child)))
+        .accept(exchange, path);
   }
 
   /** Responds with the result of a call to the node that leads the system shard. */

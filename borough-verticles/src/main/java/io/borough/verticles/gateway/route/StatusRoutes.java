@@ -63,6 +63,10 @@ public final class StatusRoutes {
     return node.survey().gather().map(status -> StatusJson.of(status, exchange::allows));
   }
 
+  Future<JsonObject> hot(HttpExchange exchange) {
+    return node.survey().gather().map(status -> StatusJson.hot(status, exchange::allows));
+  }
+
   void events(HttpExchange exchange) {
     ClusterSurvey survey = node.survey();
     OpenStream stream = new OpenStream(exchange);

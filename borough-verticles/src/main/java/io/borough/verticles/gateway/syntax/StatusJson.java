@@ -4,8 +4,10 @@ import io.borough.impl.message.StatusMessages.DiskFigures;
 import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
+import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.info.ShardInfo;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.status.Attention;
 import io.borough.verticles.status.ClusterStatus;
@@ -36,7 +38,30 @@ public final class StatusJson {
         .put("shards", array(status.shards().stream().map(StatusJson::of)))
         .put("openTurns", array(status.answered().stream().flatMap(node -> openTurns(node, allows))
             .sorted(Comparator.comparingLong(turn -> -turn.getLong("ageMs")))))
+        .put("hot", busiest(status, allows))
         .put("backup", jsonOf(backup));
+  }
+
+  /** Returns the fields of {@code GET /hot}, for a client as in {@link #of(ClusterStatus, BiPredicate)}. */
+  public static JsonObject hot(ClusterStatus status, BiPredicate<Permission, String> allows) {
+    return JsonObject.of("hot", busiest(status, allows), "missing", new JsonArray(status.nodes().stream()
+        .filter(node -> node.figures() == null || node.figures().hot() == null).map(NodeReport::nodeId).toList()));
+  }
+
+  private static JsonArray busiest(ClusterStatus status, BiPredicate<Permission, String> allows) {
+    return array(status.hot().filter(load -> allows.test(Permission.INSPECT, load.partition()))
+        .limit(PartitionLoad.MAX_NAMED).map(load -> of(load, status.shardOf(load.partition()))));
+  }
+
+  private static JsonObject of(PartitionLoad load, ShardInfo shard) {
+    return JsonObject.of("partition", load.partition(), "shard", shard.shard(), "node", shard.leader(),
+        "callsPerSecond", perSecond(load.calls()), "readsPerSecond", perSecond(load.reads()),
+        "writesPerSecond", perSecond(load.writes()));
+  }
+
+  /** Rounds to a tenth. */
+  private static double perSecond(long perMinute) {
+    return Math.round(perMinute / 6.0) / 10.0;
   }
 
   private static JsonObject jsonOf(ClusterStatus.BackupAge backup) {

@@ -283,7 +283,7 @@ final class ActorCall {
     if (besideTurn) {
       view.runBesideTurn(request.message());
     }
-    shared.metrics().read();
+    shared.metrics().read(request.message().partition());
     return run(observed(reader, view, () -> reader.call(view, actor -> actor.read(view))))
         .onComplete(ended -> view.end()).map(this::encodeAtOnce);
   }

@@ -12,6 +12,8 @@ import io.borough.verticles.handler.deadlock.DeadlockMetrics;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.version.VersionTroubles;
 import io.borough.verticles.handler.turn.view.ValueCaches;
+import io.borough.verticles.metrics.BusyPartitions;
+import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.metrics.LatencyHistogram;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -31,6 +33,7 @@ public final class TurnMetrics implements MetricSource {
   private final Ticker ticker;
   private final TriggerFailures triggerFailures;
   private final VersionTroubles versions;
+  private final BusyPartitions busy;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -70,6 +73,7 @@ public final class TurnMetrics implements MetricSource {
     this.ticker = ticker;
     this.triggerFailures = new TriggerFailures(ticker);
     this.versions = new VersionTroubles(ticker);
+    this.busy = new BusyPartitions(ticker);
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
@@ -77,6 +81,11 @@ public final class TurnMetrics implements MetricSource {
 
   public VersionTroubles versions() {
     return versions;
+  }
+
+  /** Returns the counts of the calls of actors and handlers. */
+  public BusyPartitions busy() {
+    return busy;
   }
 
   public TriggerFailures triggerFailures() {
@@ -87,6 +96,7 @@ public final class TurnMetrics implements MetricSource {
   Open begun(String partition, RequestQueue queue) {
     Open turn = new Open(ticker.nanos(), partition, queue);
     turns.increment();
+    busy.count(partition, Work.CALL);
     open.add(turn);
     return turn;
   }
@@ -134,8 +144,9 @@ public final class TurnMetrics implements MetricSource {
     failures.increment();
   }
 
-  void read() {
+  void read(String partition) {
     reads.increment();
+    busy.count(partition, Work.CALL);
   }
 
   void replayed() {

@@ -108,8 +108,10 @@ public final class CommandBatcher {
    * Queues a write for the next {@link #flush}, or fails it. A write that is no readable command, or that replicas
    * could not apply, fails as {@link CommandView#checked} says. A direct write to a partition with an open turn waits
    * for the turn's end.
+   *
+   * @return the write's partition; null when the write was refused
    */
-  public void add(Inbound<WriteRequest> write) {
+  public String add(Inbound<WriteRequest> write) {
     try {
       WriteId id = write.message().id();
       byte[] command = write.message().command();
@@ -134,8 +136,10 @@ public final class CommandBatcher {
           gates.written(partition, write.message().nextMs()).forEach(this::add);
         }
       }
+      return partition;
     } catch (BoroughException e) {
       write.fail(e);
+      return null;
     }
   }
 

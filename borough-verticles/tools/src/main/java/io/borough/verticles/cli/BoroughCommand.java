@@ -139,6 +139,8 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new ClusterCommands.Nodes())
         .addSubcommand(new ClusterCommands.Shards())
         .addSubcommand(new ClusterCommands.Status())
+        .addSubcommand(new ClusterCommands.Hot())
+        .addSubcommand(new ClusterCommands.Split())
         .addSubcommand(new ClusterCommands.Leave())
         .addSubcommand(new CommandLine(new TokenCommand()).addSubcommand(new TokenCommand.New(console)))
         .addSubcommand(new CommandLine(new BackupCommands.Backup()).addSubcommand(new BackupVerifyCommand(console)))

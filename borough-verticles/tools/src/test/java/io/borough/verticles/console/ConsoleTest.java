@@ -363,6 +363,43 @@ class ConsoleTest {
   }
 
   @Test
+  void aBusyPartitionIsNamedAsText() {
+    user.visit("");
+    user.await(() -> {
+      IntStream.range(0, 20).parallel().forEach(i -> cluster.put(MARKUP, "k", "v"));
+      return browser.texts("[aria-label='Busiest partitions'] tbody th").contains(MARKUP);
+    });
+    assertThat(PageAudit.flaws(browser, user, "busy")).isEmpty();
+  }
+
+  @Test
+  void theRingDrawsUnevenArcsAnOpenSplitAndAMove() {
+    user.visit("");
+    user.awaitTrue("document.querySelector('.ring')");
+    browser.script("""
+        return import('./gateway/cluster.js').then(({ cluster, stopWatching }) => {
+          stopWatching()
+          const [, one, two, three] = cluster.ring.shards
+          Object.assign(one, { arc: { first: '0000000000000000', share: 0.25 } })
+          Object.assign(two, { arc: { first: '8000000000000000', share: 0.5 }, splitting: true })
+          Object.assign(three, { arc: { first: '4000000000000000', share: 0.25 }, move: { add: 'new' } })
+        })""", Void.class);
+    try {
+      user.visit("shards");
+      browser.awaitText("[data-key='2']", "splitting");
+      browser.awaitText("[data-key='3']", "to new");
+
+      user.visit("");
+      browser.awaitText(".ring ~ .hint", "Shard 2 is being split");
+      assertThat(browser.script("return document.querySelector('.ring .cut').getAttribute('d')", String.class))
+          .isEqualTo("M-84.00,0.00 L-155.00,0.00"); // three quarters of the way round
+      assertThat(PageAudit.flaws(browser, user, "splitting")).isEmpty();
+    } finally {
+      browser.script("return import('./gateway/cluster.js').then(({ startWatching }) => startWatching())", Void.class);
+    }
+  }
+
+  @Test
   void theChartsShowTheWritesThatHappen() {
     user.visit("");
     user.awaitTrue("document.querySelectorAll('.chart canvas').length === 4");

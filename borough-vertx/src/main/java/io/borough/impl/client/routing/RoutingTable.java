@@ -5,6 +5,7 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.Service;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
@@ -210,7 +211,7 @@ public final class RoutingTable {
   public RingInfo info(Ring ring, Membership membership) {
     return new RingInfo(ring.clusterName(), ring.clusterId(), ring.epoch(), ring.redundancy(),
         ring.featureLevel(), ring.nodes().stream().map(node -> info(node, membership)).toList(),
-        ring.shards().stream().map(shard -> info(shard, membership)).toList(), ring.backups().resting());
+        ring.shards().stream().map(shard -> info(ring, shard, membership)).toList(), ring.backups().resting());
   }
 
   /** At the lowest feature level only a node's announcement says which levels it reads. */
@@ -221,11 +222,14 @@ public final class RoutingTable {
         live == null ? Map.of() : live.versionsByPattern());
   }
 
-  private ShardInfo info(RingShard shard, Membership membership) {
+  private ShardInfo info(Ring ring, RingShard shard, Membership membership) {
     LeaderHint hint = leaderOf(shard.shard());
     String leader = hint == null || membership.byNodeId(hint.nodeId()) == null ? null : hint.nodeId().text();
+    Arc arc = ring.arcOf(shard.shard());
     return new ShardInfo(shard.shard().number(), shard.epoch(), leader,
-        shard.replicas().stream().map(NodeId::text).toList(), move(shard.move()));
+        shard.replicas().stream().map(NodeId::text).toList(), move(shard.move()),
+        shard.shard().isSystem() ? null : new ShardInfo.Arc(arc.first(), arc.last()),
+        ring.split().isOpen() && ring.split().parent().equals(shard.shard()));
   }
 
   private static JsonObject move(ShardMove move) {

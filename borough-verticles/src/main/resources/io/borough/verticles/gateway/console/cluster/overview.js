@@ -1,13 +1,14 @@
-// The first page: what needs an operator, the ring, the nodes and the charts.
+// The first page: what needs an operator, the ring, the nodes, the charts and the busiest partitions.
 import { cluster, isDown } from '../gateway/cluster.js';
 import { visible } from '../text/bytes.js';
-import { count, duration, size } from '../text/format.js';
+import { count, duration, number, size } from '../text/format.js';
 import { address } from '../ui/address.js';
 import { badge, card, facts, h, heading, link, name } from '../ui/dom.js';
 import { live, loading } from '../ui/states.js';
 import { table } from '../ui/table.js';
 import { lastBackup } from './backups.js';
 import { charts } from './charts.js';
+import { nodeLabel } from './colors.js';
 import { briefNodes } from './nodes.js';
 import { ringPicture } from './ring.js';
 import { VIEW_PREFIX } from './views.js';
@@ -23,6 +24,7 @@ const PAGES = {
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
   BACKUP: 'backups', RESTING: 'backups',
 };
+const MOST_BUSY = 10;
 
 export function overviewPage(page) {
   return [
@@ -33,6 +35,7 @@ export function overviewPage(page) {
       h('div', {}, card(null, live(page, summary)), card('Nodes', live(page, briefNodes)))),
     charts(page),
     live(page, openTurns),
+    live(page, busiest),
   ];
 }
 
@@ -79,4 +82,16 @@ function openTurns() {
     ['Open for', turn => duration(turn.ageMs)],
     ['Behind it', turn => count(turn.waiting, 'request')],
   ], turns, turn => turn.partition));
+}
+
+function busiest() {
+  const loads = cluster.status?.hot.slice(0, MOST_BUSY) ?? [];
+  return loads.length > 0 && card('The busiest partitions of the last seconds', table('Busiest partitions', [
+    ['Partition', load => link(address(['partitions', load.partition]), name(load.partition))],
+    ['Shard', load => String(load.shard)],
+    ['Node', load => (load.node ? nodeLabel(load.node) : '–')],
+    ['Calls/s', load => number(load.callsPerSecond)],
+    ['Reads/s', load => number(load.readsPerSecond)],
+    ['Writes/s', load => number(load.writesPerSecond)],
+  ], loads, load => load.partition));
 }

@@ -10,10 +10,11 @@ export function shardStates() {
   const reports = new Map((cluster.status?.shards ?? []).map(report => [report.shard, report]));
   return cluster.ring.shards.map(shard => {
     const report = reports.get(shard.shard);
-    const holders = [...new Set([shard.leader, ...shard.replicas, shard.move?.to])]
-      .filter(nodeId => nodeId && (shard.replicas.includes(nodeId) || nodeId === shard.move?.to));
+    const holders = [...new Set([shard.leader, ...shard.replicas, shard.move?.add])]
+      .filter(nodeId => nodeId && (shard.replicas.includes(nodeId) || nodeId === shard.move?.add));
     const replicas = holders.map(nodeId => replicaOf(shard, nodeId, report?.lag[nodeId]));
-    return { number: shard.shard, move: shard.move, bytes: report?.bytes, problem: problemOf(shard), replicas };
+    const { move, arc, splitting } = shard;
+    return { number: shard.shard, move, arc, splitting, bytes: report?.bytes, problem: problemOf(shard), replicas };
   });
 }
 
@@ -30,7 +31,7 @@ function replicaOf(shard, nodeId, lag) {
     return { nodeId, kind: 'down', words: 'down' };
   } else if (nodeId === shard.leader) {
     return { nodeId, kind: 'leader', words: 'leader' };
-  } else if (nodeId === shard.move?.to) {
+  } else if (nodeId === shard.move?.add) {
     return { nodeId, kind: 'arriving', words: 'arriving' };
   }
   const words = lag === undefined ? 'lag unknown' : lag < 0 ? 'does not answer'

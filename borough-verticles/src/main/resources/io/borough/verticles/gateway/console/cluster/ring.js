@@ -10,29 +10,31 @@ const INNER_RADIUS = 84;
 const LEADER_WIDTH = 24;
 const FOLLOWER_WIDTH = 11;
 const SPACE = 3;
-/** With more shards their numbers do not fit around the ring. */
-const MOST_NUMBERED = 32;
-/** With more shards the leaders' ids do not fit on their arcs. */
-const MOST_NAMED = 8;
+/** A shard's number does not fit beside a smaller part of the ring. */
+const LEAST_NUMBERED = 0.03;
+/** A leader's id does not fit on a smaller part of the ring. */
+const LEAST_NAMED = 0.12;
 
 export function ringPicture() {
   const all = shardStates();
   const arcs = all.filter(shard => shard.number !== 0);
   const system = all.find(shard => shard.number === 0);
   const description = `${count(arcs.length, 'shard')} and the system shard; `
-    + `${all.filter(shard => shard.problem).length} without a leader, ${all.filter(shard => shard.move).length} moving`;
+    + `${all.filter(shard => shard.problem).length} without a leader, ${all.filter(shard => shard.move).length} moving`
+    + arcs.filter(shard => shard.splitting).map(shard => `; shard ${shard.number} is being split`).join('');
   return [
     svg('svg', { class: 'ring', viewBox: '-180 -176 360 352', role: 'img', 'aria-label': description },
       svg('defs', {}, svg('pattern', {
         id: 'stripes', width: 6, height: 6, patternUnits: 'userSpaceOnUse', patternTransform: 'rotate(45)',
       }, svg('rect', { width: 2.5, height: 6 }))),
-      arcs.map((shard, i) => arc(shard, i, arcs.length)),
+      arcs.map(arc),
       system && middle(system)),
     h('ul', { class: 'legend', 'aria-hidden': 'true' }, ['leader', 'follower', 'behind', 'arriving', 'down'].map(kind =>
       h('li', {}, svg('svg', { width: 18, height: 12 }, svg('rect', {
         class: `replica ${kind}`, x: 1, y: 1, width: 16, height: 10, rx: 2,
       })), kind))),
     hint('Each arc is a shard, in the colours of its nodes. ',
+      arcs.map(shard => shard.splitting && `Shard ${shard.number} is being split. `),
       link(address(['shards']), 'See the shards as a table'), '.'),
   ];
 }
@@ -49,9 +51,11 @@ function band(outer, inner, from, to) {
     + `L${point(inner, to)} A${inner},${inner} 0 ${large} 0 ${point(inner, from)} Z`;
 }
 
-function arc(shard, index, arcs) {
-  const gap = Math.min(0.004, 0.08 / arcs);
-  const [from, to] = [index / arcs + gap, (index + 1) / arcs - gap];
+function arc(shard) {
+  const { first: firstHash, share } = shard.arc;
+  const start = parseInt(firstHash, 16) / 2 ** 64;
+  const gap = Math.min(0.004, 0.08 * share);
+  const [from, to] = [start + gap, start + share - gap];
   const firstFollower = OUTER_RADIUS - LEADER_WIDTH - SPACE;
   const followers = Math.max(1, shard.replicas.length - 1);
   const step = Math.min(FOLLOWER_WIDTH + SPACE, (firstFollower - INNER_RADIUS) / followers);
@@ -62,8 +66,15 @@ function arc(shard, index, arcs) {
       const outer = i === 0 ? OUTER_RADIUS : firstFollower - (i - 1) * step;
       return shape('path', shard, replica, { d: band(outer, outer - (i === 0 ? LEADER_WIDTH : step * 0.8), from, to) });
     }),
-    arcs <= MOST_NUMBERED && svg('text', { x, y, class: 'number' }, String(shard.number)),
-    arcs <= MOST_NAMED && first?.kind === 'leader' && label(shard.number, first.nodeId, from, to));
+    share >= LEAST_NUMBERED && svg('text', { x, y, class: 'number' }, String(shard.number)),
+    shard.splitting ? cut(shard, (from + to) / 2)
+      : share >= LEAST_NAMED && first?.kind === 'leader' && label(shard.number, first.nodeId, from, to));
+}
+
+/** Returns the line at which an arc is being split. */
+function cut(shard, turn) {
+  return svg('path', { class: 'cut', d: `M${point(INNER_RADIUS, turn)} L${point(OUTER_RADIUS + 5, turn)}` },
+    svg('title', {}, `${shardName(shard.number)} is being split`));
 }
 
 /** Returns a text along the leader's band, which reads from left to right in the lower half too. */

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParentCommand;
     exitCodeOnExecutionException = ExitCodes.FAILED,
     footerHeading = "%nExit codes:%n",
     footer = {
-      "  0  done", "  1  the key, node or dead letter does not exist",
+      "  0  done", "  1  the key, node, shard or dead letter does not exist",
       "  2  failed; one line on stderr gives the reason"
     })
 public abstract class ClientCommand implements Callable<Integer> {

@@ -16,7 +16,9 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** The commands that show and change the cluster: ring, nodes, shards, info, status and leave. */
+/** The commands that show and change the cluster: ring, nodes, shards, info, status, hot, split and leave. */
 public final class ClusterCommands {
   private ClusterCommands() {}
 
@@ -61,12 +63,19 @@ public final class ClusterCommands {
   }
 
   private static TextTable shardTable(JsonArray shards) {
-    TextTable table = new TextTable("SHARD", "EPOCH", "LEADER", "REPLICAS", "MOVE");
+    TextTable table = new TextTable("SHARD", "EPOCH", "LEADER", "REPLICAS", "MOVE", "ARC", "SHARE");
     for (JsonObject shard : TextTable.objects(shards)) {
+      JsonObject arc = shard.getJsonObject("arc"); // none for the system shard, or from an earlier version
       table.row(shard.getValue("shard"), shard.getValue("epoch"), shard.getValue("leader"),
-          shard.getValue("replicas"), shard.getValue("move"));
+          shard.getValue("replicas"), isSplitting(shard) ? "splitting" : shard.getValue("move"),
+          arc == null ? null : "%.8s-%.8s".formatted(arc.getString("first"), arc.getString("last")),
+          arc == null ? null : String.format(Locale.ROOT, "%.1f%%", 100 * arc.getDouble("share")));
     }
     return table;
+  }
+
+  private static boolean isSplitting(JsonObject shard) {
+    return shard.getBoolean("splitting", false);
   }
 
   /** Shows the ring. */
@@ -156,6 +165,9 @@ public final class ClusterCommands {
       if (resting) {
         status.put("resting", true);
       }
+      Optional<Integer> splitting =
+          shards.stream().filter(ClusterCommands::isSplitting).map(shard -> shard.getInteger("shard")).findFirst();
+      splitting.ifPresent(shard -> status.put("splitting", shard));
       List<JsonObject> versions = versionsOf(nodes);
       if (!versions.isEmpty()) {
         status.put("versions", new JsonArray(versions));
@@ -165,12 +177,61 @@ public final class ClusterCommands {
           + "\nready   " + (ready ? "yes" : "no")
           + "\nnodes   " + up + " of " + nodes.size() + " up"
           + "\nshards  " + led + " of " + shards.size() + " with a leader"
+          + splitting.map(shard -> ", and shard " + shard + " is being split").orElse("")
           + "\nlevel   " + level
           + (ahead == 0 ? "" : ", and " + ahead + " of " + nodes.size() + " nodes have a higher one")
           + versions.stream().map(each -> versionLine(each, members)).collect(Collectors.joining())
           + (resting ? "\nresting restored from a backup: timers, messages and tasks wait for"
               + " 'borough resume'" : ""));
       return ready && led == shards.size() ? ExitCodes.DONE : ExitCodes.FAILED;
+    }
+  }
+
+  /** Shows the busiest partitions. */
+  @Command(name = "hot", description = {
+    "Shows the 20 busiest partitions, with their calls, reads and writes per second in the last five to ten seconds.",
+    "A split does not help a shard whose load comes from one partition."
+  })
+  public static final class Hot extends ClientCommand {
+    @Override
+    protected int run(GatewayClient gateway) throws IOException, CommandException {
+      JsonObject found = send(gateway, GatewayRequest.get(RequestUri.of("/hot"))).orFail().object();
+      TextTable table = new TextTable("PARTITION", "SHARD", "NODE", "CALLS/S", "READS/S", "WRITES/S");
+      for (JsonObject load : TextTable.objects(found.getJsonArray("hot"))) {
+        table.row(load.getValue("partition"), load.getValue("shard"), load.getValue("node"),
+            load.getValue("callsPerSecond"), load.getValue("readsPerSecond"), load.getValue("writesPerSecond"));
+      }
+      print(found, table.toString());
+      JsonArray missing = found.getJsonArray("missing");
+      if (!missing.isEmpty()) {
+        console().warn("borough hot", "the list lacks the load of these nodes: " + TextTable.cell(missing));
+      }
+      return ExitCodes.DONE;
+    }
+  }
+
+  /** Splits a shard. */
+  @Command(name = "split", description = {
+    "Splits a shard while it serves: the upper half of its arc becomes a new shard. It cannot be undone.",
+    "Waits a minute by default. After a timeout the split may go on: look at 'borough shards' before you repeat it."
+  })
+  public static final class Split extends ClientCommand {
+    private static final long TIMEOUT_MS = 60_000; // a split that is abandoned then tells its cause
+
+    @Parameters(paramLabel = "SHARD", description = "The shard's number, as 'borough shards' shows it.")
+    private int shard;
+
+    @Override
+    protected long defaultTimeoutMs() {
+      return TIMEOUT_MS;
+    }
+
+    @Override
+    protected int run(GatewayClient gateway) throws IOException, CommandException {
+      RequestUri split = RequestUri.of("/shards/" + shard + "/split").parameter("timeoutMs", timeoutMs());
+      JsonObject done = send(gateway, GatewayRequest.post(split)).orFail().object();
+      print(done, "shard " + shard + " was split: its upper half is now shard " + done.getInteger("newShard"));
+      return ExitCodes.DONE;
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** ring, nodes, shards, status and info against a gateway that shows what came over the wire. */
+/** ring, nodes, shards, status, info, hot and split against a gateway that shows what came over the wire. */
 @UnitTest
 class ClusterCommandsTest {
   private static final String NODES = """
@@ -22,7 +22,8 @@ class ClusterCommandsTest {
         "weight":2}]""";
   private static final String SHARDS = """
       [{"shard":0,"epoch":4,"leader":"n1","replicas":["n1","node-2"],"move":null},
-       {"shard":1,"epoch":12,"leader":null,"replicas":["node-2"],"move":{"add":"n1"}}]""";
+       {"shard":1,"epoch":12,"leader":null,"replicas":["node-2"],"move":{"add":"n1"},
+        "arc":{"first":"aaaaaaaaaaaaaaaa","last":"ffffffffffffffff","share":0.3333333333333333}}]""";
   private static final String RING =
       "{\"clusterName\":\"c\",\"clusterId\":\"id\",\"epoch\":7,\"featureLevel\":1,\"nodes\":" + NODES
           + ",\"shards\":" + SHARDS + "}";
@@ -32,9 +33,9 @@ class ClusterCommandsTest {
       node-2  DOWN   10.0.0.2   5702  6002  off   b     2       -
       """;
   private static final String SHARDS_TABLE = """
-      SHARD  EPOCH  LEADER  REPLICAS   MOVE
-      0      4      n1      n1,node-2  -
-      1      12     -       node-2     {"add":"n1"}
+      SHARD  EPOCH  LEADER  REPLICAS   MOVE          ARC                SHARE
+      0      4      n1      n1,node-2  -             -                  -
+      1      12     -       node-2     {"add":"n1"}  aaaaaaaa-ffffffff  33.3%
       """;
 
   @RegisterExtension
@@ -68,6 +69,38 @@ class ClusterCommandsTest {
         .isEqualTo("cluster c (id), epoch 7, feature level 1\n\n" + NODES_TABLE + "\n" + SHARDS_TABLE);
     assertThat(new JsonObject(Run.of("ring", "-o", "json", "--url", gateway.url()).out()))
         .isEqualTo(new JsonObject(RING));
+  }
+
+  @Test
+  void anOpenSplitShowsInTheRingAndTheStatus() {
+    gateway.answering(200, RING.replace("{\"add\":\"n1\"}", "null,\"splitting\":true"));
+
+    assertThat(Run.of("ring", "--url", gateway.url()).out()).contains("node-2     splitting  aaaaaaaa");
+    assertThat(Run.of("status", "--url", gateway.url()).out()).contains(", and shard 1 is being split\n");
+  }
+
+  @Test
+  void splitWaitsAMinuteAndNamesTheNewShard() {
+    gateway.answering(200, "{\"shard\":2,\"newShard\":4}");
+
+    assertThat(Run.of("split", "2", "--url", gateway.url()).out())
+        .isEqualTo("shard 2 was split: its upper half is now shard 4\n");
+    assertThat(gateway.last().line()).isEqualTo("POST /shards/2/split?timeoutMs=60000");
+  }
+
+  @Test
+  void hotShowsNamesAsTextAndWarnsOfTheNodesThatItLacks() {
+    gateway.answering(200, """
+        {"hot":[{"partition":"a\\nb","shard":2,"node":"n1","callsPerSecond":1200.5,"readsPerSecond":0.0,
+          "writesPerSecond":3.0}],"missing":["n2"]}""");
+
+    Run run = Run.of("hot", "--url", gateway.url());
+
+    assertThat(run.out()).isEqualTo("""
+        PARTITION  SHARD  NODE  CALLS/S  READS/S  WRITES/S
+        a\\nb       2      n1    1200.5   0.0      3.0
+        """);
+    assertThat(run.err()).contains("lacks the load of these nodes: n2");
   }
 
   /** Watched until it is over, with a line for each change; an answer that did not come is no departure. */
