@@ -19,6 +19,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.TaskMessages.EndTask;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -61,6 +62,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final Messenger messenger;
   private final Membership membership;
   private final RoutingTable routes;
+  private final Function<ShardId, Arc> arcs;
   private final int maxBodyBytes;
   private final NodeId nodeId;
   private final HandlerPool handlers;
@@ -80,11 +82,13 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   /**
    * Creates the dispatcher for one run of the node, whose messenger is open.
    *
+   * @param arcs returns the arc that this node's replica of a shard holds, or null when that is not known
    * @param maxOpen the most requests that the handler function may have open, and that wait for handlers at the start
    * @param functionContext creates a context for the handler function, and one for each function that takes turns
    */
-  public RequestDispatcherVerticle(HandlerHost host, Membership membership, RoutingTable routes, NodeId nodeId,
-      HandlerPool handlers, DeploymentRegistry registry, int maxOpen, Supplier<Context> functionContext) {
+  public RequestDispatcherVerticle(HandlerHost host, Membership membership, RoutingTable routes,
+      Function<ShardId, Arc> arcs, NodeId nodeId, HandlerPool handlers, DeploymentRegistry registry, int maxOpen,
+      Supplier<Context> functionContext) {
     this.host = host;
     this.messenger = host.messenger().get();
     this.ticker = messenger.ticker();
@@ -92,6 +96,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     this.functionRunners = ticker.environment().newConcurrentMap();
     this.membership = membership;
     this.routes = routes;
+    this.arcs = arcs;
     this.maxBodyBytes = host.callers().maxBodyBytes();
     this.registry = registry;
     this.nodeId = nodeId;
@@ -208,15 +213,21 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
           + " takes at most " + maxBodyBytes + " (maxBatchBytes): send more as a stream"));
       return null;
     }
-    return admit(inbound, request.shard());
+    return admit(inbound, request.shard(), request.partition());
   }
 
-  private LeaderHint admit(Inbound<?> inbound, ShardId shard) {
+  private LeaderHint admit(Inbound<?> inbound, ShardId shard, String partition) {
     if (shard.isSystem()) { // a turn there would write beside the ring
       inbound.fail(ErrorCode.PARTITION_MOVED.failure("the system shard has no partitions of applications"));
       return null;
     }
-    return leadership(inbound, shard);
+    LeaderHint leader = leadership(inbound, shard);
+    Arc held = leader == null ? null : arcs.apply(shard);
+    if (held != null && !held.contains(partition)) { // it would have a second actor
+      inbound.fail(ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + shard));
+      return null;
+    }
+    return leader;
   }
 
   private void awaitHandlers(Inbound<HandlerRequest> inbound) {
@@ -247,7 +258,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private void migrate(Inbound<MigrateRequest> inbound) {
-    LeaderHint leader = admit(inbound, inbound.message().shard());
+    LeaderHint leader = admit(inbound, inbound.message().shard(), inbound.message().partition());
     Deployment deployment = leader == null ? null : actorsOf(inbound, inbound.message().partition());
     if (deployment != null) {
       runTurn(deployment, TurnRequest.ofMigration(inbound, leader));
@@ -306,7 +317,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   /** Runs turns that have no caller. */
   private void trigger(Inbound<?> inbound, ShardId shard, String partition, Function<LeaderHint, TurnRequest> first) {
-    LeaderHint leader = leadership(inbound, shard);
+    LeaderHint leader = admit(inbound, shard, partition);
     if (leader == null) {
       return;
     }

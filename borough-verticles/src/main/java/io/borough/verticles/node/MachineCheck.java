@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.options.BoroughOptions;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.shard.replica.ShardResources;
 import java.lang.management.ManagementFactory;
 
 /** Refuses a machine or a container on which a node would start and later fail. */
@@ -50,7 +51,7 @@ final class MachineCheck {
    */
   static void checkShards(BoroughOptions options, long directBytes) {
     long bytes = (options.getShards() + 1L) * options.getRaft().getMaxEntryBytes();
-    if (bytes > directBytes - directBytes / 4) {
+    if (options.getShards() >= ShardResources.maxReplicas(options.getRaft(), directBytes)) {
       throw ErrorCode.INVALID_OPTION.failure("shards: each replica takes raft.maxEntryBytes of direct memory, "
           + mib(bytes) + " MiB for all, which is more than three quarters of this JVM's " + mib(directBytes)
           + " MiB: lower one of the two options, or raise -Xmx or -XX:MaxDirectMemorySize");

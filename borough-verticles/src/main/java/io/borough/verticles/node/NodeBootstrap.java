@@ -263,8 +263,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private Future<Front> deployFront(Data data) {
     NodeId nodeId = data.home().nodeId();
     RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), nodeId, application.handlers(), application.registry(), options.getMaxRequestsInFlight(),
-        () -> functionContext(data.network().vertx()));
+        client.routes(), data.stores()::arc, nodeId, application.handlers(), application.registry(),
+        options.getMaxRequestsInFlight(), () -> functionContext(data.network().vertx()));
     application.registry().onChange(client.membership()::setPatterns);
     ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),
         client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,

@@ -36,6 +36,7 @@ import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.shard.write.WriteLoad;
 import io.borough.verticles.statemachine.ShardStores;
+import io.netty.util.internal.PlatformDependent;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.io.IOException;
@@ -221,7 +222,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
     private final ShardService shards = new ShardService(context, setup, messenger, peers, routes, courier, functions,
         new HostedGroups(server, stores, setup, eventLoop, workers, transferring),
         new ShardResources(new WriteLoad(WriteLoad::ofProcessors, workers, setup.ticker()),
-            RaftVerticle.this::measureDisk, checkpointing,
+            RaftVerticle.this::measureDisk, PlatformDependent.maxDirectMemory(), checkpointing,
             (name, task) -> DedicatedThread.start(Thread::new, name, task)));
     private final DeadLeaders deadLeaders =
         new DeadLeaders(vertx, messenger, peers, this::groups, this::group, server.elections(), eventLoop, workers);

@@ -24,6 +24,8 @@ import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.SplitMessages.EndSplit;
+import io.borough.impl.message.SplitMessages.SplitRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -85,6 +87,8 @@ final class RingRequests {
         .on(MoveCompleted.class, this::moveReported)
         .on(ReplicaDeleted.class, this::replicaDeleted)
         .on(ReplicaLost.class, this::replicaLost)
+        .on(SplitRequest.class, this::split)
+        .on(EndSplit.class, this::endSplit)
         .on(WantBackup.class, want -> changeBackups(want, RingBackups::want))
         .on(BeginBackup.class, begin -> note(begin, ring -> RingMoments.beginBackup(ring, begin.message().number())))
         .on(BeginMoment.class, begin -> note(begin, RingMoments::begin))
@@ -161,6 +165,16 @@ final class RingRequests {
     ReplicaLost lost = inbound.message();
     change(inbound, "removing the lost replica of shard " + lost.shard() + " at " + lost.nodeId(),
         ring -> RingTransitions.lost(ring, lost, node.live()));
+  }
+
+  private void split(Inbound<SplitRequest> inbound) {
+    SplitRequest request = inbound.message();
+    change(inbound, false, "splitting shard " + request.shard(), ring -> SplitTransitions.begun(ring, request.shard(),
+        request.groupId(), node.live(), node.options().getPlacement().getMaxShards()), RingReply::new);
+  }
+
+  private void endSplit(Inbound<EndSplit> inbound) {
+    change(inbound, false, "ending a split", ring -> SplitTransitions.ended(ring, inbound.message()), RingReply::new);
   }
 
   private void changeBackups(Inbound<?> inbound, UnaryOperator<RingBackups> next) {

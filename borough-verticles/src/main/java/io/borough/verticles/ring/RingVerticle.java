@@ -7,6 +7,7 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.SplitMessages.EndSplit;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -24,10 +25,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -45,6 +48,7 @@ public final class RingVerticle extends VerticleBase {
   private static final long STEP_MS = 200;
   /** A node that joins is refused until the system shard has a leader, and is not told when it has one. */
   private static final long STARTING_STEP_MS = 50;
+  private static final long SPLIT_SECONDS = 30;
 
   /** The input of a plan. The same input needs no second plan. */
   private record PlanInput(
@@ -68,6 +72,8 @@ public final class RingVerticle extends VerticleBase {
   private boolean optionsCompared; // whether this node's options were compared with the ring's
   private PlanInput settled; // the last input whose plan had no step, or null
   private boolean planning;
+  private long openSplit; // the number of the last open split that this node has seen as the coordinator
+  private long splitSeenNanos;
   private Set<NodeId> reachable; // at the last change
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
   private final Promise<Void> left = Promise.promise();
@@ -259,10 +265,25 @@ public final class RingVerticle extends VerticleBase {
       return;
     }
     long now = node.ticker().nanos();
+    if (ring.split().isOpen()) { // no move begins beside it
+      limitSplit(ring.split().number(), now);
+      return;
+    }
     PlanInput input = new PlanInput(ring, live, failureDetector.expired(ring, live, now), failedTargets.at(now),
         missingActors.at(node.announcements(), ring.featureLevel(), now));
     if (!planning && !input.isSameAs(settled)) {
       plan(input);
+    }
+  }
+
+  /** Abandons a split that its shard's leader does not end, so that it holds up no repair. */
+  private void limitSplit(long number, long now) {
+    if (number != openSplit) {
+      openSplit = number;
+      splitSeenNanos = now;
+    } else if (now - splitSeenNanos > TimeUnit.SECONDS.toNanos(SPLIT_SECONDS)) {
+      EndSplit end = new EndSplit(number, List.of(), "the shard has not been ready within " + SPLIT_SECONDS + " s");
+      changeRing("abandoning a split", known -> SplitTransitions.ended(known, end));
     }
   }
 

@@ -35,6 +35,8 @@ import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.SplitMessages.CheckRoom;
+import io.borough.impl.message.SplitMessages.PrepareSeed;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -43,6 +45,8 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
@@ -67,6 +71,9 @@ import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.replica.ShardResources;
 import io.borough.verticles.shard.replica.VoterClocks;
+import io.borough.verticles.shard.split.FirstElection;
+import io.borough.verticles.shard.split.SeedHandler;
+import io.borough.verticles.shard.split.SplitDriver;
 import io.borough.verticles.shard.task.TaskDriver;
 import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.time.ClockLagProposer;
@@ -81,6 +88,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Runs the shards of a node on given logs: connects its replicas with the handlers of their messages, and polls the
@@ -115,6 +123,9 @@ public final class ShardService implements MetricSource {
   private final StepDownOnStop stepDown;
   private final ReplicaPurges purges;
   private final ArcProposer arcs;
+  private final SplitDriver splits;
+  private final SeedHandler seeds;
+  private final Function<Replica, FirstElection> elections;
   private final ClockLagProposer lags;
   private final ExpiryDriver expiries;
   private final TimerDriver timers;
@@ -162,6 +173,14 @@ public final class ShardService implements MetricSource {
     stepDown = new StepDownOnStop(vertx, messenger, peers, transfers);
     purges = new ReplicaPurges(vertx, setup, messenger, peers, groups, logs, resources.workers(), eventLoop);
     arcs = new ArcProposer(routes, setup.features());
+    splits = new SplitDriver(messenger, peers, routes, transfers, scheduler, this::changed);
+    seeds = new SeedHandler(vertx, setup, groups, routes, space, resources);
+    elections = child -> new FirstElection(child, messenger, peers, scheduler);
+    routes.onRing(ring -> {
+      if (!ring.split().equals(RingSplit.NONE)) { // the moving half waits for the next step
+        eventLoop.execute(() -> groups.all().forEach(splits::poll));
+      }
+    });
     lags = new ClockLagProposer(setup.features());
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
@@ -217,6 +236,8 @@ public final class ShardService implements MetricSource {
         .on(ReplicaDiverged.class, replicas::replicaDiverged)
         .on(HoldMessages.class, checkpoints::hold)
         .on(CheckpointRequest.class, checkpoints::checkpoint)
+        .on(CheckRoom.class, seeds::checkRoom)
+        .on(PrepareSeed.class, seeds::prepare)
         .onBatchEnd(this::flush);
   }
 
@@ -241,6 +262,7 @@ public final class ShardService implements MetricSource {
     tasks.measure();
     isolated.poll(open);
     purges.poll(open);
+    seeds.poll();
   }
 
   /** Polls the duties of a shard's leader, in their order. Each finds out by itself whether the replica leads. */
@@ -269,6 +291,10 @@ public final class ShardService implements MetricSource {
     if (group.isClosed()) {
       reads.barrier().closed(group);
     }
+    if (group.isUntrimmed()) {
+      timers.forget(group);
+    }
+    splits.poll(group);
     outboxes.poll(group);
     tasks.poll(group);
   }
@@ -360,6 +386,14 @@ public final class ShardService implements MetricSource {
   }
 
   private final class Events implements Replicas.Observer {
+    @Override
+    public void opened(Replica group) {
+      RingShard row = routes.ring() == null ? null : routes.ring().shard(group.shard());
+      if (row != null && row.replicas().get(0).equals(PeerDirectory.nodeIdOf(group.self()))) {
+        elections.apply(group).begin();
+      }
+    }
+
     @Override
     public void changed(Replica group) {
       ShardService.this.changed(group);

@@ -10,6 +10,7 @@ import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.metrics.BusyPartitions.Work;
@@ -123,6 +124,11 @@ final class WriteHandler {
     if (group.isRetiring() || group.role().term() != message.message().term()) {
       message.fail(ErrorCode.NOT_LEADER.failure(
           "shard " + group.shard() + " has another term, or is being handed over"));
+      return;
+    }
+    Arc held = group.store().arc();
+    if (held != null && !held.contains(message.message().partition())) { // it was queued before a split
+      message.fail(ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + group.shard()));
       return;
     }
     BoroughException refusal = message.message().reads() ? null : refusal(group);

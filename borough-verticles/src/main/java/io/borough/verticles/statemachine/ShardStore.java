@@ -91,6 +91,16 @@ public interface ShardStore {
   /** Returns the partitions that the shard holds; null when no entry of the log has said it yet. */
   Arc arc();
 
+  /** Returns the state of a split while the store has records outside its arc; otherwise null. Any thread. */
+  Untrimmed untrimmed();
+
+  /**
+   * Writes the state into the {@link SeedFolder} of the split that the last entry has begun. The files are linked.
+   *
+   * @throws StorageException when the disk refuses; the store goes on
+   */
+  void seed();
+
   /** Returns when the next entry expires, by the log's clock, or {@link #NEVER}. */
   long nextExpiryMs();
 

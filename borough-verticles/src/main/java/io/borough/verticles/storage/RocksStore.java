@@ -20,11 +20,14 @@ import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.apply.ReplyTable;
@@ -45,6 +48,7 @@ import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.StoreRecovery;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -252,6 +256,30 @@ final class RocksStore implements ShardStore {
   @Override
   public Arc arc() {
     return entries.arc();
+  }
+
+  @Override
+  public Untrimmed untrimmed() {
+    return entries.untrimmed();
+  }
+
+  @Override
+  public synchronized void seed() {
+    Untrimmed split = untrimmed();
+    SeedFolder seed = new SeedFolder(folder.root().toAbsolutePath().getParent(), split.number(), split.child());
+    Path snapshot = seed.snapshot(split.term(), split.index());
+    if (Files.exists(snapshot)) {
+      return; // the entry was applied again after a crash, and the ring may count on this seed
+    }
+    Path unfinished = snapshot.resolveSibling("unfinished");
+    try {
+      DurableFiles.delete(seed.path());
+      DurableFiles.createFolders(snapshot.getParent());
+      writeCheckpoint(unfinished);
+      DurableFiles.move(unfinished, snapshot);
+    } catch (IOException e) {
+      throw ErrorCode.STORAGE_FAILED.failure("cannot write " + seed.path() + ": " + e, e);
+    }
   }
 
   /**

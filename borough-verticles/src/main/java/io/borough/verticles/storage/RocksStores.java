@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.FeedOptions;
 import io.borough.options.StorageOptions;
@@ -107,6 +108,12 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   /** Returns a shard's store, or null when it is not open. */
   RocksStore find(ShardId shard) {
     return stores.get(shard);
+  }
+
+  /** Returns the partitions that a shard holds; null when its store is not open, or does not know them yet. */
+  public Arc arc(ShardId shard) {
+    RocksStore store = find(shard);
+    return store == null ? null : store.arc();
   }
 
   /** Returns the open erasures of a shard; none when its store is not open. */

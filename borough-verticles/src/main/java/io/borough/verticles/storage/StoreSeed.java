@@ -1,5 +1,6 @@
 package io.borough.verticles.storage;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportItems;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.command.Command;
@@ -9,10 +10,12 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ExportInfo;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -34,6 +37,7 @@ public final class StoreSeed implements AutoCloseable {
   private static final long LEAP_REVISIONS = 1L << 40; // five months at 80,000 writes a second
   private static final long LEAP_REVISIONS_PER_MS = 1 << 10; // more than a shard writes
   private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(3_650); // revisions stay exact in JSON's doubles
+  private static final int TRIM_RECORDS = 1 << 16;
   private static final int PAGE_ITEMS = 2_000;
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -169,6 +173,31 @@ public final class StoreSeed implements AutoCloseable {
         throw new IllegalStateException("an erasure in shard " + shard + " had the result " + result.status());
       }
     }
+  }
+
+  /** Returns the partitions that the store holds; null when no entry has said it. */
+  public Arc arc() {
+    return store.arc();
+  }
+
+  /** Returns the state of a split while the store has records outside its arc; otherwise null. */
+  public Untrimmed untrimmed() {
+    return store.untrimmed();
+  }
+
+  /**
+   * Narrows the store to an arc, as if the log had further entries.
+   *
+   * @throws io.borough.error.BoroughException {@code CORRUPT_DATA} when the store lacks a part of the arc, or knows a
+   *     newer one
+   */
+  public void trim(Arc arc, int level) {
+    do {
+      byte[] entry = LogEntry.trim(level, store.timeMs(), arc, TRIM_RECORDS);
+      if (store.apply(term(), index() + 1, entry).get(0).status() != CommandResult.Status.APPLIED) {
+        throw ErrorCode.CORRUPT_DATA.failure("the store of shard " + shard + " has " + arc() + ", not " + arc);
+      }
+    } while (untrimmed() != null);
   }
 
   /** Frees the store's files of all that was removed or overwritten. Needs space for a second copy of them. */

@@ -144,7 +144,7 @@ class ReplyForecastTest {
     client.routes().setLeader(new LeaderHint(ShardId.of(1), self.nodeId(), 7));
     HandlerPool handlers = new HandlerPool(forecast);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), self.nodeId(), handlers, new DeploymentRegistry(Ticker.SYSTEM), MAX_OPEN,
+        client.routes(), shard -> null, self.nodeId(), handlers, new DeploymentRegistry(Ticker.SYSTEM), MAX_OPEN,
         vertx::getOrCreateContext)));
     return handlers;
   }

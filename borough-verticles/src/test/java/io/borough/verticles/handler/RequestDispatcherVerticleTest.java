@@ -82,8 +82,8 @@ class RequestDispatcherVerticleTest {
     Awaitility.await().until(() -> client.membership().byNodeId(self.nodeId()) != null); // or requests are sent again
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
-    front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), nodeId("n1"),
-        handlers, new DeploymentRegistry(ticker), MAX_OPEN, vertx::getOrCreateContext);
+    front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), shard -> null,
+        nodeId("n1"), handlers, new DeploymentRegistry(ticker), MAX_OPEN, vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))
         .onComplete(test.succeedingThenComplete());

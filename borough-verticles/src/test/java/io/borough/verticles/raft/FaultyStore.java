@@ -13,6 +13,7 @@ import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.statemachine.Untrimmed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -50,6 +51,16 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public Purge purge(Collection<String> partitions) throws IOException {
     return store.purge(partitions);
+  }
+
+  @Override
+  public Untrimmed untrimmed() {
+    return store.untrimmed();
+  }
+
+  @Override
+  public void seed() {
+    store.seed();
   }
 
   @Override

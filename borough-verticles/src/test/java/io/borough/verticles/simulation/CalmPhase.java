@@ -2,6 +2,7 @@ package io.borough.verticles.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -11,6 +12,7 @@ import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.StoreVerifier;
 import java.nio.file.Path;
@@ -69,6 +71,7 @@ public final class CalmPhase {
     List<String> open = new ArrayList<>();
     BiConsumer<Boolean, String> require = (holds, otherwise) -> open.add(holds ? null : otherwise);
     require.accept(cluster.logs().isSettled(), "a log has no leader, or a voter lags");
+    require.accept(!ring.split().isOpen(), "the ring has " + ring.split());
     require.accept(ring.tombstones().isEmpty(), "the ring has " + ring.tombstones());
     ring.shards().forEach(row -> require.accept(row.move() == null, "shard " + row.shard() + " has " + row.move()));
     Stream.concat(cluster.nodes().stream(), cluster.clients().stream()).forEach(node -> {
@@ -80,6 +83,8 @@ public final class CalmPhase {
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),
           node + " and the ring differ on whether it holds shard " + row.shard()));
+      require.accept(Stream.of(node.folder().resolve("shards").toFile().list())
+          .noneMatch(name -> name.startsWith(SeedFolder.PREFIX)), node + " has a seed");
       for (Replica replica : node.shards().replicas().all()) {
         String has = "shard " + replica.shard() + " on " + node + " has ";
         ShardStore store = replica.store();
@@ -87,6 +92,9 @@ public final class CalmPhase {
         require.accept(store.outboxTotals().equals(OutboxTotals.NONE), has + store.outboxTotals());
         require.accept(store.taskTotals().isEmpty(), has + store.taskTotals());
         require.accept(store.nextTimerMs() == ShardStore.NEVER, has + "a timer");
+        require.accept(store.untrimmed() == null, has + store.untrimmed());
+        Arc arc = ring.arcOf(replica.shard());
+        require.accept(store.arc() != null && store.arc().spans(arc.first(), arc.last()), has + store.arc());
         require.accept(store.erasures().isEmpty(), has + "an erasure");
       }
     }

@@ -4,6 +4,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.fault.Fault;
 import io.borough.verticles.simulation.fault.FaultSchedule;
+import io.borough.verticles.simulation.fault.Splits;
 import io.borough.verticles.simulation.loop.Trace;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.simulation.workload.Users;
@@ -53,7 +54,9 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     Users users = new Users(cluster, random);
     workloads.forEach(workload -> workload.start(users));
 
+    Splits splits = new Splits(cluster);
     faults.runFor(FAULTY_TIME);
+    splits.end();
 
     Trace trace = cluster.world().trace();
     trace.add("run", "the calm phase begins");

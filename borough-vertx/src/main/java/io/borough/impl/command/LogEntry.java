@@ -4,6 +4,8 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -28,12 +30,15 @@ import java.util.function.Consumer;
  *   <tr><td>0</td><td>commands</td><td>{@link CommandBatch}</td></tr>
  *   <tr><td>1</td><td>expire</td><td>how many entries to examine (4): removes those that have expired by the log's
  *       clock, oldest first</td></tr>
- *   <tr><td>2</td><td>split</td><td>reserved: gives a part of the shard's arc to a new group</td></tr>
+ *   <tr><td>2</td><td>split</td><td>an open {@link RingSplit}: the shard stops serving the upper half of its
+ *       arc</td></tr>
  *   <tr><td>3</td><td>set arc</td><td>an {@link Arc}: the partitions that the shard holds, unless it knows a newer
  *       one</td></tr>
  *   <tr><td>4</td><td>set clock lag</td><td>int64: how many milliseconds the log's clock is behind the median of the
  *       voters' clocks</td></tr>
  *   <tr><td>5</td><td>hold</td><td>a {@link MessageHold}: its token (8), step (4) and milliseconds (4)</td></tr>
+ *   <tr><td>6</td><td>trim</td><td>an {@link Arc}, and how many records to examine (4): the shard holds that part of
+ *       its arc for good, and removes the records of other partitions</td></tr>
  *   <tr><td>7</td><td>erasure</td><td>an {@link ErasureStep}: a count (4), revisions (8 each), a backup (8)</td></tr>
  * </table>
  *
@@ -41,28 +46,32 @@ import java.util.function.Consumer;
  * its write's id itself.
  *
  * @param level the feature level by whose rules the entry is applied
- * @param kind {@link #COMMANDS}, {@link #EXPIRE}, {@link #SET_ARC}, {@link #SET_CLOCK_LAG}, {@link #HOLD},
- *     {@link #ERASURE}, {@link #UNSUPPORTED} or {@link #MALFORMED}
+ * @param kind a number of the table, {@link #UNSUPPORTED} or {@link #MALFORMED}
  * @param timeMs the log's clock when the entry was proposed
  * @param commands in order; none for other kinds
- * @param limit of an entry that expires others: how many it examines
- * @param arc of an entry that sets the arc; otherwise null
+ * @param limit of an entry that expires others or trims: how many records it examines
+ * @param arc of an entry that sets the arc or trims; otherwise null
  * @param clockLagMs of an entry that sets it; otherwise 0
  * @param hold of an entry that holds messages; otherwise null
  * @param erasure of an entry that advances erasures; otherwise null
+ * @param split of an entry that splits the shard; otherwise null
  */
 public record LogEntry(int level, int kind, long timeMs, List<CommandView> commands, int limit, Arc arc,
-    long clockLagMs, MessageHold hold, ErasureStep erasure) {
+    long clockLagMs, MessageHold hold, ErasureStep erasure, RingSplit split) {
   /** The kind of a {@link CommandBatch}. */
   public static final int COMMANDS = 0;
   /** The kind of an entry that removes what has expired. */
   public static final int EXPIRE = 1;
+  /** The kind of an entry after which the shard refuses the upper half of its arc. */
+  public static final int SPLIT = 2;
   /** The kind of an entry that says which partitions the shard holds. */
   public static final int SET_ARC = 3;
   /** The kind of an entry that says how far the log's clock is behind the voters'. */
   public static final int SET_CLOCK_LAG = 4;
   /** The kind of an entry that keeps messages from taking effect for a while. */
   public static final int HOLD = 5;
+  /** The kind of an entry that removes records of partitions which have left the shard. */
+  public static final int TRIM = 6;
   /** The kind of an entry that advances the open erasures. */
   public static final int ERASURE = 7;
   /** Stands for a clock's lag that no leader knows: so large that the next start adds nothing. */
@@ -79,9 +88,9 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   private static final int COMMANDS_ALONE = 2;
   private static final int VERSION = 3;
 
-  /** Creates an entry of another kind than {@link #HOLD} and {@link #ERASURE}. */
+  /** Creates an entry of another kind than {@link #SPLIT}, {@link #HOLD} and {@link #ERASURE}. */
   public LogEntry(int level, int kind, long timeMs, List<CommandView> commands, int limit, Arc arc, long clockLagMs) {
-    this(level, kind, timeMs, commands, limit, arc, clockLagMs, null, null);
+    this(level, kind, timeMs, commands, limit, arc, clockLagMs, null, null, null);
   }
 
   /**
@@ -119,6 +128,20 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   /** Returns an encoded entry that says which partitions the shard holds. */
   public static byte[] setArc(int level, long timeMs, Arc arc) {
     return encode(SET_ARC, level, timeMs, 0, wire -> wire.message(arc));
+  }
+
+  /** Returns an encoded entry after which the shard refuses the upper half of its arc. */
+  public static byte[] split(int level, long timeMs, RingSplit split) {
+    return encode(SPLIT, level, timeMs, 0, wire -> wire.message(split));
+  }
+
+  /**
+   * Returns an encoded entry that narrows the shard to an arc for good, and removes records of other partitions.
+   *
+   * @param limit how many records it examines, 1 or more
+   */
+  public static byte[] trim(int level, long timeMs, Arc arc, int limit) {
+    return encode(TRIM, level, timeMs, 0, wire -> wire.message(arc).int32(limit));
   }
 
   /** Returns an encoded entry that says how far the log's clock is behind the median of the voters' clocks. */
@@ -188,6 +211,8 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       case COMMANDS -> new LogEntry(level, kind, timeMs, commands(wire, entry, VERSION, level), 0, null, 0);
       case EXPIRE -> expiring(level, timeMs, wire);
       case SET_ARC -> settingArc(level, timeMs, wire);
+      case SPLIT -> splitting(level, timeMs, wire);
+      case TRIM -> trimming(level, timeMs, wire);
       case SET_CLOCK_LAG -> settingClockLag(level, timeMs, wire);
       case HOLD -> holding(level, timeMs, wire);
       case ERASURE -> erasing(level, timeMs, wire);
@@ -201,7 +226,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       case COMMANDS -> FeatureLevel.BASE;
       case EXPIRE, SET_ARC, SET_CLOCK_LAG -> FeatureLevel.ENTRY_KINDS;
       case HOLD -> FeatureLevel.MESSAGES;
-      case ERASURE -> FeatureLevel.MESSAGE_SALTS;
+      case SPLIT, TRIM, ERASURE -> FeatureLevel.MESSAGE_SALTS;
       default -> Integer.MAX_VALUE;
     };
   }
@@ -221,6 +246,22 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
     return new LogEntry(level, SET_ARC, timeMs, List.of(), 0, arc, 0);
   }
 
+  private static LogEntry splitting(int level, long timeMs, WireReader wire) {
+    RingSplit split = RecordCodec.of(RingSplit.class).read(wire);
+    wire.end();
+    return new LogEntry(level, SPLIT, timeMs, List.of(), 0, null, 0, null, null, split);
+  }
+
+  private static LogEntry trimming(int level, long timeMs, WireReader wire) {
+    Arc arc = Arc.readFrom(wire);
+    int limit = wire.int32();
+    wire.end();
+    if (limit < 1) {
+      throw new WireFormatException("an entry that trims " + limit + " records");
+    }
+    return new LogEntry(level, TRIM, timeMs, List.of(), limit, arc, 0);
+  }
+
   private static LogEntry settingClockLag(int level, long timeMs, WireReader wire) {
     long lagMs = wire.int64();
     wire.end();
@@ -230,13 +271,13 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
   private static LogEntry holding(int level, long timeMs, WireReader wire) {
     MessageHold hold = new MessageHold(wire.int64(), wire.int32(), wire.int32());
     wire.end();
-    return new LogEntry(level, HOLD, timeMs, List.of(), 0, null, 0, hold, null);
+    return new LogEntry(level, HOLD, timeMs, List.of(), 0, null, 0, hold, null, null);
   }
 
   private static LogEntry erasing(int level, long timeMs, WireReader wire) {
     ErasureStep step = new ErasureStep(wire.list(WireReader::int64), wire.int64());
     wire.end();
-    return new LogEntry(level, ERASURE, timeMs, List.of(), 0, null, 0, null, step);
+    return new LogEntry(level, ERASURE, timeMs, List.of(), 0, null, 0, null, step, null);
   }
 
   private static RuntimeException tooNew(String what, int newest) {

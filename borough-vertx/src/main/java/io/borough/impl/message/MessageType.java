@@ -114,6 +114,7 @@ import io.borough.impl.message.RingMessages.ReplicaDeleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.EndSplit;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
 import io.borough.impl.message.SplitMessages.SplitRequest;
@@ -315,6 +316,7 @@ public enum MessageType {
   STORED_ERASURES(174, StoredErasures.class, null, Sender.SELF),
   LOG_ERASURE_STEP(175, LogErasureStep.class, Service.RAFT, Sender.SELF),
 
+  CHECK_ROOM(199, CheckRoom.class, Service.RAFT, Sender.NODE),
   SPLIT_REQUEST(200, SplitRequest.class, Service.RING, Sender.CLUSTER),
   PREPARE_SEED(201, PrepareSeed.class, Service.RAFT, Sender.NODE),
   END_SPLIT(202, EndSplit.class, Service.RING, Sender.NODE),

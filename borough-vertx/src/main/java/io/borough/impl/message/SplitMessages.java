@@ -1,6 +1,7 @@
 package io.borough.impl.message;
 
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordMessage;
@@ -17,10 +18,26 @@ public sealed interface SplitMessages extends RecordMessage {
   record SplitRequest(ShardId shard, UUID groupId) implements SplitMessages {}
 
   /**
-   * The parent's leader asks a replica to complete its seed of the child; answered with {@link Ack} when the seed is on
-   * the disk. Fails with the reason for which the replica declines.
+   * The parent's leader asks a replica whether its node could hold the child; answered with {@link Ack}. Fails with the
+   * reason for which the replica declines.
+   *
+   * @param index an entry of the parent's log, which the replica must have applied
    */
-  record PrepareSeed(RingSplit split) implements SplitMessages {}
+  record CheckRoom(ShardId parent, long index) implements SplitMessages {}
+
+  /**
+   * The parent's leader asks a replica to complete its seed of the child; answered with {@link Ack} when the seed is on
+   * the disk.
+   *
+   * @param term of the entry that has split the parent
+   * @param index of that entry
+   * @param peers the child's first voters
+   */
+  record PrepareSeed(RingSplit split, long term, long index, List<RingNode> peers) implements SplitMessages {
+    public PrepareSeed {
+      peers = List.copyOf(peers);
+    }
+  }
 
   /**
    * The parent's leader asks the coordinator to end a split; answered with a {@link RingMessages.RingReply}.

@@ -38,6 +38,22 @@ public record Arc(long first, long last, long epoch, List<String> in, List<Strin
         : within != apart.contains(new String(bytes, at, length, StandardCharsets.UTF_8));
   }
 
+  /** Returns whether the shard holds a partition. */
+  public boolean contains(String partition) {
+    byte[] name = partition.getBytes(StandardCharsets.UTF_8);
+    return contains(PartitionHash.of(name), name, 0, name.length);
+  }
+
+  /** Returns whether the arc begins and ends at these points. */
+  public boolean spans(long from, long to) {
+    return first == from && last == to;
+  }
+
+  /** Returns whether the arc has no point outside these two. */
+  public boolean liesWithin(long from, long to) {
+    return Long.compareUnsigned(from, first) <= 0 && Long.compareUnsigned(last, to) <= 0;
+  }
+
   @Override
   public void writeTo(WireWriter wire) {
     wire.int8(VERSION).int64(first).int64(last).int64(epoch).list(in, WireWriter::text).list(out, WireWriter::text);

@@ -119,7 +119,10 @@ public final class Ring implements WireMessage {
     return byArc[low];
   }
 
-  /** Returns the partitions that a shard holds; null when the ring does not have the shard. */
+  /**
+   * Returns the partitions that a shard holds; null when the ring does not have the shard. The arc's epoch is below the
+   * number of an open split, which changes only older arcs.
+   */
   public Arc arcOf(ShardId shard) {
     if (shard.isSystem()) {
       return new Arc(1, 0, epoch, List.of(RingShard.SYSTEM_PARTITION), List.of());
@@ -127,7 +130,7 @@ public final class Ring implements WireMessage {
     for (int i = 0; i < byArc.length; i++) {
       if (byArc[i].shard().equals(shard)) {
         long last = i + 1 == byArc.length ? -1 : byArc[i + 1].arcStart() - 1;
-        return new Arc(byArc[i].arcStart(), last, epoch, List.of(), List.of());
+        return new Arc(byArc[i].arcStart(), last, split.isOpen() ? split.number() - 1 : epoch, List.of(), List.of());
       }
     }
     return null;

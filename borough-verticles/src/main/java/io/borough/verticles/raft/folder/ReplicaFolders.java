@@ -8,6 +8,7 @@ import io.borough.verticles.raft.log.LogRepair;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,14 @@ public final class ReplicaFolders {
     this.trash = PendingDeletions.in(folder);
     this.held = new ReplicaMarkers(folder);
     this.floors = new RemovalFloors(folder);
+  }
+
+  /** Writes the vote file of a replica that has never been opened. Ratis empties a folder without one. */
+  public static void writeFirstVote(Path replica, long term) throws IOException {
+    Path current = replica.resolve("current");
+    DurableFiles.createFolders(current);
+    DurableFiles.replace(current.resolve("raft-meta"),
+        ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.ISO_8859_1));
   }
 
   public RemovalFloors floors() {

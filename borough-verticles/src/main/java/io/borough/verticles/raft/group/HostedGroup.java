@@ -264,6 +264,22 @@ public final class HostedGroup implements ShardLog {
   }
 
   @Override
+  public Future<Void> stand() {
+    Promise<Void> stood = Promise.promise();
+    host.transferring().execute(() -> {
+      Exception failure = null;
+      try {
+        host.elections().stand(division);
+      } catch (IOException | RuntimeException e) {
+        failure = e;
+      }
+      complete(stood, failure, cause -> ErrorCode.UNAVAILABLE.failure(
+          "the replica of shard " + shard + " does not stand for election: " + Failures.messageOf(cause), cause));
+    });
+    return stood.future();
+  }
+
+  @Override
   public Future<Void> changeVoters(Quorum expected, List<RingNode> next) {
     List<RaftPeer> current = List.copyOf(division.getRaftConf().getCurrentPeers());
     if (!RaftPeers.idsOf(current).equals(expected.current())) {

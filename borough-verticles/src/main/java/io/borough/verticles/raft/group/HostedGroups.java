@@ -11,6 +11,7 @@ import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,6 +48,11 @@ public final class HostedGroups implements ShardLogs {
     HostedGroup group = new HostedGroup(request.shard(), division, stateMachine, host);
     opened.complete(group);
     return group;
+  }
+
+  @Override
+  public void prepareSeed(Path folder, long term) throws IOException {
+    ReplicaFolders.writeFirstVote(folder, term);
   }
 
   @Override

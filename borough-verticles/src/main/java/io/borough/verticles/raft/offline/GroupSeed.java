@@ -4,7 +4,6 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.folder.ReplicaMarkers;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -53,10 +52,7 @@ public final class GroupSeed {
 
   /** Writes the vote file and forces the group's folders to the disk. */
   public void finish(long term) throws IOException {
-    Path current = folder().resolve("current");
-    Files.createDirectories(current);
-    DurableFiles.replace(current.resolve("raft-meta"),
-        ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.ISO_8859_1));
+    ReplicaFolders.writeFirstVote(folder(), term);
     DurableFiles.sync(folder().resolve("sm"));
     DurableFiles.sync(folder());
   }

@@ -10,12 +10,16 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
@@ -26,6 +30,7 @@ import org.slf4j.Logger;
  */
 public record Elections(RaftServer server) {
   private static final Logger LOG = EscapingLogger.of(Elections.class);
+  private static final long STEP_DOWN_MS = 3_000;
 
   /**
    * Makes a group whose only voter is this node elect its leader at once, instead of after an election timeout. Does
@@ -60,6 +65,21 @@ public record Elections(RaftServer server) {
     } catch (IOException | RuntimeException e) {
       LOG.debug("{} elects after its timeout", division.getMemberId(), e);
     }
+  }
+
+  /**
+   * Makes this node stand for election at once. A leader first steps down within its term. Blocks until it is no longer
+   * the leader.
+   */
+  public void stand(RaftServer.Division division) throws IOException {
+    if (division.getInfo().isLeader()) {
+      RaftClientReply reply = server.transferLeadership(new TransferLeadershipRequest(ClientId.randomId(),
+          server.getId(), division.getMemberId().getGroupId(), 0, null, STEP_DOWN_MS)); // to nobody
+      if (!reply.isSuccess()) {
+        throw reply.getException();
+      }
+    }
+    elect(division, server.getId());
   }
 
   /**
@@ -133,6 +153,10 @@ public record Elections(RaftServer server) {
   private static StartLeaderElectionRequestProto request(
       RaftServer.Division division, RaftPeerId leader, RaftPeerId candidate) {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+    if (last == null && snapshot != null) { // Ratis ignores a request whose entry is of an earlier term
+      last = snapshot.getTermIndex();
+    }
     return StartLeaderElectionRequestProto.newBuilder()
         .setServerRequest(header(division, leader, candidate))
         .setLeaderLastEntry(last == null ? TermIndexProto.getDefaultInstance() : last.toProto())

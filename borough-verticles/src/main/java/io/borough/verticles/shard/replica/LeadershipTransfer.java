@@ -16,6 +16,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Transfers a leadership so that no write has an unknown outcome: refuses new requests and writes, which callers may
@@ -58,12 +59,21 @@ public final class LeadershipTransfer {
    * This node then stays the leader.
    */
   public Future<Void> to(Replica group, String transferee, long timeoutMs) {
-    if (open.containsKey(group)) {
-      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
-    }
-    if (!group.log().hasReplied(transferee, electionTimeoutMs)) {
+    if (!open.containsKey(group) && !group.log().hasReplied(transferee, electionTimeoutMs)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
           transferee + " does not reply to the leader of shard " + group.shard()));
+    }
+    return endTerm(group, () -> group.log().transfer(transferee, timeoutMs));
+  }
+
+  /**
+   * Runs the last step of a leader's term when the shard has no open request or write. Fails as {@link #to} does.
+   *
+   * @param last completes when the term has ended; the shard takes requests again after that, or after its failure
+   */
+  public Future<Void> endTerm(Replica group, Supplier<Future<Void>> last) {
+    if (open.containsKey(group)) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
     }
     Promise<Void> ended = Promise.promise();
     open.put(group, ended.future());
@@ -72,7 +82,7 @@ public final class LeadershipTransfer {
         .onSuccess(idle -> failedPauses.remove(group))
         .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
         .compose(paused -> drain(group))
-        .compose(idle -> group.log().transfer(transferee, timeoutMs))
+        .compose(idle -> last.get())
         .andThen(done -> {
           changed.accept(group); // before the pause ends: a request must not begin in a term that has passed
           group.setRetiring(false);

@@ -1,9 +1,13 @@
 package io.borough.verticles.shard.replica;
 
+import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.Untrimmed;
 import java.util.List;
+import org.slf4j.Logger;
 
 /**
  * Applies a replica's committed entries to its store, and tells its clock and the reads that wait.
@@ -11,6 +15,7 @@ import java.util.List;
  * <p>Threads: the log's, one at a time. Any thread may read, and await an index.
  */
 public final class LogApplier {
+  private static final Logger LOG = EscapingLogger.of(LogApplier.class);
   private static final long NOBODY = Long.MAX_VALUE;
 
   private final ReplicaClock clock;
@@ -40,9 +45,22 @@ public final class LogApplier {
   /** Applies an entry and returns its results. If this throws, the replica must fail and apply nothing more. */
   public List<CommandResult> apply(long term, long index, byte[] entry) {
     List<CommandResult> results = store.apply(term, index, entry);
+    Untrimmed split = store.untrimmed();
+    if (split != null && !split.decided() && split.index() == index && !results.isEmpty()) {
+      seed(split);
+    }
     clock.heard(store.timeMs(), index > lastOnOpening);
     appliedIndex = Math.max(appliedIndex, index); // a lower index is a replay
     return results;
+  }
+
+  /** Makes the seed before the next entry, so that it is the same on all replicas. A failure abandons the split. */
+  private void seed(Untrimmed split) {
+    try {
+      store.seed();
+    } catch (StorageException e) {
+      LOG.warn("This node has no seed for split {}: {}", split.number(), e.getMessage());
+    }
   }
 
   /** Notes an entry of the log's own, such as a configuration. Throws as {@link #apply} does. */

@@ -104,7 +104,12 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
 
   @Override
   public boolean mayWrite() {
-    return writable && mayPropose() && !isExpiring();
+    return writable && mayPropose() && !isExpiring() && !isUntrimmed();
+  }
+
+  /** Returns whether the store has records of another shard's partitions, so that timers, messages and tasks rest. */
+  public boolean isUntrimmed() {
+    return store().untrimmed() != null;
   }
 
   @Override

@@ -44,6 +44,7 @@ public final class Replicas {
   private final Map<UUID, Replica> byId = new HashMap<>();
   private final Map<UUID, List<Inbound<OpenGroup>>> opening = new HashMap<>();
   private final ReopenBackoff reopening;
+  private final SplitSeeds seeds;
 
   /** Creates a registry without groups. */
   public Replicas(ShardLogs logs, ShardResources resources, RaftConfig setup, VoterClocks clocks, DiskSpaceGuard space,
@@ -58,6 +59,7 @@ public final class Replicas {
     this.reopening = new ReopenBackoff(setup.ticker());
     this.tasks = new GroupTasks(eventLoop, setup.ticker(), resources.threads());
     this.observer = observer;
+    this.seeds = new SplitSeeds(setup.folder(), logs);
   }
 
   /**
@@ -84,6 +86,10 @@ public final class Replicas {
   /** Returns the group with an id, or null. */
   public Replica of(UUID groupId) {
     return byId.get(groupId);
+  }
+
+  public SplitSeeds seeds() {
+    return seeds;
   }
 
   public Collection<Replica> all() {
@@ -187,6 +193,7 @@ public final class Replicas {
       if (group != null && request.term() > 0 && isMemberAfter(group, request)) {
         return keep(message, group);
       }
+      seeds.delete(groupId);
       logs.delete(groupId, request.term(), request.index());
     } catch (RuntimeException | Error e) {
       return () -> message.fail(Failures.of(e));
@@ -227,7 +234,7 @@ public final class Replicas {
     try {
       logs.close(request.groupId()); // also what an opening has left that ended half-way
       Events events = new Events(request.shard());
-      events.log = logs.open(request, failed, events);
+      events.log = logs.open(seeds.publish(request), failed, events);
       Replica group =
           new Replica(request.shard(), request.groupId(), events.log, leadership, setup, clocks, gatherings.get());
       return () -> opened(group);
@@ -249,6 +256,7 @@ public final class Replicas {
       observer.failed(group);
     } else {
       group.log().begin();
+      observer.opened(group);
     }
   }
 
@@ -293,6 +301,9 @@ public final class Replicas {
 
   /** Acts on what happens to the groups that are open on this node. Called on the event loop. */
   public interface Observer {
+    /** The group has been opened, and runs. */
+    void opened(Replica group);
+
     /** The group's role, term, leader or configuration may have changed. */
     void changed(Replica group);
 

@@ -67,6 +67,12 @@ public interface ShardLog {
   Future<Void> transfer(String voter, long timeoutMs);
 
   /**
+   * Stands for election at once; a leader steps down first. Completes when it has asked for votes, whoever wins.
+   * Fails with {@code UNAVAILABLE} when the replica cannot stand now.
+   */
+  Future<Void> stand();
+
+  /**
    * Adds or removes one voter, and completes when that is committed. Fails with {@code STALE_EPOCH} when the voters are
    * not the expected ones, and with {@code UNAVAILABLE} when another change is open or a new voter does not catch up.
    */

@@ -2,6 +2,7 @@ package io.borough.verticles.shard.replica;
 
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.UUID;
 
 /** Opens, closes and deletes the logs of a node. Thread: a worker, one at a time for each group; all methods block. */
@@ -13,6 +14,9 @@ public interface ShardLogs {
    * @param again whether the replica has stopped by itself, so that its disk is in doubt
    */
   ShardLog open(OpenGroup request, boolean again, ShardLog.Listener listener);
+
+  /** Adds to the folder of a split's seed what the log needs to open it, with elections after the given term. */
+  void prepareSeed(Path folder, long term) throws IOException;
 
   /** Closes a log and its store if they are open, and keeps their files. */
   void close(UUID groupId);

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Has one piece of work for each term in which this node leads a data shard.
+ * Has one piece of work for each term in which this node leads a data shard. It has none while the shard is
+ * untrimmed, since the work would find records of the other half.
  *
  * <p>Thread: the event loop.
  */
@@ -64,7 +65,8 @@ public abstract class TermDriver<W extends TermDriver.Work> {
 
   /** Begins or ends the work for a shard, as its leadership is now, and does what is due. */
   public final void poll(Replica group) {
-    long term = group.isClosed() || group.shard().isSystem() || isHeld() ? Replica.NO_TERM : group.servingTerm();
+    boolean rests = group.isClosed() || group.shard().isSystem() || isHeld() || group.isUntrimmed();
+    long term = rests ? Replica.NO_TERM : group.servingTerm();
     if (shards.containsKey(group) && shards.get(group).led().term() != term) {
       remove(group);
     }

@@ -11,7 +11,7 @@ public interface LedShard {
 
   /**
    * Returns whether timers and tasks may write too, as {@code WriteHandler.poll} has found it last: not to a full disk,
-   * and not while a restored cluster rests.
+   * not while a restored cluster rests, and not while the shard is untrimmed.
    */
   boolean mayWrite();
 

@@ -82,6 +82,14 @@ public final class TimerDriver {
     }
   }
 
+  /** Forgets the timers that were read from a shard, some of whose partitions are leaving it. */
+  public void forget(LedShard shard) {
+    ShardTimers read = shards.remove(shard);
+    if (read != null) {
+      read.over = true;
+    }
+  }
+
   /** Returns what is known of the timers, as {@link #measure} found it last. */
   public TimerStats stats() {
     return stats;
@@ -127,9 +135,9 @@ public final class TimerDriver {
 
     private void endRound() {
       boolean clockWasSetBack = shard.timersMs() < queue.readUpToMs() - ROUND_MS;
-      if (!shard.mayWrite() || clockWasSetBack || queue.isEmpty() && !reading) {
+      if (over || !shard.mayWrite() || clockWasSetBack || queue.isEmpty() && !reading) {
         over = true;
-        shards.remove(shard);
+        shards.remove(shard, this);
         poll(shard);
       } else {
         beginRound();

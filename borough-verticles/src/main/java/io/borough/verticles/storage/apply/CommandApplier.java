@@ -269,6 +269,11 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     return revision;
   }
 
+  /** Returns the changes so far. */
+  RawWriteBatch batch() {
+    return batch;
+  }
+
   /** Returns the changes, including those of the sessions. The caller may add metadata. */
   RawWriteBatch finish() {
     sessions.finish(batch);
@@ -287,7 +292,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     return outboxes;
   }
 
-  private OutboxApplier outboxes() throws RocksDBException {
+  OutboxApplier outboxes() throws RocksDBException {
     if (outboxes == null) {
       outboxes = new OutboxApplier(db, batch, delayedMessages, timersMs);
     }
@@ -304,7 +309,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     return tasks;
   }
 
-  private TaskApplier tasks() {
+  TaskApplier tasks() {
     if (tasks == null) {
       tasks = new TaskApplier(db, batch, taskTotals, timersMs);
     }

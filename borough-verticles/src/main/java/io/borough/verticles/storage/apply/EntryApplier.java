@@ -20,6 +20,7 @@ import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.format.AppliedDigestChain;
@@ -54,9 +55,9 @@ public final class EntryApplier {
   private final ErasureTable erasures;
   private final AppliedDigestChain digests = new AppliedDigestChain();
   private final ExpiryIndex.All indexes;
+  private final ArcApplier arcs;
   private int format; // of the database
   private volatile AppliedState applied;
-  private volatile Arc arc; // null when no entry has said it yet
   private volatile long clockLagMs;
   private volatile long rangeDeletions;
   private volatile OutboxTotals outboxTotals;
@@ -66,14 +67,14 @@ public final class EntryApplier {
   private long changedIndex; // the entries after it were steps of holds
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
-  private EntryApplier(WriteOptions writes, int format, AppliedState applied, Arc arc, long clockLagMs,
+  private EntryApplier(WriteOptions writes, int format, AppliedState applied, ArcApplier arcs, long clockLagMs,
       SessionTable sessions, ReplyTable replies, ErasureTable erasures, ExpiryIndex.All indexes,
       OutboxTotals outboxTotals, Map<String, TaskTotals> taskTotals) {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
     this.changedIndex = applied.index();
-    this.arc = arc;
+    this.arcs = arcs;
     this.clockLagMs = clockLagMs;
     this.sessions = sessions;
     this.replies = replies;
@@ -86,7 +87,9 @@ public final class EntryApplier {
   /** Reads what a database says of itself. */
   public static EntryApplier of(GuardedRocksDb database, RocksSettings settings, SessionTable.Bounds bounds) {
     ReplyTable replies = database.use("read the replies in sessions", ReplyTable::load);
-    EntryApplier loaded = new EntryApplier(settings.writes(), database.format(), database.applied(), database.arc(),
+    ArcApplier arcs = new ArcApplier(database.arc(),
+        Untrimmed.read(database.use("read the state of the split", db -> db.get(KeyLayout.UNTRIMMED_KEY))));
+    EntryApplier loaded = new EntryApplier(settings.writes(), database.format(), database.applied(), arcs,
         database.clockLagMs(),
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
         replies, database.use("read the erasures", db -> ErasureTable.load(db, replies)),
@@ -138,7 +141,12 @@ public final class EntryApplier {
 
   /** Returns the partitions that the shard holds; null when no entry has said it yet. */
   public Arc arc() {
-    return arc;
+    return arcs.arc();
+  }
+
+  /** Returns the state of a split while the store has records outside its arc; otherwise null. Any thread. */
+  public Untrimmed untrimmed() {
+    return arcs.untrimmed();
   }
 
   /** Returns how far the log's clock was behind the voters' when an entry last said it, in milliseconds. */
@@ -224,7 +232,7 @@ public final class EntryApplier {
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
         LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, erasures, indexes, taskTotals,
-        arc);
+        arcs.arc());
     long before = applied.revision();
     FeedRecord.Builder recorded = history.isRecording() ? new FeedRecord.Builder(before, commands.size()) : null;
     applier.recordIn(recorded);
@@ -238,7 +246,10 @@ public final class EntryApplier {
       case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
       case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG, LogEntry.ERASURE ->
           outcomes.add(new CommandResult(Status.APPLIED, 0));
-      case LogEntry.HOLD -> outcomes.add(new CommandResult(holds ? Status.APPLIED : Status.REFUSED, 0));
+      case LogEntry.HOLD -> outcomes.add(resultOf(holds));
+      case LogEntry.SPLIT -> outcomes.add(resultOf(arcs.split(applier.batch(), decoded.split(), term, index)));
+      case LogEntry.TRIM -> outcomes.add(
+          resultOf(arcs.trim(applier.batch(), decoded, term, index, new TrimApplier(db, applier, indexes))));
       case LogEntry.MALFORMED -> outcomes.add(new CommandResult(Status.MALFORMED, 0));
       default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
     }
@@ -246,9 +257,8 @@ public final class EntryApplier {
     AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
     RawWriteBatch changes = applier.finish();
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
-    if (decoded.arc() != null && (arc == null || decoded.arc().epoch() > arc.epoch())) {
-      changes.put(KeyLayout.ARC_KEY, WireWriter.bytesOf(decoded.arc()));
-      arc = decoded.arc(); // before the write: a read checks the arc after it has read, and must not miss a change
+    if (decoded.kind() == LogEntry.SET_ARC) {
+      arcs.set(changes, decoded.arc());
     }
     if (decoded.kind() == LogEntry.SET_CLOCK_LAG) {
       changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(decoded.clockLagMs()));
@@ -276,6 +286,10 @@ public final class EntryApplier {
     }
     rangeDeletions += changes.rangeDeletions();
     timers().written(db);
+    if (decoded.kind() == LogEntry.TRIM) {
+      indexes.entries().written(db);
+      delayedMessages().written(db);
+    }
     digests.applied(applied, next);
     applied = next;
     passedOver = false;
@@ -295,7 +309,12 @@ public final class EntryApplier {
         onTasks.accept(tasks.added());
       }
     }
+    arcs.written();
     return outcomes;
+  }
+
+  private static CommandResult resultOf(boolean counts) {
+    return new CommandResult(counts ? Status.APPLIED : Status.REFUSED, 0);
   }
 
   private void outboxesWritten(RocksDB db, OutboxApplier changes, Consumer<List<QueueName>> onMessages)

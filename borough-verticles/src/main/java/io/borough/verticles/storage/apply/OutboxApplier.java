@@ -210,6 +210,17 @@ final class OutboxApplier {
     }
   }
 
+  /** Removes a message or a dead letter of a partition that has left the shard. Its other records stay. */
+  void forget(KeySpace space, byte[] key) {
+    batch.delete(key);
+    switch (space) {
+      case MESSAGE -> queued--;
+      case DELAYED -> delayed--;
+      case DEAD_LETTER -> dead--;
+      default -> throw new IllegalArgumentException("the totals do not count " + space);
+    }
+  }
+
   private long nextNumber() {
     return revision * OutboxChange.MAX_MESSAGES + place++;
   }

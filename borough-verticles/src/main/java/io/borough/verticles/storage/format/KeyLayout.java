@@ -6,6 +6,7 @@ import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.apply.WriteSession;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodHandles;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  * <pre>
  * 00 | text                           -> metadata: "format" -> int16, "applied" -> {@link AppliedState},
  *                                     "arc" -> {@link Arc}, "clock lag" -> int64; since format 3
+ *                                     "untrimmed" -> {@link Untrimmed}; since feature level 11
  * 01 | NAME | key                     -> 01 | int64 revision | value
  *                                     or 02 | int64 revision | int64 when it expires | value; since format 3
  * 02 | 16 bytes of a session's id | int64 index -> {@link WriteSession}; since format 2
@@ -62,6 +64,8 @@ public final class KeyLayout {
   /** Metadata: the partitions that the shard holds; absent until an entry of the log says them. */
   public static final byte[] ARC_KEY = metadata("arc");
 
+  /** Metadata: the state of a split, while the store has records outside its arc. */
+  public static final byte[] UNTRIMMED_KEY = metadata("untrimmed");
   /** Metadata: how far the log's clock is behind the voters' clocks; absent until an entry of the log says it. */
   public static final byte[] CLOCK_LAG_KEY = metadata("clock lag");
 

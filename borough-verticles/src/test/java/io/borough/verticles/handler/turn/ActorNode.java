@@ -99,7 +99,7 @@ final class ActorNode implements AutoCloseable {
     metrics = turns.metrics();
     turns.onChange(client.membership()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
+        client.routes(), shard -> null, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
     kind = turns.addActors(PATTERN, actors, 1);
     deployment = await(vertx.deployVerticle(
         new ActorVerticle(client.handlerHost(), turns, kind, new ActorOptions(options), maxOpen), options));

@@ -1,8 +1,12 @@
 package io.borough.verticles.simulation.cluster;
 
 import io.borough.Borough;
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.SplitMessages.SplitRequest;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.BoroughOptions;
 import io.borough.options.PlacementOptions;
@@ -13,6 +17,7 @@ import io.borough.verticles.net.HostAddress;
 import io.borough.verticles.simulation.log.SimulatedLogs;
 import io.borough.verticles.simulation.loop.World;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -185,6 +190,29 @@ public final class SimulatedCluster implements AutoCloseable {
   /** Has a voter stand for election now. */
   public void elect(ShardId shard, SimulatedNode candidate) {
     logs.elect(shard, candidate.nodeId());
+  }
+
+  /** Asks the coordinator once to split a shard. Completes with the split when a running node knows how it has ended. */
+  public Future<RingSplit> split(ShardId shard) {
+    SimulatedNode coordinator = leaderOf(ShardId.SYSTEM);
+    if (coordinator == null || !coordinator.isUp()) {
+      return Future.failedFuture(ErrorCode.NO_QUORUM.failure("the system shard has no leader"));
+    }
+    return coordinator.call(node -> coordinator.messenger().<RingReply>request(coordinator.messenger().busId(),
+            new SplitRequest(shard, coordinator.life().ticker().environment().uuid()), 10_000))
+        .compose(begun -> Future.future(ended -> awaitEnd(begun.ring().split(), ended)));
+  }
+
+  private void awaitEnd(RingSplit split, Promise<RingSplit> ended) {
+    Ring now = ring();
+    if (now.epoch() < split.number() || now.split().isOpen(split.number())) {
+      world.after(POLL.toNanos() / 10, () -> awaitEnd(split, ended));
+    } else if (now.split().number() == split.number()) {
+      ended.complete(now.split());
+    } else {
+      boolean hasChild = now.shards().stream().anyMatch(row -> row.groupId().equals(split.groupId()));
+      ended.complete(split.ended(hasChild ? "" : "a later split has followed it"));
+    }
   }
 
   public <T> T await(Future<T> future) {

@@ -184,6 +184,17 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   }
 
   @Override
+  public Future<Void> stand() {
+    Promise<Void> stood = Promise.promise();
+    member.after(0, () -> {
+      member.follow(null);
+      BoroughException refusal = member.stand(false) ? null : ErrorCode.UNAVAILABLE.failure("the replica is no voter");
+      host.onEventLoop(() -> stood.complete(null, refusal));
+    });
+    return stood.future();
+  }
+
+  @Override
   public ShardStore.Purge purge(Collection<String> partitions, long index) {
     return new ShardStore.Purge() {
       private ShardStore.Purge ofStore;

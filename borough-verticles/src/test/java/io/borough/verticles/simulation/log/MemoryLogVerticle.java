@@ -35,7 +35,6 @@ import java.util.function.Supplier;
 /** Takes the place of {@code RaftVerticle} in one life of a node: runs the real shards on logs in memory. */
 final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLogs {
   private static final int MAX_DISK_MS = 300;
-  private static final long FREE_BYTES = 1L << 40;
 
   final SimulatedLogs logs;
   final Life life;
@@ -55,7 +54,8 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
     this.messenger = messenger;
     this.stores = stores;
     ShardResources resources = new ShardResources(new WriteLoad(() -> 1, life.workers(), config.ticker()),
-        () -> FREE_BYTES, this::onDisk, (name, task) -> life.workers().execute(task));
+        () -> logs.freeBytes(config.nodeId()), logs.directBytes(config.nodeId()), this::onDisk,
+        (name, task) -> life.workers().execute(task));
     this.assembly =
         () -> new ShardService(context, config, messenger, peers, routes, courier, functions, this, resources);
   }
@@ -89,9 +89,12 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
       throw ErrorCode.STOPPED.failure("this node is stopping");
     }
     RaftGroup group = logs.group(request.groupId(), request.shard());
+    List<String> voters = request.initialPeers().stream().map(RingNode::peerId).toList();
+    RaftDisk disk = group.diskOf(config.peerId());
     try {
-      MemoryLog log = new MemoryLog(this, group, request.initialPeers().stream().map(RingNode::peerId).toList(),
-          new ReplicaFiles(group, group.diskOf(config.peerId()), stores, folderOf(request.groupId())), listener);
+      ReplicaFiles.adoptSeed(group, disk, folderOf(request.groupId()), voters);
+      MemoryLog log = new MemoryLog(this, group, voters,
+          new ReplicaFiles(group, disk, stores, folderOf(request.groupId())), listener);
       open.put(request.groupId(), log);
       return log;
     } catch (RuntimeException e) { // placement would hide it by building the replica again
@@ -99,6 +102,9 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
       throw e;
     }
   }
+
+  @Override
+  public void prepareSeed(Path folder, long term) {} // the snapshot's name has the term
 
   @Override
   public void close(UUID groupId) {

@@ -2,14 +2,17 @@ package io.borough.verticles.simulation.log;
 
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.shard.read.Quorum;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.simulation.log.RaftDisk.Entry;
 import io.borough.verticles.simulation.log.RaftDisk.Position;
 import io.borough.verticles.simulation.loop.World;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,6 +28,7 @@ final class RaftGroup {
   private final Map<String, RaftMember> members = new TreeMap<>();
   private final NavigableMap<Long, String> leaders = new TreeMap<>();
   private final List<Entry> committed = new ArrayList<>();
+  private Entry seed; // null unless the group is a split's child
 
   RaftGroup(ShardId shard, World world, SimulatedLogs.Network network) {
     this.shard = shard;
@@ -92,6 +96,17 @@ final class RaftGroup {
       committed.add(entry);
     }
     check(committed.get(index) == entry, "has committed two entries at index", index);
+  }
+
+  /** Returns entries that stand for the parent's log in a split's child. Every seed must end with the same entry. */
+  List<Entry> seededThrough(long term, int index, List<String> voters) {
+    if (committed.isEmpty()) {
+      seed = new Entry(term, null, new Quorum(voters, List.of(), 0));
+      committed.addAll(Collections.nCopies(index + 1, seed));
+    }
+    check(committed.lastIndexOf(seed) == index && seed.term() == term
+        && Set.copyOf(seed.quorum().current()).equals(Set.copyOf(voters)), "has different seeds, one at index", index);
+    return committedThrough(index);
   }
 
   List<Entry> committedThrough(int index) {

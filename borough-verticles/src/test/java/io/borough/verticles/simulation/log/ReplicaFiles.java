@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The real files of a replica: its store, its snapshot, and the entries that it hands to a backup. */
 final class ReplicaFiles {
@@ -30,6 +31,25 @@ final class ReplicaFiles {
     }
     disk.flushed = false;
     this.store = stores.open(group.shard, root, disk.snapshot == null ? null : disk.snapshot.folder());
+  }
+
+  /** Begins an empty log behind the snapshot that the folder of a split's child has when it is first opened. */
+  static void adoptSeed(RaftGroup group, RaftDisk disk, Path root, List<String> voters) {
+    if (!disk.entries.isEmpty() || Files.notExists(root.resolve("sm"))) {
+      return;
+    }
+    try {
+      Path snapshot = DurableFiles.list(root.resolve("sm")).get(0);
+      String[] name = snapshot.getFileName().toString().split("_");
+      int index = Integer.parseInt(name[1]);
+      disk.term = Long.parseLong(name[0]);
+      disk.entries.addAll(group.seededThrough(disk.term, index, voters));
+      disk.snapshot = new Snapshot(index, snapshot);
+      disk.firstIndex = index + 1;
+      disk.installedIndex = index;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Takes a snapshot, and purges the log up to so many entries before it. */

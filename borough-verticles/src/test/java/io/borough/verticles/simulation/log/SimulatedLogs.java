@@ -24,12 +24,16 @@ import java.util.UUID;
 
 /** The logs of all nodes of one run, over all their lives, and the faults that only a log can have. */
 public final class SimulatedLogs {
+  private static final long PLENTY_BYTES = 1L << 40;
+
   private final World world;
   private final Network network;
   private final Map<UUID, RaftGroup> groups = new LinkedHashMap<>();
   private final Map<ShardId, RaftGroup> newest = new LinkedHashMap<>();
   private final Map<NodeId, Duration> applyDelays = new HashMap<>();
   private final Map<NodeId, Duration> submitDelays = new HashMap<>();
+  private final Map<NodeId, Long> freeBytes = new HashMap<>();
+  private final Map<NodeId, Long> directBytes = new HashMap<>();
   private double refusals;
 
   /** Carries Raft's messages. */
@@ -93,6 +97,24 @@ public final class SimulatedLogs {
     applyDelays.clear();
     submitDelays.clear();
     refusals = 0;
+  }
+
+  /** Sets what a node's disk reports as free. No write fails because of it. */
+  public void setFreeBytes(NodeId node, long bytes) {
+    freeBytes.put(node, bytes);
+  }
+
+  /** Sets a node's limit of direct memory, from its next start on. */
+  public void setDirectBytes(NodeId node, long bytes) {
+    directBytes.put(node, bytes);
+  }
+
+  long freeBytes(NodeId node) {
+    return freeBytes.getOrDefault(node, PLENTY_BYTES);
+  }
+
+  long directBytes(NodeId node) {
+    return directBytes.getOrDefault(node, PLENTY_BYTES);
   }
 
   double refusals() {

@@ -1,0 +1,122 @@
+package io.borough.verticles.shard.split;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.SplitMessages.CheckRoom;
+import io.borough.impl.message.SplitMessages.PrepareSeed;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.Inbound;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.shard.read.RaftReplica;
+import io.borough.verticles.shard.replica.DiskSpaceGuard;
+import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.replica.ShardResources;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+
+/**
+ * Does a replica's part of a split: says whether its node has room for the child, prepares the seed, and deletes the
+ * seeds of splits that were abandoned.
+ *
+ * <p>Thread: the event loop; workers use the disk.
+ */
+public final class SeedHandler {
+  private static final Logger LOG = EscapingLogger.of(SeedHandler.class);
+  private static final long POLL_MS = 5;
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Vertx vertx;
+  private final RaftConfig setup;
+  private final Replicas groups;
+  private final RoutingTable routes;
+  private final DiskSpaceGuard space;
+  private final ShardResources resources;
+  private long sweptNanos;
+  private boolean sweeping;
+
+  @FunctionalInterface
+  private interface DiskWork {
+    void run(Replica parent) throws IOException;
+  }
+
+  /** Creates the handler of a node. */
+  public SeedHandler(Vertx vertx, RaftConfig setup, Replicas groups, RoutingTable routes, DiskSpaceGuard space,
+      ShardResources resources) {
+    this.vertx = vertx;
+    this.setup = setup;
+    this.groups = groups;
+    this.routes = routes;
+    this.space = space;
+    this.resources = resources;
+    this.sweptNanos = setup.ticker().nanos();
+  }
+
+  /** Declines without direct memory for another group, or without the disk for both halves to rewrite their files. */
+  public void checkRoom(Inbound<CheckRoom> inbound) {
+    int replicas = groups.all().size();
+    if (replicas >= ShardResources.maxReplicas(setup.options(), resources.directBytes())) {
+      inbound.fail(ErrorCode.OVERLOADED.failure("its direct memory has room for no more than its " + replicas
+          + " replicas: raise -Xmx or -XX:MaxDirectMemorySize, or lower raft.maxEntryBytes"));
+      return;
+    }
+    whenApplied(inbound, inbound.message().parent(), inbound.message().index(), parent -> {
+      long bytes = parent.store().approximateBytes();
+      if (space.isFull() || space.roomBytes() < bytes) {
+        throw ErrorCode.DISK_FULL.failure("its disk has " + space.bytes() + " bytes free, and the split needs " + bytes
+            + " above storage.minFreeBytes");
+      }
+    });
+  }
+
+  /** Prepares the seed, as soon as this node's replica has made it. */
+  public void prepare(Inbound<PrepareSeed> inbound) {
+    PrepareSeed request = inbound.message();
+    whenApplied(inbound, request.split().parent(), request.index(), parent -> groups.seeds().prepare(request));
+  }
+
+  private void whenApplied(Inbound<?> inbound, ShardId shard, long index, DiskWork work) {
+    Replica parent = groups.held(inbound, shard);
+    if (parent == null) {
+      return;
+    } else if (parent.isClosed()) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("its replica has stopped"));
+    } else if (parent.appliedIndex() >= index) {
+      resources.workers().call(vertx, () -> {
+        work.run(parent);
+        return new Ack();
+      }).onComplete(inbound::reply, cause -> inbound.fail(Failures.of(cause)));
+    } else if (inbound.expiresWithin(RaftReplica.REPLY_MARGIN_MS + POLL_MS)) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("its replica is behind its leader"));
+    } else {
+      vertx.setTimer(POLL_MS, timer -> whenApplied(inbound, shard, index, work));
+    }
+  }
+
+  /** Looks for needless seeds now and then: a replica that lags makes its seed long after the split has ended. */
+  public void poll() {
+    Ring ring = routes.ring();
+    if (sweeping || ring == null || ring.split().equals(RingSplit.NONE)
+        || setup.ticker().nanos() - sweptNanos < SWEEP_NANOS) {
+      return;
+    }
+    sweeping = true;
+    resources.workers().call(vertx, () -> {
+      groups.seeds().sweep(ring, setup.nodeId());
+      return null;
+    }).onComplete(swept -> {
+      sweeping = false;
+      sweptNanos = setup.ticker().nanos();
+      if (swept.failed()) {
+        LOG.warn("The seed of an ended split is not deleted yet: {}", Failures.messageOf(swept.cause()));
+      }
+    });
+  }
+}

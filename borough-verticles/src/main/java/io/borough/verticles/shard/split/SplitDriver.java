@@ -1,0 +1,172 @@
+package io.borough.verticles.shard.split;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Scheduler;
+import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.SplitMessages.CheckRoom;
+import io.borough.impl.message.SplitMessages.EndSplit;
+import io.borough.impl.message.SplitMessages.PrepareSeed;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.transport.Messenger;
+import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.shard.replica.LeadershipTransfer;
+import io.borough.verticles.shard.replica.PeerDirectory;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.statemachine.Untrimmed;
+import io.vertx.core.Future;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+
+/**
+ * Takes the {@link SplitStep}s of the shards that this node leads.
+ *
+ * <p>Thread: the event loop. Bound: one step at a time for each shard.
+ *
+ * @see "docs/internals/decisions/0017-splits.md"
+ */
+public final class SplitDriver {
+  private static final Logger LOG = EscapingLogger.of(SplitDriver.class);
+  private static final long ASK_MS = 4_000; // the upper half waits this long for a replica, within a call's deadline
+  private static final int TRIM_RECORDS = 4_096; // some milliseconds of the shard's time
+  private static final long PAUSE_MS = 3; // between two steps, which leaves the log to requests
+  private static final long AGAIN_MS = 100; // after a step that has changed nothing
+
+  private final Messenger messenger;
+  private final PeerDirectory peers;
+  private final RoutingTable routes;
+  private final LeadershipTransfer transfers;
+  private final Scheduler scheduler;
+  private final Consumer<Replica> stepped;
+  private final Set<Replica> busy = new HashSet<>();
+  private EndSplit outcome; // the last one that this node has found; sent until the ring has ended its split
+
+  /**
+   * Creates a driver.
+   *
+   * @param stepped called after each step; it must call {@link #poll} again
+   */
+  public SplitDriver(Messenger messenger, PeerDirectory peers, RoutingTable routes, LeadershipTransfer transfers,
+      Scheduler scheduler, Consumer<Replica> stepped) {
+    this.messenger = messenger;
+    this.peers = peers;
+    this.routes = routes;
+    this.transfers = transfers;
+    this.scheduler = scheduler;
+    this.stepped = stepped;
+  }
+
+  /** Begins the next step of a shard, if this node leads it. */
+  public void poll(Replica group) {
+    Ring ring = routes.ring();
+    if (ring == null || !Feature.SPLITS.isAvailable(ring.featureLevel()) || group.shard().isSystem()
+        || busy.contains(group) || !group.mayPropose()) {
+      return;
+    }
+    RingShard row = ring.shard(group.shard());
+    Untrimmed untrimmed = group.store().untrimmed();
+    Arc held = group.store().arc();
+    if (held == null || row == null || !row.groupId().equals(group.groupId())) {
+      return;
+    }
+    SplitStep step = SplitStep.of(ring, group.shard(), held, untrimmed, group.role().term());
+    if (step != SplitStep.NONE) {
+      long applied = group.appliedIndex();
+      busy.add(group);
+      take(step, group, ring, held, untrimmed).onComplete(done -> {
+        if (done.failed()) {
+          LOG.debug("Shard {}, {} of its split, tries again: {}", group.shard(), step, done.cause().toString());
+        }
+        boolean hasAdvanced = done.succeeded() && (step == SplitStep.DECIDE || group.appliedIndex() > applied);
+        scheduler.after(hasAdvanced ? PAUSE_MS : AGAIN_MS, () -> {
+          busy.remove(group);
+          stepped.accept(group);
+        });
+      });
+    }
+  }
+
+  private Future<?> take(SplitStep step, Replica group, Ring ring, Arc held, Untrimmed untrimmed) {
+    int level = routes.featureLevel();
+    Arc wanted = untrimmed != null && untrimmed.decided() ? held : ring.arcOf(group.shard());
+    if (step == SplitStep.WIDEN) {
+      return log(group, timeMs -> LogEntry.setArc(level, timeMs, wanted));
+    } else if (step == SplitStep.TRIM) {
+      return log(group, timeMs -> LogEntry.trim(level, timeMs, wanted, TRIM_RECORDS));
+    } else if (outcome != null && outcome.number() == ring.split().number()) {
+      return report(outcome);
+    } else if (step == SplitStep.END_TERM) {
+      return transfers.endTerm(group, () -> group.log().stand());
+    }
+    return step == SplitStep.CUT ? cut(group, ring, level) : decide(group, ring, untrimmed);
+  }
+
+  /** A replica that declines does so before the shard pauses. */
+  private Future<?> cut(Replica group, Ring ring, int level) {
+    RingSplit split = ring.split();
+    return askAll(votersOf(group, ring), new CheckRoom(group.shard(), group.appliedIndex()))
+        .compose(room -> transfers.awaitOpen(group).compose(idle -> drainAndCut(group, split, level)),
+            cause -> abandon(split, cause));
+  }
+
+  private Future<Void> drainAndCut(Replica group, RingSplit split, int level) {
+    if (!group.mayPropose() || !routes.ring().split().isOpen(split.number())) {
+      return Future.succeededFuture();
+    }
+    return transfers
+        .endTerm(group, () -> log(group, timeMs -> LogEntry.split(level, timeMs, split))
+            .compose(ended -> group.isUntrimmed() ? group.log().stand().otherwiseEmpty() : Future.succeededFuture()))
+        .recover(cause -> abandon(split, cause));
+  }
+
+  private Future<Void> decide(Replica group, Ring ring, Untrimmed untrimmed) {
+    RingSplit split = ring.split();
+    List<RingNode> voters = votersOf(group, ring);
+    return askAll(voters, new PrepareSeed(split, untrimmed.term(), untrimmed.index(), voters)).compose(
+        prepared -> report(new EndSplit(split.number(), voters.stream().map(RingNode::nodeId).toList(), "")),
+        cause -> abandon(split, cause));
+  }
+
+  private static List<RingNode> votersOf(Replica group, Ring ring) {
+    return ring.shard(group.shard()).replicas().stream().map(ring::node).toList();
+  }
+
+  /** Fails as soon as one node does, and names that node. */
+  private Future<?> askAll(List<RingNode> nodes, WireMessage request) {
+    return Future.all(nodes.stream().map(node -> {
+      BusId busId = peers.busIdOf(node.peerId());
+      Future<WireMessage> reply = busId != null ? messenger.request(busId, request, ASK_MS)
+          : Future.failedFuture(ErrorCode.NODE_UNREACHABLE.failure("it cannot be reached"));
+      return reply.recover(cause -> Future.failedFuture(
+          ErrorCode.UNAVAILABLE.failure("node " + node.nodeId() + ": " + Failures.messageOf(cause))));
+    }).toList());
+  }
+
+  private Future<Void> abandon(RingSplit split, Throwable cause) {
+    return report(new EndSplit(split.number(), List.of(), Failures.messageOf(cause)));
+  }
+
+  private Future<Void> report(EndSplit end) {
+    outcome = end;
+    return messenger.<RingReply>request(messenger.busId(), end, ASK_MS)
+        .onSuccess(reply -> routes.setRing(reply.ring())).mapEmpty();
+  }
+
+  /** Completes when the entry was applied or has failed. The store tells which. */
+  private static Future<Void> log(Replica group, LongFunction<byte[]> entry) {
+    return Future.future(ended -> group.propose(entry, ended::complete));
+  }
+}
