@@ -13,14 +13,17 @@ import io.borough.impl.message.FeedMessages.FeedHead;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.BoroughOptions;
@@ -215,6 +218,38 @@ class FeedCallsTest {
     String text = cursors.get(0).toString();
     assertThat(text).hasSizeLessThan(40 + 12 * MOST_SHARDS);
     await(changes(new ChangeOptions().setAfter(ChangeCursor.parse(text))).started());
+  }
+
+  /** The parent's revision 9 is another write than the child's. */
+  @Test
+  void aReaderThatDoesNotKnowOfASplitYetResumesBothHalvesOfACursorFromAfterIt() {
+    setRing(1, 11);
+    Arc lower = new Arc(0, Long.MAX_VALUE, 1, List.of(), List.of());
+    ShardId parent = ShardId.of(1);
+    ShardId child = ShardId.of(2);
+    node.serve(Service.RAFT, head -> head.fail(((FeedHeadRequest) head.message()).scope().moved()));
+    Set<String> served = ConcurrentHashMap.newKeySet();
+    AtomicInteger refusals = new AtomicInteger();
+    node.serve(Service.STORAGE, inbound -> {
+      FeedPoll poll = (FeedPoll) inbound.message();
+      FeedScope scope = poll.scope();
+      if (scope.shard().equals(parent) != scope.isHeldBy(lower)) {
+        refusals.incrementAndGet();
+        inbound.fail(scope.moved());
+      } else if (served.add(scope.shard().number() + " after " + poll.after())) {
+        inbound.reply(new FeedPage(Buffer.buffer(), poll.after(), poll.after()));
+      }
+    });
+    ChangeCursor cursor =
+        new FeedCursor(FeedCursor.Origin.of("c1", "p", true), new long[] {0, Long.MIN_VALUE}, new long[] {7, 9});
+    ChangeStream feed = changes(new ChangeOptions().setAfter(cursor));
+    until(() -> refusals.get() > 0);
+
+    node.client.routes().setRing(node.client.routes().ring().withSplit(
+        new RingSplit(1, parent, Long.MIN_VALUE, child, UUID.randomUUID(), RingSplit.State.COMMITTED, "")));
+    await(feed.started());
+    assertThat(served).containsExactlyInAnyOrder("1 after 7", "2 after 9");
+    assertThat(feed.cursor()).isEqualTo(cursor);
   }
 
   /** As large as after a restore. */
