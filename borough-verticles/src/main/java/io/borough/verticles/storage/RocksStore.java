@@ -268,6 +268,7 @@ final class RocksStore implements ShardStore {
     Untrimmed split = untrimmed();
     SeedFolder seed = new SeedFolder(folder.root().toAbsolutePath().getParent(), split.number(), split.child());
     Path snapshot = seed.snapshot(split.term(), split.index());
+    history.noteSplit();
     if (Files.exists(snapshot)) {
       return; // the entry was applied again after a crash, and the ring may count on this seed
     }
@@ -276,6 +277,7 @@ final class RocksStore implements ShardStore {
       DurableFiles.delete(seed.path());
       DurableFiles.createFolders(snapshot.getParent());
       writeCheckpoint(unfinished);
+      history.seedFiles(seed.path());
       DurableFiles.move(unfinished, snapshot);
     } catch (IOException e) {
       throw ErrorCode.STORAGE_FAILED.failure("cannot write " + seed.path() + ": " + e, e);
@@ -423,12 +425,14 @@ final class RocksStore implements ShardStore {
 
   @Override
   public Purge purge(Collection<String> partitions) throws IOException {
+    Arc kept;
     synchronized (this) {
       checkUsable();
       folder.clean(); // what a failed installation has left
+      kept = untrimmed() == null || untrimmed().decided() ? arc() : null;
     }
     TablePurge tables = new TablePurge(database, settings, partitions, this::rewrite);
-    history.scrub(null); // after the flush, or a restart would record the erased entries again
+    history.scrub(kept); // after the flush, or a restart would record the erased entries again
     return tables::advance;
   }
 

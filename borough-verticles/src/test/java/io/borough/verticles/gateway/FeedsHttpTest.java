@@ -19,6 +19,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.FeedResponse;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.NodeTest;
@@ -188,6 +189,25 @@ class FeedsHttpTest {
         write = feed.next();
       }
       assertThat(write.getString("partition")).isEqualTo("cart/2");
+    }
+  }
+
+  @Test
+  void aResponseAndTheIdOfAnEventFromBeforeASplitContinueInTheNewShard() throws IOException {
+    String moves = IntStream.range(0, 100).mapToObj(i -> "split/" + i)
+        .filter(name -> PartitionHash.of(name) >>> 62 == 3).findFirst().orElseThrow();
+    String target = "/changes?prefix=split/";
+    try (FeedClient running = new FeedClient(port, target, TOKEN, EVENTS)) {
+      String id = running.event().id();
+      long before = put(moves, "k", "before");
+      await(node.admin().split(2));
+      long after = put(moves, "k", "after");
+      try (FeedClient resumed = new FeedClient(port, target, TOKEN, EVENTS, "Last-Event-ID: " + id)) {
+        for (FeedClient feed : List.of(running, resumed)) {
+          assertThat(List.of(feed.nextEvent(), feed.nextEvent())).map(event -> event.json().getLong("revision"))
+              .containsExactly(before, after);
+        }
+      }
     }
   }
 

@@ -1,10 +1,14 @@
 package io.borough.verticles.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.FeedOptions;
 import io.borough.testing.UnitTest;
@@ -12,9 +16,11 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.history.FeedLog;
 import io.borough.verticles.storage.history.FeedLogs;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +86,26 @@ class StoreHistoryTest {
       log.read(0, (after, last, content) -> records.add(FeedRecord.read(after, last, content)));
     }
     assertThat(records).extracting(record -> record.timeOfDayMs() - record.timeMs()).containsExactly(5_000L);
+  }
+
+  /** Until then the split may be abandoned, and feeds of the whole arc would have a hole. */
+  @Test
+  void aPurgeRemovesTheOtherHalfFromTheFilesOnlyWhenTrimmingHasBegun() throws IOException {
+    Path root = folder.resolve("shard");
+    Path file = root.resolve("history/0000000000000000000.feed");
+    long point = PartitionHash.of("p");
+    ShardStore store = stores.open(SHARD, root, null);
+    store.apply(1, 1, LogEntry.setArc(FeatureLevel.NEWEST, 0, new Arc(0, -1, 1, List.of(), List.of())));
+    store.apply(1, 2, StoreFixture.entry(StoreFixture.put("p", "k", "of the upper half")));
+    store.apply(1, 3, LogEntry.split(FeatureLevel.NEWEST, 0,
+        new RingSplit(2, SHARD, point, ShardId.of(2), new UUID(1, 2), RingSplit.State.OPEN, "")));
+    store.purge(List.of());
+    assertThat(file).content(ISO_8859_1).contains("of the upper half");
+
+    store.apply(1, 4, LogEntry.trim(FeatureLevel.NEWEST, 0, new Arc(0, point - 1, 3, List.of(), List.of()), 10));
+    store.purge(List.of());
+    assertThat(file).content(ISO_8859_1).doesNotContain("of the upper half");
+    store.close();
   }
 
   private static void apply(ShardStore store, int first, int last) {

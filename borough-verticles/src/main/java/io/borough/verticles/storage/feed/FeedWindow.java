@@ -123,13 +123,13 @@ public final class FeedWindow {
     return poll.request().scope().isHeldBy(arc());
   }
 
-  /**
-   * Leaves the history up to now to the child of the split whose entry the store has just applied. Blocks.
-   *
-   * @param root the folder that becomes that of the child's group
-   */
-  public void seed(Path root) {
+  /** Leaves the records up to now to the child of the split whose entry the store has just applied. */
+  public void noteSplit() {
     lastSplit = new Split(this, arc(), head());
+  }
+
+  /** See {@link FeedLog#seed}. Blocks. */
+  public void seedFiles(Path root) {
     if (files != null) {
       files.seed(root);
     }

@@ -77,7 +77,8 @@ class InheritedHistoryTest {
   }
 
   private FeedWindow split() throws IOException {
-    parent.seed(rootOf(2));
+    parent.noteSplit();
+    parent.seedFiles(rootOf(2));
     put(parent, MOVES, "of the parent"); // as an expiry before the trim
     return open(2, 5, LOWER);
   }
@@ -126,14 +127,14 @@ class InheritedHistoryTest {
     assertThat(changes(parent::after, LOWER)).isEqualTo(changes(parent::fromFiles, LOWER))
         .containsExactly("2 stays", "4 stays", "7 later");
 
-    child.seed(rootOf(3));
+    child.noteSplit();
     FeedWindow grandchild = open(3, 6, LOWER);
     assertThat(changes(grandchild::after, UPPER)).isEqualTo(changes(child::after, UPPER));
   }
 
   @Test
   void anotherShardWithTheSameRevisionInheritsNothing() throws IOException {
-    parent.seed(rootOf(2));
+    parent.noteSplit();
     assertThat(open(3, 5, UPPER).after(0)).isNull();
   }
 
