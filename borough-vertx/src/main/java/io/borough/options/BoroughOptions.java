@@ -691,7 +691,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   /**
    * Sets the number of shards that the cluster is founded with.
    *
-   * <p>Only the option of the node that founds the cluster is used; after that the ring has the number.
+   * <p>Only the option of the node that founds the cluster is used; after that the ring has the number, which grows
+   * when shards are split.
    *
    * @param shards 1 to 1,024; 3 by default
    * @return this

@@ -275,14 +275,15 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
         .compose(deployed -> {
+          SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
           NodeGauges gauges = new NodeGauges(
               List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures,
-                  new ViewMetrics(client.views())),
+                  new ViewMetrics(client.views()), splits),
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
-              view.httpLoad(),
+              view.httpLoad(), splits,
               options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(), client.views());
           return options.getHttpPort() < 0
               ? Future.succeededFuture(

@@ -36,19 +36,21 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final ShardService raft;
   private final TurnMetrics turns;
   private final HttpLoad http;
+  private final SplitMetrics splits;
   private final long minFreeBytes;
   private final Ticker ticker;
   private final NodeClock clock;
   private final Views views;
   private final long startNanos;
 
-  NodeFigures(NodeGauges gauges, ShardService raft, TurnMetrics turns, HttpLoad http, long minFreeBytes, Ticker ticker,
-      NodeClock clock, Views views) {
+  NodeFigures(NodeGauges gauges, ShardService raft, TurnMetrics turns, HttpLoad http, SplitMetrics splits,
+      long minFreeBytes, Ticker ticker, NodeClock clock, Views views) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
     this.raft = raft;
     this.turns = turns;
     this.http = http;
+    this.splits = splits;
     this.minFreeBytes = minFreeBytes;
     this.ticker = ticker;
     this.clock = clock;
@@ -77,7 +79,8 @@ final class NodeFigures implements Supplier<StatusReply> {
             turns.versions().refusedPartitions()),
         views.kept(),
         PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
-            .limit(PartitionLoad.MAX_NAMED).toList());
+            .limit(PartitionLoad.MAX_NAMED).toList(),
+        splits.figures());
   }
 
   private long metric(String name) {

@@ -46,17 +46,15 @@ final class LeaderBalance {
   static Map<ShardId, RingShard> reordered(Ring ring, NodeIndex nodes, int replicasWanted) {
     LeaderBalance balance = new LeaderBalance(ring, nodes);
     for (int i = 0; i < balance.rows.size(); i++) {
-      RingShard row = balance.rows.get(i);
-      boolean splits = ring.split().isOpen() && ring.split().parent().equals(row.shard());
-      balance.addRow(i, splits || row.move() != null || row.replicas().size() < replicasWanted);
+      balance.addRow(i, replicasWanted);
     }
     return balance.changed(balance.leaders());
   }
 
-  private void addRow(int index, boolean changing) {
+  private void addRow(int index, int replicasWanted) {
     RingShard row = rows.get(index);
     int first = nodes.of(row.replicas().get(0));
-    boolean settled = !changing && !nodes.isAwayForAMoment(first);
+    boolean settled = row.move() == null && row.replicas().size() >= replicasWanted && !nodes.isAwayForAMoment(first);
     int[] up = IntStream.of(nodes.of(row.replicas())).filter(nodes::isUp).toArray();
     int[] fit = IntStream.of(up).filter(nodes::isFit).toArray();
     candidates[index] = !settled ? NOWHERE : IntStream.of(fit.length > 0 ? fit : up).boxed()

@@ -15,13 +15,11 @@ final class PlannedMoves {
   private final NodeLoads loads;
   private final int[] movesByNode;
   private final Map<ShardId, RingShard> begun = new HashMap<>();
-  private final boolean splitting;
   private int moveCount;
 
   PlannedMoves(Planner limits, Ring ring, NodeIndex nodes) {
     this.limits = limits;
     this.nodes = nodes;
-    this.splitting = ring.split().isOpen();
     this.loads = NodeLoads.afterMoves(ring, nodes);
     this.movesByNode = new int[nodes.count()];
     ring.shards().stream().filter(row -> row.move() != null).forEach(row -> count(row.move()));
@@ -29,7 +27,7 @@ final class PlannedMoves {
 
   /** Returns whether no further move may begin anywhere. */
   boolean isLimitReached() {
-    return splitting || moveCount >= limits.maxMovesPerCluster();
+    return moveCount >= limits.maxMovesPerCluster();
   }
 
   /**

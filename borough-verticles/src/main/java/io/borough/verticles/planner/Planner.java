@@ -17,8 +17,8 @@ import java.util.Set;
  * <p>First the replicas that shards lack ({@link ReplicaAdditions}), then the replicas that should be elsewhere or
  * nowhere ({@link ReplicaRemovals}). When neither is left and every node is live, replicas are evened out ({@link
  * ReplicaBalance}). A shard has one move at a time. When no move begins, leaders are evened out ({@link
- * LeaderBalance}), and last a replica is moved for a node that still leads nothing. No move begins while a split is
- * open. With an unchanging set of nodes the steps come to an end.
+ * LeaderBalance}), and last a replica is moved for a node that still leads nothing. With an unchanging set of nodes
+ * the steps come to an end.
  *
  * @param redundancy replicas of a shard besides the first one, when there are enough nodes
  * @param maxMovesPerNode most moves at once that add a replica to a node or remove one from it

@@ -85,9 +85,9 @@ public final class SplitPlan {
    * Returns the split that is open or wanted, or nothing.
    *
    * @param live ids of the nodes that are reachable now
-   * @param olderClients whether a client is live that cannot follow a split
+   * @param olderClients the live clients that cannot follow a split
    */
-  public Optional<Step> next(Ring ring, Set<NodeId> live, boolean olderClients, long nowNanos) {
+  public Optional<Step> next(Ring ring, Set<NodeId> live, List<RingNode> olderClients, long nowNanos) {
     RingSplit split = ring.split();
     if (split.isOpen()) {
       return Optional.of(new Step(split.parent(), Wait.END,
@@ -102,7 +102,7 @@ public final class SplitPlan {
         || abandonedInARow > 0 && msSince(abandonedNanos, nowNanos) < WARNING_MS);
   }
 
-  private Step wanted(Ring ring, Set<NodeId> live, boolean olderClients, long nowNanos) {
+  private Step wanted(Ring ring, Set<NodeId> live, List<RingNode> olderClients, long nowNanos) {
     ShardId shard = new ArcSizes(ring).widest();
     String waits = "The split of shard " + shard + " for " + upCount(ring) + " nodes waits ";
     long dueInMs = splitAfterMs - msSince(upSince.get(nodesWithoutSplit(ring)), nowNanos);
@@ -114,8 +114,9 @@ public final class SplitPlan {
     } else if (!Feature.SPLITS.isAvailable(ring.featureLevel())) {
       return new Step(shard, Wait.FEATURE_LEVEL,
           waits + "for feature level " + Feature.SPLITS.level() + ": upgrade Borough on all nodes.");
-    } else if (olderClients) {
-      return new Step(shard, Wait.OLDER_CLIENT, waits + "until no client runs an older version of Borough.");
+    } else if (!olderClients.isEmpty()) {
+      return new Step(shard, Wait.OLDER_CLIENT, waits + "until no client runs an older version of Borough, as "
+          + olderClients.get(0).nodeId() + " at " + olderClients.get(0).host() + " does.");
     } else if (dueInMs > 0) {
       return new Step(shard, Wait.TIME,
           waits + seconds(dueInMs) + " more, in case a node is only being replaced (placement.splitAfterMs).");

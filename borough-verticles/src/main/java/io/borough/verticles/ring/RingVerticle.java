@@ -8,6 +8,7 @@ import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.SplitMessages.EndSplit;
+import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -38,8 +39,8 @@ import org.slf4j.event.Level;
 
 /**
  * Brings this node into a ring and keeps this node's copy of the ring. On the node that leads the system shard it is
- * also the coordinator: it adds nodes to the ring, marks unreachable nodes as DOWN, and plans which node holds and
- * which node leads each shard.
+ * also the coordinator: it adds nodes to the ring, marks unreachable nodes as DOWN, plans which node holds and
+ * which node leads each shard, and splits shards for new nodes.
  *
  * <p>Thread: one event loop, which alone touches the fields. It never blocks: the data folder is written on workers.
  */
@@ -62,6 +63,7 @@ public final class RingVerticle extends VerticleBase {
   private final LocalNode node;
   private final FailureDetector failureDetector;
   private final OtherClusters others;
+  private final AutomaticSplits splits;
   private final FailedTargets failedTargets = new FailedTargets();
   private final MissingActors missingActors = new MissingActors();
   private Coordinator coordinator; // set by start
@@ -92,6 +94,7 @@ public final class RingVerticle extends VerticleBase {
       RoutingTable routes, BaseNames base, Consumer<Throwable> failures) {
     this.node = new LocalNode(options, own, folder, messenger, liveNodes, routes, base);
     this.others = new OtherClusters(node, failures);
+    this.splits = new AutomaticSplits(node, this::changeRing);
     this.failureDetector = new FailureDetector(
         options.getPlacement().getDownAfterMs(), options.getPlacement().getReplaceAfterMs());
   }
@@ -187,6 +190,16 @@ public final class RingVerticle extends VerticleBase {
     return others.problem();
   }
 
+  /** Returns what the status says about splits. Any thread. */
+  public SplitFigures splitFigures() {
+    return splits.figures();
+  }
+
+  /** Returns how many splits this node has seen abandoned. Any thread. */
+  public long abandonedSplits() {
+    return splits.abandonedCount();
+  }
+
   private void step() {
     if (stopped) {
       return;
@@ -204,6 +217,7 @@ public final class RingVerticle extends VerticleBase {
       }
       replicator.save();
       replicator.pull();
+      splits.observe();
       coordinate();
     }
     clusterJoin.step();
@@ -271,7 +285,9 @@ public final class RingVerticle extends VerticleBase {
     }
     PlanInput input = new PlanInput(ring, live, failureDetector.expired(ring, live, now), failedTargets.at(now),
         missingActors.at(node.announcements(), ring.featureLevel(), now));
-    if (!planning && !input.isSameAs(settled)) {
+    if (input.isSameAs(settled)) {
+      splits.beginIfDue(ring, live);
+    } else if (!planning) {
       plan(input);
     }
   }

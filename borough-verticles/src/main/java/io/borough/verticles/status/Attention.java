@@ -8,6 +8,7 @@ import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
@@ -58,6 +59,7 @@ public final class Attention {
     }
     status.unkeptViews().forEach(attention::judgeUnkept);
     attention.judgeBackups(status.backup());
+    attention.judgeAbandoned(status.split().abandoned());
     return attention.concerns.stream()
         .sorted(Comparator.comparing((Concern each) -> !each.critical()).thenComparing(Concern::kind))
         .limit(MAX_CONCERNS).toList();
@@ -205,6 +207,13 @@ public final class Attention {
     } else if (backup.cleanupFailed()) {
       ofNode(Kind.BACKUP, false, null, "Old backups or their files cannot be deleted, so the target grows. "
           + "\"borough backups\" says why; repair the cause and start a backup.");
+    }
+  }
+
+  private void judgeAbandoned(RingSplit split) {
+    if (split != null) {
+      ofShards(Kind.SPLIT, false, null, List.of(split.parent().number()), "The split of shard " + split.parent()
+          + " was abandoned, and nothing is lost. Repair the cause if it lasts: " + split.failure());
     }
   }
 

@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
@@ -13,6 +14,7 @@ import io.borough.options.BackupOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -79,6 +81,14 @@ public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<Stri
     return ring.shards().stream().filter(shard -> shard.arc() != null
         && Long.compareUnsigned(point - shard.arc().first(), shard.arc().last() - shard.arc().first()) <= 0)
         .findFirst().orElseThrow();
+  }
+
+  /** Returns what the coordinator knows of splits, since it decides; without its figures, what this node knows. */
+  public SplitFigures split() {
+    Stream<String> coordinator = ring.shards().stream().filter(shard -> shard.shard() == 0).map(ShardInfo::leader);
+    return Stream.concat(coordinator, Stream.of(nodeId))
+        .flatMap(asked -> answered().stream().filter(node -> node.nodeId().equals(asked)))
+        .map(node -> node.figures().split()).filter(Objects::nonNull).findFirst().orElse(SplitFigures.NONE);
   }
 
   /** Returns the shards by number. Where two nodes claim to lead one, the leader that the ring names counts. */

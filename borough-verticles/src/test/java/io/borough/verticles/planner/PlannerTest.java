@@ -476,7 +476,7 @@ class PlannerTest {
     while (true) {
       ring = converge(new Planner(ring.redundancy(), 1, 4), ring, random);
       splits.observe(ring, 0);
-      Optional<SplitPlan.Step> next = splits.next(ring, ids(ring), false, 0);
+      Optional<SplitPlan.Step> next = splits.next(ring, ids(ring), List.of(), 0);
       if (next.isEmpty()) {
         return ring;
       }
@@ -571,17 +571,6 @@ class PlannerTest {
     assertThat(leaders(end).values()).containsOnly(1);
     assertThat(end.shards()).filteredOn(row -> row.replicas().containsAll(nodeIds("n4", "n5", "n6")))
         .as("one move is enough").hasSize(3);
-  }
-
-  /** The child is born on the replicas that the parent had when the split began. */
-  @Test
-  void anOpenSplitKeepsAllReplicasAndTheParentsLeaderInPlace() {
-    Planner planner = new Planner(2, 1, 4);
-    Ring open = SplitRings.begun(grown(splittable(3, 2), 3, 1, new Random(1)), SHARD).withNode(node(4, "z1", 1));
-    assertThat(planner.next(open, ids(open), Set.of())).isEmpty();
-    assertThat(planner.next(open, ids(open), Set.of(), Set.of(), Set.of(open.shard(SHARD).replicas().get(0))))
-        .isEmpty();
-    assertThat(planner.next(open.withSplit(open.split().ended("no")), ids(open), Set.of())).isPresent();
   }
 
   @Test

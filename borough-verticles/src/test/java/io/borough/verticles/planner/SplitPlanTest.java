@@ -29,7 +29,7 @@ class SplitPlanTest {
   private final Set<NodeId> live = new HashSet<>();
   private SplitPlan plan = new SplitPlan(64, 1_000L * WAIT_SECONDS);
   private Ring ring;
-  private boolean olderClients;
+  private List<RingNode> olderClients = List.of();
   private long nowNanos = -5_000_000_000L; // a ticker has no origin
 
   private RingNode node(int id) {
@@ -151,8 +151,9 @@ class SplitPlanTest {
     live.remove(nodeId("n2"));
     assertThat(after(0)).isEqualTo(Wait.NODE);
     assertThat(step().message()).contains("node n2");
-    olderClients = true;
+    olderClients = List.of(node(9));
     assertThat(after(0)).isEqualTo(Wait.OLDER_CLIENT);
+    assertThat(step().message()).contains("n9 at 127.0.0.1");
     change(SplitRings.begun(ring, ShardId.of(2))); // by an operator
     assertThat(step())
         .isEqualTo(new Step(ShardId.of(2), Wait.END, "Shard 2 is being split, and its upper half becomes shard 4."));

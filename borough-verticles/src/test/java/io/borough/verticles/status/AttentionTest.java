@@ -5,21 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.Latencies;
+import io.borough.impl.message.StatusMessages.LoadFigures;
+import io.borough.impl.message.StatusMessages.MemoryFigures;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.info.ShardInfo;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.gateway.syntax.StatusJson;
 import io.borough.verticles.status.ClusterStatus.BackupAge;
 import io.borough.verticles.status.ClusterStatus.NodeReport;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +49,7 @@ class AttentionTest {
   private CertificateFigures certificate;
   private List<ShardFigures> led = List.of();
   private List<OpenTurn> turns = List.of();
+  private SplitFigures split;
   private Troubles troubles =
       new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null);
 
@@ -56,7 +65,8 @@ class AttentionTest {
   private List<Concern> concerns() {
     List<NodeInfo> nodes = NODES.stream().map(id -> new NodeInfo(id, "host", 1, 2, 3, 4, NodeState.UP, "", 1, 10))
         .toList();
-    StatusReply figures = new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null);
+    StatusReply figures =
+        new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null, split);
     return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting),
         unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup,
         List.of()));
@@ -73,6 +83,33 @@ class AttentionTest {
         new Affected(1, List.of("cart/a")));
 
     assertThat(concerns()).singleElement().asString().contains("feature level 10", "upgrade of Borough");
+  }
+
+  @Test
+  void anAbandonedSplitIsAWarningWithItsCauseAndOneThatWaitsIsNone() {
+    split = new SplitFigures(ShardId.of(2), "TIME", "It waits.", null);
+    assertThat(concerns()).isEmpty();
+
+    split = new SplitFigures(null, "", "", new RingSplit(5, ShardId.of(2), 1, ShardId.of(3), new UUID(0, 1),
+        RingSplit.State.ABANDONED, "c has too little free disk"));
+    assertThat(kinds()).isEqualTo("SPLIT");
+    assertThat(concerns().get(0).message()).contains("shard 2").endsWith("c has too little free disk");
+
+    shards = List.of(shard(0, "b")); // the coordinator has no figures
+    assertThat(kinds()).isEqualTo("SPLIT");
+  }
+
+  @Test
+  void theCoordinatorsViewOfSplitsCountsBeforeThatOfTheAskedNode() {
+    Latencies none = new Latencies(List.of(), List.of());
+    List<NodeReport> reports = NODES.stream().map(id -> new NodeReport(id, new StatusReply(0, 1, disk,
+        new MemoryFigures(0, 0, 0, 0, 0), null, new LoadFigures(0, 0, 0, 0, 0, 0, none, none), led, turns, troubles,
+        List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null)), null)).toList();
+    RingInfo ring = new RingInfo("name", "id", 1, 2, 11, List.of(), List.of(shard(0, "b")), false);
+    ClusterStatus status = new ClusterStatus("a", 0, ring, List.of(), reports, backup, List.of());
+
+    assertThat(StatusJson.of(status, (permission, partition) -> true).getJsonObject("split"))
+        .isEqualTo(JsonObject.of("shard", 1, "waitsFor", "TIME", "message", "says b"));
   }
 
   @Test

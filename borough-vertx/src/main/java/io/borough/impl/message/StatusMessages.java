@@ -1,6 +1,7 @@
 package io.borough.impl.message;
 
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
@@ -25,11 +26,26 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param openTurns the oldest few, the oldest first
    * @param views those that the node has declared in their stored version or a higher one; null from an earlier build
    * @param hot the busiest partitions; null from an earlier build
+   * @param split null from an earlier build
    */
   record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
       @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
-      Troubles troubles, @Added @Nullable List<String> views, @Added @Nullable List<PartitionLoad> hot)
-      implements StatusMessages {}
+      Troubles troubles, @Added @Nullable List<String> views, @Added @Nullable List<PartitionLoad> hot,
+      @Added @Nullable SplitFigures split) implements StatusMessages {}
+
+  /**
+   * What a node knows of splits.
+   *
+   * @param shard of the split that is open, or else of the next one that is wanted. Without either it is null, and the
+   *     two texts are empty
+   * @param waitsFor a name for programs
+   * @param message the same for people
+   * @param abandoned the last split, while its failure needs an operator; otherwise null
+   */
+  record SplitFigures(@Nullable ShardId shard, String waitsFor, String message, @Nullable RingSplit abandoned) {
+    /** Stands for nothing to report. */
+    public static final SplitFigures NONE = new SplitFigures(null, "", "", null);
+  }
 
   /** The disk of the data folder. Below {@code minFreeBytes} the node takes only removals. */
   record DiskFigures(long freeBytes, long totalBytes, long minFreeBytes) {}

@@ -6,6 +6,7 @@ import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
 import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.info.ShardInfo;
 import io.borough.verticles.access.Permission;
@@ -32,7 +33,8 @@ public final class StatusJson {
    */
   public static JsonObject of(ClusterStatus status, BiPredicate<Permission, String> allows) {
     BackupAge backup = status.backup();
-    return new JsonObject().put("node", status.nodeId()).put("time", time(status.timeMs()))
+    SplitFigures split = status.split();
+    JsonObject json = new JsonObject().put("node", status.nodeId()).put("time", time(status.timeMs()))
         .put("attention", array(Attention.of(status).stream().map(concern -> of(concern, allows))))
         .put("nodes", array(status.nodes().stream().map(StatusJson::of)))
         .put("shards", array(status.shards().stream().map(StatusJson::of)))
@@ -40,6 +42,8 @@ public final class StatusJson {
             .sorted(Comparator.comparingLong(turn -> -turn.getLong("ageMs")))))
         .put("hot", busiest(status, allows))
         .put("backup", jsonOf(backup));
+    return split.shard() == null ? json : json.put("split",
+        JsonObject.of("shard", split.shard().number(), "waitsFor", split.waitsFor(), "message", split.message()));
   }
 
   /** Returns the fields of {@code GET /hot}, for a client as in {@link #of(ClusterStatus, BiPredicate)}. */

@@ -140,6 +140,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
     shards.registerMetrics(registrar);
+    registrar.register("borough.disk.total.bytes", "The status of a node needs it", () -> Long.MAX_VALUE);
   }
 
   @Override

@@ -136,6 +136,7 @@ public final class ClusterCommands {
   @Command(name = "status", description = {
     "Shows whether the node is ready, how many nodes are up and how many shards have a leader.",
     "Where actors have versions, it shows which nodes run each.",
+    "It also says what a split of a shard waits for, and why one was abandoned.",
     "Exit code 0 when the node is ready and every shard has a leader, else 2."
   })
   public static final class Status extends ClientCommand {
@@ -172,6 +173,8 @@ public final class ClusterCommands {
       if (!versions.isEmpty()) {
         status.put("versions", new JsonArray(versions));
       }
+      JsonObject splits = splitsOf(gateway);
+      status.mergeIn(splits);
       long members = nodes.stream().filter(node -> !"LEFT".equals(node.getString("state"))).count();
       print(status, "cluster " + ring.getString("clusterName") + ", epoch " + ring.getValue("epoch")
           + "\nready   " + (ready ? "yes" : "no")
@@ -181,9 +184,24 @@ public final class ClusterCommands {
           + "\nlevel   " + level
           + (ahead == 0 ? "" : ", and " + ahead + " of " + nodes.size() + " nodes have a higher one")
           + versions.stream().map(each -> versionLine(each, members)).collect(Collectors.joining())
+          + splits.fieldNames().stream().map(name -> "\nsplit   "
+              + TextTable.cell(splits.getJsonObject(name).getString("message"))).collect(Collectors.joining())
           + (resting ? "\nresting restored from a backup: timers, messages and tasks wait for"
               + " 'borough resume'" : ""));
       return ready && led == shards.size() ? ExitCodes.DONE : ExitCodes.FAILED;
+    }
+
+    /** Returns the fields {@code split} and {@code abandonedSplit}, where they apply and the gateway has a status. */
+    private JsonObject splitsOf(GatewayClient gateway) throws IOException, CommandException {
+      GatewayResponse response = send(gateway, GatewayRequest.get(RequestUri.of("/status")));
+      JsonObject status = response.isFailure() ? new JsonObject() : response.object();
+      JsonObject splits = new JsonObject();
+      if (status.containsKey("split")) {
+        splits.put("split", status.getJsonObject("split"));
+      }
+      TextTable.objects(status.getJsonArray("attention", new JsonArray())).stream()
+          .filter(item -> "SPLIT".equals(item.getString("kind"))).forEach(item -> splits.put("abandonedSplit", item));
+      return splits;
     }
   }
 

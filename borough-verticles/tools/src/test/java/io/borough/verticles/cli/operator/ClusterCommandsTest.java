@@ -167,7 +167,21 @@ class ClusterCommandsTest {
         level   1, and 1 of 2 nodes have a higher one
         """);
     assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(gateway.asked()).extracting(GatewayStub.Asked::line).containsExactly("GET /health/ready", "GET /ring");
+    assertThat(gateway.asked()).extracting(GatewayStub.Asked::line)
+        .containsExactly("GET /health/ready", "GET /ring", "GET /status");
+  }
+
+  @Test
+  void statusShowsWhatASplitWaitsForAndWhyOneWasAbandoned() {
+    gateway.handling(request -> request.response().end(!request.path().equals("/status") ? RING : """
+        {"attention":[{"kind":"DISK","message":"Full."},{"kind":"SPLIT","message":"It was abandoned."}],
+         "split":{"shard":1,"waitsFor":"PAUSE","message":"It waits."}}"""));
+
+    assertThat(Run.of("status", "--url", gateway.url()).out()).endsWith("""
+        split   It waits.
+        split   It was abandoned.
+        """);
+    assertThat(Run.of("status", "-o", "json", "--url", gateway.url()).out()).contains("PAUSE", "abandonedSplit");
   }
 
   @Test
