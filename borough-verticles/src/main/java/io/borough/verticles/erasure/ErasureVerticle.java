@@ -72,7 +72,8 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
             Math.max(1, inbound.remainingMs()))
         .compose(stored -> withBackups(stored.complete(), 1 + inbound.remainingMs() / 2).map(complete ->
             new ErasureList(shard, stored.open().stream()
-                .map(each -> new ErasureProgress(each, erasuresOf(shard).describe(each))).toList(), complete)))
+                .map(each -> new ErasureProgress(each, erasuresOf(shard).describe(each))).toList(), complete,
+                stored.last(), stored.splitting())))
         .onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
   }
 
@@ -90,7 +91,7 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
   public void registerMetrics(MetricRegistrar metrics) {
     metrics.register("borough.erasure.age.seconds",
         "Seconds since the oldest open erasure began, in the shards that the node leads; 0 when there is none",
-        () -> led().flatMap(shard -> host.open().apply(shard).stream())
+        () -> led().flatMap(shard -> host.open().apply(shard).stream()).filter(each -> !each.isOfSplit())
             .mapToLong(each -> Math.max(0, host.clock().wallMs() - each.timeMs()) / 1_000).max().orElse(0));
   }
 

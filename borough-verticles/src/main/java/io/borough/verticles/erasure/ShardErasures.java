@@ -35,6 +35,7 @@ final class ShardErasures {
   private final Chore completing;
   private long recorded; // the last revision that the target has
   private ReplicaSurvey survey; // null before the first
+  private List<String> inOtherHalves = List.of(); // what the last attempt at a completion has found
 
   ShardErasures(Vertx vertx, ErasureHost host, ErasureLedger ledger, ShardId shard) {
     this.vertx = vertx;
@@ -82,11 +83,28 @@ final class ShardErasures {
       backingUp.run(() -> host.cluster().admin().backupLog());
     }
     List<OpenErasure> purged = host.open().apply(shard).stream().filter(each -> remaining(each).isEmpty()).toList();
-    if (!purged.isEmpty()) {
-      Ring ring = host.routes().ring();
-      completing.run(() -> ledger.purged(ring, dropping(purged)).compose(lastAttempt ->
-          log(new ErasureStep(purged.stream().map(OpenErasure::revision).toList(), lastAttempt))));
+    List<OpenErasure> ofSplit = purged.stream().filter(OpenErasure::isOfSplit).toList();
+    if (!ofSplit.isEmpty()) {
+      completing.run(() -> complete(ofSplit));
+    } else if (!purged.isEmpty()) {
+      completing.run(() -> completeUnlessSplit(purged));
     }
+  }
+
+  /**
+   * Any shard may stem from one that had the partition, so all are asked. That must follow the survey, before which
+   * this shard may have given the bytes to a child.
+   */
+  private Future<?> completeUnlessSplit(List<OpenErasure> purged) {
+    return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits()
+        .onComplete(left -> inOtherHalves = left.failed() ? List.of() : left.result())
+        .compose(left -> left.isEmpty() && host.open().apply(shard).containsAll(purged) ? complete(purged)
+            : Future.succeededFuture());
+  }
+
+  private Future<Ack> complete(List<OpenErasure> purged) {
+    return ledger.purged(host.routes().ring(), dropping(purged)).compose(lastAttempt ->
+        log(new ErasureStep(purged.stream().map(OpenErasure::revision).toList(), lastAttempt)));
   }
 
   private Future<Ack> log(ErasureStep step) {
@@ -96,6 +114,9 @@ final class ShardErasures {
   /** Returns what an open erasure waits for: at least one sentence. */
   List<String> describe(OpenErasure erasure) {
     List<String> left = remaining(erasure);
+    if (left.isEmpty() && !erasure.isOfSplit()) {
+      left = inOtherHalves;
+    }
     return left.isEmpty() ? List.of(completing.explain("the completion is not recorded")) : left;
   }
 

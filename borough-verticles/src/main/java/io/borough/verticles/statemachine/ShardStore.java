@@ -171,6 +171,8 @@ public interface ShardStore {
   /**
    * Begins to free the store's files of all that some partitions have removed or overwritten so far. The purge changes
    * nothing that can be read, runs beside all other methods, and fails when the store is closed or replaced.
+   *
+   * @param partitions may include {@link OpenErasure#FOREIGN}
    */
   Purge purge(Collection<String> partitions) throws IOException;
 

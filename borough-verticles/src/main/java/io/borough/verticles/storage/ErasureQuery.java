@@ -1,14 +1,18 @@
 package io.borough.verticles.storage;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
 import io.borough.impl.message.ErasureMessages.StoredErasures;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.storage.format.ErasureLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -21,20 +25,37 @@ final class ErasureQuery {
 
   /** Reads the open erasures first, so that one which completes meanwhile is not missed. */
   static StoredErasures list(RocksStore store, ErasuresRequest request) {
-    List<OpenErasure> open = new ArrayList<>(store.erasures());
+    List<OpenErasure> open;
+    Arc held;
+    boolean splitting;
+    synchronized (store) { // between two entries
+      open = new ArrayList<>(store.erasures());
+      held = store.arc();
+      splitting = store.untrimmed() != null;
+    }
+    long from = request.partition() == null ? request.from() : PartitionHash.of(request.partition());
+    if (held == null) {
+      throw ErrorCode.UNAVAILABLE.failure("shard " + request.shard() + " does not know its arc yet");
+    } else if (!isBetween(held.first(), from, held.last())) {
+      throw ErrorCode.PARTITION_MOVED.failure("shard " + request.shard() + " does not hold that part of the circle");
+    }
+    LongPredicate wanted = point -> isBetween(from, point, held.last());
     open.removeIf(each -> each.drops() != request.drops()
+        || !each.isOfSplit() && !wanted.test(PartitionHash.of(each.partition()))
         || request.partition() != null && !each.partition().equals(request.partition())
         || request.revision() != 0 && each.revision() != request.revision());
     List<CompleteErasure> complete = !request.drops() ? List.of()
-        : store.onCurrent(current -> current.use("read the erasures", db -> complete(db, request)));
+        : store.onCurrent(current -> current.use("read the erasures", db -> complete(db, request, wanted)));
     complete.forEach(done -> open.removeIf(each -> each.revision() == done.revision()));
-    if (request.partition() != null) {
-      store.ensureHeld(KeyLayout.prefix(request.partition()));
-    }
-    return new StoredErasures(open, complete);
+    return new StoredErasures(open, complete, held.last(), splitting);
   }
 
-  private static List<CompleteErasure> complete(RocksDB db, ErasuresRequest request) throws RocksDBException {
+  private static boolean isBetween(long first, long point, long last) {
+    return Long.compareUnsigned(first, point) <= 0 && Long.compareUnsigned(point, last) <= 0;
+  }
+
+  private static List<CompleteErasure> complete(RocksDB db, ErasuresRequest request, LongPredicate wanted)
+      throws RocksDBException {
     String hash = request.partition() == null ? null : CompleteErasure.hashOf(request.partition());
     byte[] first = ErasureLayout.complete(request.revision());
     List<CompleteErasure> found = new ArrayList<>();
@@ -43,7 +64,7 @@ final class ErasureQuery {
       RocksIterator each = range.last();
       for (; each.isValid() && found.size() < MAX_COMPLETE; each.prev()) {
         CompleteErasure erasure = ErasureLayout.read(CompleteErasure.class, each.value());
-        if (hash == null || hash.equals(erasure.nameHash())) {
+        if (hash == null ? wanted.test(erasure.point()) : hash.equals(erasure.nameHash())) {
           found.add(erasure);
         }
       }

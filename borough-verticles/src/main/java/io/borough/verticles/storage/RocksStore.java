@@ -429,9 +429,11 @@ final class RocksStore implements ShardStore {
     synchronized (this) {
       checkUsable();
       folder.clean(); // what a failed installation has left
-      kept = untrimmed() == null || untrimmed().decided() ? arc() : null;
+      Untrimmed split = untrimmed(); // a later one, which may be abandoned
+      kept = !partitions.contains(OpenErasure.FOREIGN) ? null
+          : split == null ? arc() : new Arc(split.first(), split.last(), 0, List.of(), List.of());
     }
-    TablePurge tables = new TablePurge(database, settings, partitions, this::rewrite);
+    TablePurge tables = new TablePurge(database, settings, partitions, kept, this::rewrite);
     history.scrub(kept); // after the flush, or a restart would record the erased entries again
     return tables::advance;
   }

@@ -6,6 +6,7 @@ import static io.borough.verticles.storage.StoreFixture.put;
 import static io.borough.verticles.storage.StoreFixture.putFor;
 import static io.borough.verticles.storage.StoreFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
@@ -19,6 +20,7 @@ import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
@@ -44,6 +46,7 @@ class ErasureStoreTest extends OpenStore {
   private static final long HOUR_MS = 3_600_000;
   private static final Buffer SECRET = bytes("secret");
   private static final HexFormat HEX = HexFormat.of();
+  private static final Arc WHOLE = new Arc(0, -1, 1, List.of(), List.of());
 
   private int checkpoints;
 
@@ -90,7 +93,8 @@ class ErasureStoreTest extends OpenStore {
   }
 
   private List<CompleteErasure> completeOf(String partition) {
-    return ErasureQuery.list(store, new ErasuresRequest(SHARD, partition, 0, true)).complete();
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, NOW_MS, WHOLE));
+    return ErasureQuery.list(store, new ErasuresRequest(SHARD, partition, 0, true, 0)).complete();
   }
 
   @Test
@@ -180,6 +184,29 @@ class ErasureStoreTest extends OpenStore {
     assertThat(text(store, "kept", "k")).isEqualTo("v");
     assertThat(Stream.of("p999", "p1000", "view", null)).map(name -> completeOf(name).size())
         .containsExactly(0, 1, 0, 100);
+  }
+
+  @Test
+  void theLastTrimReplacesForeignErasuresByOnePurgeThatAwaitsEarlierReplies() {
+    long point = PartitionHash.of("own");
+    Buffer id = new GeneratedId(new UUID(1, 2), 1).toBuffer();
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, NOW_MS, WHOLE));
+    apply(NOW_MS, erase("own"), erase("foreign"));
+    step(ErasureStep.SWEEP);
+    apply(NOW_MS, Command.of("foreign", new Mutation.StoreReply(id, SECRET, 15_000, 1)));
+
+    apply(LogEntry.trim(FeatureLevel.NEWEST, NOW_MS, new Arc(point, -1, 2, List.of(), List.of()), 100));
+    apply(LogEntry.trim(FeatureLevel.NEWEST, NOW_MS, new Arc(point, point, 3, List.of(), List.of()), 100));
+    reopen();
+    step(ErasureStep.SWEEP);
+
+    assertThat(store.erasures()).map(OpenErasure::partition, OpenErasure::isSwept)
+        .containsExactly(tuple(OpenErasure.FOREIGN, false), tuple("own", true));
+    apply(20_000, put("own", "k", "v"));
+    assertThat(store.isSweepDue()).isTrue();
+    step(ErasureStep.SWEEP);
+    complete();
+    assertThat(store.erasures()).isEmpty();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
@@ -90,7 +91,7 @@ class StoreHistoryTest {
 
   /** Until then the split may be abandoned, and feeds of the whole arc would have a hole. */
   @Test
-  void aPurgeRemovesTheOtherHalfFromTheFilesOnlyWhenTrimmingHasBegun() throws IOException {
+  void aPurgeRemovesTheOtherHalfFromTheFilesOnlyWhenTheStoreIsTrimmed() throws IOException {
     Path root = folder.resolve("shard");
     Path file = root.resolve("history/0000000000000000000.feed");
     long point = PartitionHash.of("p");
@@ -99,11 +100,11 @@ class StoreHistoryTest {
     store.apply(1, 2, StoreFixture.entry(StoreFixture.put("p", "k", "of the upper half")));
     store.apply(1, 3, LogEntry.split(FeatureLevel.NEWEST, 0,
         new RingSplit(2, SHARD, point, ShardId.of(2), new UUID(1, 2), RingSplit.State.OPEN, "")));
-    store.purge(List.of());
+    store.purge(List.of(OpenErasure.FOREIGN));
     assertThat(file).content(ISO_8859_1).contains("of the upper half");
 
     store.apply(1, 4, LogEntry.trim(FeatureLevel.NEWEST, 0, new Arc(0, point - 1, 3, List.of(), List.of()), 10));
-    store.purge(List.of());
+    store.purge(List.of(OpenErasure.FOREIGN));
     assertThat(file).content(ISO_8859_1).doesNotContain("of the upper half");
     store.close();
   }

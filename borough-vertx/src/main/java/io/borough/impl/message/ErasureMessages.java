@@ -16,8 +16,9 @@ public sealed interface ErasureMessages extends RecordMessage {
    * @param partition null for all
    * @param revision of the only erasure that is wanted, or 0
    * @param drops see {@link OpenErasure#drops}
+   * @param from without a partition, the first point that is wanted; the shard fails unless it holds that point
    */
-  record ErasuresRequest(ShardId shard, @Nullable String partition, long revision, boolean drops)
+  record ErasuresRequest(ShardId shard, @Nullable String partition, long revision, boolean drops, long from)
       implements ErasureMessages {}
 
   /** An open erasure, and what is still left where. */
@@ -26,9 +27,14 @@ public sealed interface ErasureMessages extends RecordMessage {
   /** A complete erasure, and the backups that may hold its bytes; null when the target cannot be read. */
   record ErasureResult(CompleteErasure erasure, @Nullable List<String> backups) {}
 
-  /** The erasures of one shard. */
-  record ErasureList(ShardId shard, List<ErasureProgress> open, List<ErasureResult> complete)
-      implements ErasureMessages {}
+  /**
+   * The erasures of one shard.
+   *
+   * @param last the last point that the shard's store holds, which may differ from the ring's during a split
+   * @param splitting whether the store still has records of the other half of a split
+   */
+  record ErasureList(ShardId shard, List<ErasureProgress> open, List<ErasureResult> complete, long last,
+      boolean splitting) implements ErasureMessages {}
 
   /** Reads the leader's store for a request; answered with {@link StoredErasures}. */
   record StoredErasuresRequest(ErasuresRequest request) implements ErasureMessages, ShardRead {
@@ -38,8 +44,9 @@ public sealed interface ErasureMessages extends RecordMessage {
     }
   }
 
-  /** The records that a request has asked for. */
-  record StoredErasures(List<OpenErasure> open, List<CompleteErasure> complete) implements ErasureMessages {}
+  /** The records that a request has asked for, and the store's state as in {@link ErasureList}. */
+  record StoredErasures(List<OpenErasure> open, List<CompleteErasure> complete, long last, boolean splitting)
+      implements ErasureMessages {}
 
   /** Has a leader log a step; answered with {@link Ack} when the entry was applied or has failed. */
   record LogErasureStep(ShardId shard, ErasureStep step) implements ErasureMessages {}

@@ -19,9 +19,11 @@ import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.replica.Workers;
+import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -122,9 +124,33 @@ public final class ReplicaPurges {
         setup.ticker(), Math.min(MAX_INTERVAL_MS, RECLAIMS_PER_INTERVAL * setup.options().getReclaimMs()));
     progress.pin = WORKING;
     progress.purgingIndex = due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow();
-    progress.purge =
-        progress.group.log().purge(due.stream().map(OpenErasure::partition).distinct().toList(), progress.purgingIndex);
+    progress.purge = thenAwaitSeeds(progress.group.log()
+        .purge(due.stream().map(OpenErasure::partition).distinct().toList(), progress.purgingIndex));
     return true;
+  }
+
+  /** Seeds come last: one that is made after the purge has none of the bytes. */
+  private ShardStore.Purge thenAwaitSeeds(ShardStore.Purge ofReplica) {
+    return new ShardStore.Purge() {
+      private boolean purged;
+
+      @Override
+      public String advance() throws IOException {
+        String pin = purged ? null : ofReplica.advance();
+        purged = pin == null;
+        return purged ? pinOfSeeds() : pin;
+      }
+    };
+  }
+
+  private String pinOfSeeds() throws IOException {
+    return SeedFolder.list(setup.folder()).stream().findFirst()
+        .map(seed -> "a split has made shards/" + seed.path().getFileName()).orElse(null);
+  }
+
+  private String pinOfClosed(UUID groupId) throws IOException {
+    String pin = pinOfSeeds(); // first, since a seed may become the group's folder meanwhile
+    return pin != null ? pin : logs.pinOfClosed(groupId);
   }
 
   private void next() {
@@ -193,7 +219,7 @@ public final class ReplicaPurges {
       inbound.reply(new PurgeState(progress.purgedIndex, working ? WORKING : progress.pin));
       return;
     }
-    workers.call(vertx, () -> logs.pinOfClosed(groupId))
+    workers.call(vertx, () -> pinOfClosed(groupId))
         .onSuccess(pin -> inbound.reply(pin == null ? new PurgeState(Long.MAX_VALUE, "") : new PurgeState(-1, pin)))
         .onFailure(cause -> inbound.fail(Failures.of(cause)));
   }

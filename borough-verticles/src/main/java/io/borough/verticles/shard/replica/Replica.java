@@ -58,8 +58,8 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.initialExpiry = new InitialExpiry(this, ticker);
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         () -> clocks.median(peers(), self()));
-    this.batcher = new CommandBatcher(
-        setup.options(), setup.features(), this::clockAllows, entry -> log.submit(entry, this), gathering, ticker);
+    this.batcher = new CommandBatcher(setup.options(), setup.features(), this::clockAllows,
+        entry -> log.submit(entry.within(isUntrimmed() ? null : store().arc()), this), gathering, ticker);
   }
 
   private boolean clockAllows(int level) {

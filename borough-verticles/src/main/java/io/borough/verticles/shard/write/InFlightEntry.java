@@ -2,12 +2,16 @@ package io.borough.verticles.shard.write;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.CommandView;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.shard.read.RaftReplica;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +27,8 @@ import java.util.function.Predicate;
  * <p>Threads: the event loop makes and ends an entry, and the log's threads encode, append and apply it in between.
  */
 public final class InFlightEntry {
+  private static final Command.Condition NEVER_MET = new Command.Condition(Buffer.buffer(), Long.MAX_VALUE);
+
   private final List<Inbound<WriteRequest>> writes;
   private final LongFunction<byte[]> encoder;
   private Runnable ended; // called once, on the event loop
@@ -30,6 +36,7 @@ public final class InFlightEntry {
   private final long sentNanos;
   private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
   private volatile boolean appended;
+  private Arc kept; // null when every command is logged as it is
 
   /**
    * Makes an entry of writes.
@@ -41,7 +48,7 @@ public final class InFlightEntry {
     this.writes = writes;
     this.firstWrite = firstWrite;
     this.sentNanos = sentNanos;
-    this.encoder = timeMs -> encode(writes, timeMs, level);
+    this.encoder = timeMs -> encode(timeMs, level);
     this.ended = () -> { };
   }
 
@@ -59,10 +66,30 @@ public final class InFlightEntry {
     this.ended = ended;
   }
 
-  private static byte[] encode(List<Inbound<WriteRequest>> writes, long timeMs, int level) {
+  /**
+   * Keeps the keys and values of partitions outside an arc out of the log, where no erasure would reach them. Such a
+   * write is still logged, because only its session can tell whether it was applied before its partition left.
+   *
+   * @param arc one that cannot widen; or null
+   */
+  public InFlightEntry within(Arc arc) {
+    kept = arc;
+    return this;
+  }
+
+  private byte[] commandOf(WriteRequest write) {
+    byte[] command = write.command();
+    if (kept == null || kept.contains(CommandView.partitionOf(command, 0, command.length))) {
+      return command;
+    }
+    CommandView foreign = CommandView.checked(command);
+    return new Command(foreign.partition(), foreign.term(), List.of(NEVER_MET), List.of()).toBytes();
+  }
+
+  private byte[] encode(long timeMs, int level) {
     List<CommandBatch.Item> commands = new ArrayList<>(writes.size());
     for (Inbound<WriteRequest> write : writes) {
-      commands.add(new CommandBatch.Item(write.message().id(), write.message().command()));
+      commands.add(new CommandBatch.Item(write.message().id(), commandOf(write.message())));
     }
     return new CommandBatch(timeMs, commands).toBytes(level);
   }

@@ -90,6 +90,11 @@ final class ArcApplier {
     return true;
   }
 
+  /** Returns whether the entry that is being applied ends the untrimmed state. */
+  boolean ends() {
+    return ends;
+  }
+
   /** Notes that the entry's changes were written. */
   void written() {
     if (ends) {

@@ -274,6 +274,9 @@ public final class EntryApplier {
       hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
       changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
     }
+    if (decoded.kind() == LogEntry.TRIM && arcs.ends()) {
+      erasures.trimmed(changes, arcs.arc());
+    }
     if (decoded.erasure() != null) {
       erasures.apply(db, changes, indexes, decoded.erasure());
     }

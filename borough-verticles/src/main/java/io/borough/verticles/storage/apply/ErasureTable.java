@@ -3,6 +3,7 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.storage.format.ErasureLayout;
 import io.borough.verticles.storage.format.KeySpace;
@@ -69,11 +70,11 @@ public final class ErasureTable {
         .mapToLong(OpenErasure::revision).max().orElse(0);
   }
 
-  /** Returns whether a sweep has work. Those that only purge wait for the next that drops, to share its purge. */
+  /** Returns whether a sweep has work. Those that await no replies wait for the others, to share a purge. */
   public boolean isSweepDue() {
     List<OpenErasure> waiting = open.stream().filter(each -> !each.isSwept()).toList();
-    return waiting.stream().filter(OpenErasure::drops).findFirst().map(first -> first.index() < replies.oldestIndex())
-        .orElse(!waiting.isEmpty());
+    return waiting.stream().filter(OpenErasure::awaitsReplies).map(OpenErasure::index).min(Long::compare)
+        .map(first -> first < replies.oldestIndex()).orElse(!waiting.isEmpty());
   }
 
   void begin(long entryIndex, long entryTimersMs) {
@@ -93,6 +94,18 @@ public final class ErasureTable {
 
   void add(RawWriteBatch batch, String partition, boolean drops, long revision) {
     put(batch, new OpenErasure(partition, drops, revision, index, timersMs, 0));
+  }
+
+  /** Opens the purge of all that lies outside an arc, in place of the erasures there and an earlier such purge. */
+  void trimmed(RawWriteBatch batch, Arc arc) {
+    open.stream().filter(each -> each.isOfSplit() || !arc.contains(each.partition())).forEach(each -> remove(batch, each));
+    put(batch, OpenErasure.afterSplit(index, timersMs));
+  }
+
+  private void remove(RawWriteBatch batch, OpenErasure erasure) {
+    byRevision.remove(erasure.revision());
+    batch.delete(ErasureLayout.open(erasure.revision()));
+    changed = true;
   }
 
   private void put(RawWriteBatch batch, OpenErasure erasure) {
@@ -117,7 +130,7 @@ public final class ErasureTable {
   private void sweep(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes) throws RocksDBException {
     long before = sweep == null ? Math.min(index, replies.oldestIndex()) : sweep.beforeIndex();
     List<OpenErasure> served =
-        open.stream().filter(each -> !each.isSwept() && (!each.drops() || each.index() < before)).toList();
+        open.stream().filter(each -> !each.isSwept() && (!each.awaitsReplies() || each.index() < before)).toList();
     byte[] next = new ErasureSweep(db, batch, indexes, served).step(sweep == null ? null : sweep.next());
     if (next == null) {
       sweep = null;
@@ -130,9 +143,7 @@ public final class ErasureTable {
   }
 
   private void complete(RawWriteBatch batch, OpenErasure erasure, long lastBackup) {
-    byRevision.remove(erasure.revision());
-    batch.delete(ErasureLayout.open(erasure.revision()));
-    changed = true;
+    remove(batch, erasure);
     if (!erasure.drops()) {
       return;
     }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.compaction;
 
+import io.borough.impl.command.OpenErasure;
+import io.borough.impl.topology.Arc;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
@@ -41,9 +43,10 @@ public final class TablePurge {
   /**
    * Begins a purge, and writes the write buffer to a table.
    *
+   * @param kept unless null, everything outside this arc is purged too
    * @param compaction rewrites the tables from a key to another
    */
-  public TablePurge(GuardedRocksDb database, RocksSettings settings, Collection<String> partitions,
+  public TablePurge(GuardedRocksDb database, RocksSettings settings, Collection<String> partitions, Arc kept,
       BiConsumer<byte[], byte[]> compaction) {
     this.database = database;
     this.settings = settings;
@@ -52,7 +55,8 @@ public final class TablePurge {
     database.flush();
     List<KeySpace> scattered = KeySpace.where(each -> each.is(Trait.CONTENT) && !each.isByPartition());
     ranges.add(new Range(scattered.get(0).prefix(), KeyLayout.afterAll(scattered.get(scattered.size() - 1).prefix())));
-    List<byte[]> prefixes = partitions.stream().map(KeyLayout::prefix).sorted(Arrays::compareUnsigned).toList();
+    List<byte[]> prefixes = partitions.stream().filter(each -> !each.equals(OpenErasure.FOREIGN))
+        .map(KeyLayout::prefix).sorted(Arrays::compareUnsigned).toList();
     List<LiveFileMetaData> tables = tables();
     for (KeySpace space : KeySpace.where(each -> each.is(Trait.CONTENT) && each.isByPartition())) {
       long ofSpace = tables.stream().filter(table -> table.smallestKey()[0] == space.id()).count();
@@ -60,6 +64,12 @@ public final class TablePurge {
         add(space, prefixes.get(0), prefixes.get(prefixes.size() - 1)); // or tables would be rewritten many times
       } else {
         prefixes.forEach(prefix -> add(space, prefix, prefix));
+      }
+      if (kept != null && kept.first() != 0) {
+        ranges.add(new Range(space.prefix(), space.key(KeyLayout.from(kept.first()))));
+      }
+      if (kept != null && kept.last() != -1) {
+        ranges.add(new Range(space.key(KeyLayout.from(kept.last() + 1)), KeyLayout.afterAll(space.prefix())));
       }
     }
   }

@@ -46,8 +46,9 @@ public enum KeySpace {
   TASK(0x0B, BY_PARTITION, REMOVED, REMOVED, REMOVED, CONTENT, LISTED),
   TASK_CONTENT(0x0C, BY_PARTITION, REMOVED, REMOVED, REMOVED, CONTENT),
   SESSION_REPLY(0x0D, BY_SESSION, KEPT, AWAITED, KEPT, CONTENT),
-  /** Both halves of a split need it, since the files of both have the erased data. */
-  OPEN_ERASURE(0x0E, BY_REVISION, KEPT, KEPT, KEPT),
+  /** After a split, one purge of all foreign partitions takes the place of their erasures. */
+  OPEN_ERASURE(0x0E, BY_REVISION, KEPT, KEPT, REMOVED),
+  /** A list leaves out those of foreign partitions. */
   COMPLETE_ERASURE(0x0F, BY_REVISION, KEPT, KEPT, KEPT),
   /** Has the entry's key, which a later erasure would not reach in the other half of a split. */
   ENTRY_POINTER(0x12, BY_TIME, STALE, SWEPT, REMOVED, CONTENT),

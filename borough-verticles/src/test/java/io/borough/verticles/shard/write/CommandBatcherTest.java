@@ -12,7 +12,9 @@ import io.borough.impl.command.CommandView;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RaftOptions;
@@ -75,6 +77,21 @@ class CommandBatcherTest {
     }
     proposed.get(index).setResults(outcomes);
     commit.applied(proposed.get(index));
+  }
+
+  /** A late write would leave bytes in a shard that has purged the other half of its split. */
+  @Test
+  void aWriteOutsideTheArcIsLoggedWithoutItsValues() {
+    long point = PartitionHash.of("p");
+    add(7, 5_000);
+    commit.flush();
+    proposed.get(0).within(new Arc(point, point, 1, List.of(), List.of()));
+    assertThat(entry(0)).containsExactly(7);
+
+    proposed.get(0).within(new Arc(0, point - 1, 1, List.of(), List.of()));
+
+    assertThat(entry(0)).isEmpty();
+    assertThat(LogEntry.of(proposed.get(0).encode(0)).commands()).map(CommandView::partition).containsExactly("p");
   }
 
   /** A lone write must not wait for company. */

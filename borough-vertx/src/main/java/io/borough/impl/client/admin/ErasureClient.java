@@ -16,6 +16,7 @@ import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ErasureInfo;
@@ -106,28 +107,46 @@ public final class ErasureClient {
 
   /** Returns the erasures of all shards, the oldest first. */
   public Future<List<ErasureInfo>> list() {
-    return guarded(() -> listFrom(0, new ArrayList<>()));
+    return ofAllShards(true).map(lists -> lists.stream().flatMap(each -> infosOf(each, null).stream())
+        .sorted(Comparator.comparingLong(ErasureInfo::timeMs)).toList());
   }
 
-  private Future<List<ErasureInfo>> listFrom(long point, List<ErasureInfo> found) {
-    return state.parts().router().<ErasureList>callAt(point, (shard, busId) -> request(shard, null, 0, true),
+  /** Returns a sentence for each shard whose files may have bytes of partitions that it has lost by a split. */
+  public Future<List<String>> unpurgedSplits() {
+    return ofAllShards(false).map(lists -> lists.stream().flatMap(list ->
+        list.splitting() || isWiderThanInRing(list) ? Stream.of("shard " + list.shard() + " is being split")
+            : list.open().stream().filter(each -> each.erasure().isOfSplit())
+                .map(each -> "after the split of shard " + list.shard() + ", " + each.remaining().get(0))).toList());
+  }
+
+  private boolean isWiderThanInRing(ErasureList list) {
+    Arc arc = state.parts().routes().ring().arcOf(list.shard());
+    return arc == null || Long.compareUnsigned(list.last(), arc.last()) > 0;
+  }
+
+  private Future<List<ErasureList>> ofAllShards(boolean drops) {
+    return guarded(() -> listFrom(0, drops, new ArrayList<>()));
+  }
+
+  /** Follows the stores' own arcs, so that a split meanwhile makes it neither skip nor repeat a point. */
+  private Future<List<ErasureList>> listFrom(long point, boolean drops, List<ErasureList> found) {
+    return state.parts().router().<ErasureList>callAt(point, (shard, busId) -> request(shard, null, 0, drops, point),
         RetryPolicy.LONG_READ, timeoutMs).compose(answer -> {
-          found.addAll(infosOf(answer.reply(), null));
-          long end = PartitionNames.endOf(answer.reply().shard(), state.parts().routes().ring());
-          return end != LAST_HASH ? listFrom(end + 1, found)
-              : Future.succeededFuture(found.stream().sorted(Comparator.comparingLong(ErasureInfo::timeMs)).toList());
+          found.add(answer.reply());
+          long last = answer.reply().last();
+          return last != LAST_HASH ? listFrom(last + 1, drops, found) : Future.succeededFuture(found);
         });
   }
 
   private Future<List<ErasureInfo>> ask(String partition, long revision, boolean drops) {
     return guarded(() -> state.parts().router().<ErasureList>call(checked(partition),
-        (shard, busId) -> request(shard, partition, revision, drops), RetryPolicy.LONG_READ, null, timeoutMs))
+        (shard, busId) -> request(shard, partition, revision, drops, 0), RetryPolicy.LONG_READ, null, timeoutMs))
         .map(answer -> infosOf(answer.reply(), partition));
   }
 
-  private ErasuresRequest request(ShardId shard, String partition, long revision, boolean drops) {
+  private ErasuresRequest request(ShardId shard, String partition, long revision, boolean drops, long from) {
     Feature.ERASURES.require(state.parts().routes().featureLevel()); // the ring may have arrived since the call began
-    return new ErasuresRequest(shard, partition, revision, drops);
+    return new ErasuresRequest(shard, partition, revision, drops, from);
   }
 
   private static List<ErasureInfo> infosOf(ErasureList list, String partition) {

@@ -1,0 +1,221 @@
+package io.borough.verticles.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.EntryStream;
+import io.borough.Partition;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.Turn;
+import io.borough.View;
+import io.borough.ViewRow;
+import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
+import io.borough.info.ErasureInfo;
+import io.borough.options.ActorOptions;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.RandomMarkers;
+import io.borough.verticles.simulation.CalmPhase;
+import io.borough.verticles.simulation.Scenario;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Erasures before, during and after splits of the only shard. Its stores and histories are real files. */
+@NodeTest
+class SimulatedErasuresTest {
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration LONGER_THAN_A_PURGE = Duration.ofSeconds(40);
+  private static final ShardId FIRST = ShardId.of(1);
+  private static final Buffer KEY = Buffer.buffer("k");
+  private static final String LOWER = inQuarter("customer/", 0);
+  private static final String UPPER = inQuarter("customer/", 3);
+
+  @RegisterExtension
+  private final Scenario scenario = new Scenario();
+
+  private final RandomMarkers markers = new RandomMarkers();
+  private SimulatedCluster cluster;
+  private Borough borough;
+
+  /** Replies with the request, which it does not store. */
+  private static final class Echo extends PartitionActor {
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      turn.put(Buffer.buffer("asked"), Buffer.buffer());
+      return Future.succeededFuture(turn.payload());
+    }
+  }
+
+  private static String inQuarter(String prefix, int quarter) {
+    return Stream.iterate(0, i -> i + 1).map(i -> prefix + i).filter(name -> PartitionHash.of(name) >>> 62 == quarter)
+        .findFirst().orElseThrow();
+  }
+
+  @BeforeEach
+  void start() {
+    cluster = scenario.cluster().options(options -> {
+      options.setShards(1).getFeed().setHistoryBytes(64 << 20);
+      options.getRaft().setReclaimMs(500);
+    }).onStart(node -> node.borough().deployActor("customer/*", Echo::new, new ActorOptions())).start(3);
+    borough = scenario.borough(cluster.addClient());
+  }
+
+  @AfterEach
+  void drain() {
+    new CalmPhase(cluster).verify();
+  }
+
+  /** The reply stays in its session for some seconds, which the purges of both halves must await. */
+  private void fill(String name) {
+    Partition partition = borough.partition(name);
+    scenario.await(partition.put(KEY, Buffer.buffer(markers.of(name + " value"))));
+    scenario.await(partition.put(Buffer.buffer(markers.of(name + " expiring key")), KEY, Duration.ofDays(1)));
+    scenario.await(borough.request(name, Payload.of(markers.of(name + " reply"))));
+  }
+
+  private List<String> left(String name) {
+    return markers.in(cluster.folder()).keySet().stream().filter(each -> each.startsWith(name + " ")).toList();
+  }
+
+  private void split(ShardId shard) {
+    assertThat(scenario.await(cluster.split(shard)).state()).isEqualTo(RingSplit.State.COMMITTED);
+  }
+
+  private void awaitErased(String name, Future<ErasureInfo> erasure) {
+    scenario.until(LIMIT, erasure::isComplete);
+    assertThat(scenario.await(erasure).isComplete()).isTrue();
+    assertThat(left(name)).isEmpty();
+  }
+
+  /** Returns a scan that holds up the later purges of its shard until it is closed. */
+  private EntryStream scan(String name) {
+    Partition partition = borough.partition(name);
+    for (int i = 0; i < 20; i++) {
+      scenario.await(partition.put(Buffer.buffer("page " + i), KEY));
+    }
+    EntryStream scan = partition.scan(new ScanOptions().setPageSize(1));
+    boolean[] begun = {false};
+    scan.handler(entry -> {
+      scan.pause();
+      begun[0] = true;
+    });
+    scenario.until(LIMIT, () -> begun[0]);
+    return scan;
+  }
+
+  @Test
+  void anErasureWaitsForEveryShardThatStemsFromOneWithItsPartition() {
+    String second = inQuarter("customer/", 1);
+    fill(UPPER);
+    split(FIRST);
+    scenario.until(LIMIT, () -> cluster.nodes().stream().allMatch(node -> !node.stores().erasures(FIRST).isEmpty()));
+    split(FIRST);
+    EntryStream scan = scan(second);
+
+    Future<ErasureInfo> erasure = borough.admin().erase(UPPER);
+    cluster.runFor(LONGER_THAN_A_PURGE);
+
+    assertThat(left(UPPER)).isNotEmpty();
+    assertThat(scenario.await(borough.admin().erasures(UPPER)).get(0).remaining()).singleElement().asString()
+        .contains("after the split of shard " + cluster.shardOf(second), "older scan");
+    scan.close();
+    awaitErased(UPPER, erasure);
+  }
+
+  @Test
+  void eachHalfPurgesTheOtherWithoutAnErasureAndKeepsItsOwn() {
+    fill(LOWER);
+    fill(UPPER);
+    split(FIRST);
+    new CalmPhase(cluster).verify();
+
+    for (String name : List.of(LOWER, UPPER)) {
+      String group = cluster.ring().shard(cluster.shardOf(name)).groupId().toString();
+      assertThat(Stream.of(" value", " expiring key").flatMap(kind -> markers.in(cluster.folder()).get(name + kind)
+          .stream())).allMatch(file -> file.toString().contains(group));
+    }
+    awaitErased(LOWER, borough.admin().erase(LOWER));
+    assertThat(scenario.await(borough.partition(UPPER).get(KEY))).hasToString(markers.of(UPPER + " value"));
+    awaitErased(UPPER, borough.admin().erase(UPPER));
+  }
+
+  @Test
+  void erasuresFromBeforeASplitAreListedOnceThroughoutAndEndInTheirHalves() {
+    List<String> earlier = List.of(inQuarter("order/", 1), inQuarter("order/", 2));
+    scenario.await(Future.all(earlier.stream().map(borough.admin()::erase).toList()));
+    fill(LOWER);
+    fill(UPPER);
+    Future<ErasureInfo> lower = borough.admin().erase(LOWER);
+    Future<ErasureInfo> upper = borough.admin().erase(UPPER);
+    cluster.runFor(Duration.ofSeconds(1));
+    List<Long> revisions = listed();
+    assertThat(revisions).hasSize(4).doesNotHaveDuplicates();
+
+    Future<RingSplit> split = cluster.split(FIRST);
+    for (int after = 0; after < 100; after += split.isComplete() ? 1 : 0) {
+      assertThat(listed()).isEqualTo(revisions);
+      cluster.runFor(Duration.ofMillis(3));
+    }
+
+    assertThat(split.result().state()).isEqualTo(RingSplit.State.COMMITTED);
+    assertThat(upper.isComplete()).isFalse();
+    awaitErased(UPPER, upper);
+    awaitErased(LOWER, lower);
+    assertThat(listed()).isEqualTo(revisions);
+    assertThat(scenario.await(borough.admin().erasures(earlier.get(1)))).hasSize(1).allMatch(ErasureInfo::isComplete);
+  }
+
+  private List<Long> listed() {
+    return scenario.await(borough.admin().erasures()).stream().map(ErasureInfo::revision).sorted().toList();
+  }
+
+  /** The follower crashes with its seed. The split may end either way. */
+  @Test
+  void erasuresThatBeginDuringASplitWaitForTheSeedOfANodeThatIsDown() {
+    fill(LOWER);
+    fill(UPPER);
+    SimulatedNode follower =
+        cluster.nodes().stream().filter(node -> node != cluster.leaderOf(FIRST)).findFirst().orElseThrow();
+    cluster.split(FIRST);
+    cluster.runUntil("a seed", () -> markers.in(follower.folder()).values().stream().flatMap(Set::stream)
+        .anyMatch(file -> file.toString().contains(".seed-")));
+    follower.crash();
+
+    Future<ErasureInfo> lower = borough.admin().erase(LOWER);
+    Future<ErasureInfo> upper = borough.admin().erase(UPPER);
+    cluster.runFor(LONGER_THAN_A_PURGE);
+    assertThat(List.of(lower, upper)).noneMatch(Future::isComplete);
+
+    scenario.await(follower.start());
+    awaitErased(UPPER, upper);
+    awaitErased(LOWER, lower);
+  }
+
+  @Test
+  void theRowsOfAViewGoFromTheHalfThatHasLostTheView() {
+    String name = inQuarter(".view/names", 3).substring(".view/".length());
+    ViewRow row = ViewRow.of(markers.of(LOWER + " row's key"), markers.of(LOWER + " row's value"));
+    cluster.nodes().forEach(node -> scenario.borough(node)
+        .view(name, 1, "customer/*", (partition, entry) -> entry.key().equals(KEY) ? List.of(row) : List.of()));
+    View view = scenario.borough(cluster.node(0)).view(name);
+    fill(LOWER);
+    scenario.await(view.awaitCurrent(Duration.ofMinutes(1)));
+    split(FIRST);
+    assertThat(left(LOWER)).contains(LOWER + " row's value");
+
+    awaitErased(LOWER, borough.admin().erase(LOWER));
+  }
+}
