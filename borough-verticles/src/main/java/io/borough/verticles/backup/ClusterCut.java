@@ -139,7 +139,6 @@ final class ClusterCut {
 
   /** An arc of the same ring or an older one may differ, until the shard has logged how an earlier split has ended. */
   static boolean isSplitSince(Arc expected, Arc stored) {
-    return stored != null && stored.epoch() > expected.epoch()
-        && (stored.first() != expected.first() || stored.last() != expected.last());
+    return stored != null && stored.epoch() > expected.epoch() && !stored.spans(expected.first(), expected.last());
   }
 }

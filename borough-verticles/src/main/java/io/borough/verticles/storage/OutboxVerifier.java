@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.topology.Arc;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
@@ -26,19 +27,23 @@ import org.rocksdb.RocksDBException;
 final class OutboxVerifier {
   private final RocksDB db;
   private final long revision;
+  private final Arc whole;
   private long queued;
   private long delayed;
   private long dead;
+  private long foreign; // messages that a trim is about to remove
   private long counted; // by the partitions' counts
 
   /**
    * Creates a verifier.
    *
    * @param revision the last that the database has given
+   * @param whole outside it a trim has removed some records and not others, so those only count; may be null
    */
-  OutboxVerifier(RocksDB db, long revision) {
+  OutboxVerifier(RocksDB db, long revision, Arc whole) {
     this.db = db;
     this.revision = revision;
+    this.whole = whole;
   }
 
   /** Throws {@code CORRUPT_DATA} with the first problem. */
@@ -50,18 +55,24 @@ final class OutboxVerifier {
       OutboxTotals totals = OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY));
       OutboxTotals found = new OutboxTotals(queued, delayed, dead);
       require(totals.equals(found), "the shard counts " + totals + ", and has " + found);
-      require(counted == queued + delayed + dead, "a partition's messages are not counted");
+      require(counted + foreign == queued + delayed + dead, "a partition's messages are not counted");
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
       throw ErrorCode.CORRUPT_DATA.failure("a record of an outbox cannot be read: " + Failures.messageOf(e), e);
     }
   }
 
   private void verify(KeySpace space, byte[] key, byte[] value) throws RocksDBException {
+    queued += space == KeySpace.MESSAGE ? 1 : 0;
+    delayed += space == KeySpace.DELAYED ? 1 : 0;
+    dead += space == KeySpace.DEAD_LETTER ? 1 : 0;
+    if (whole != null && !KeyLayout.isWithin(whole, key)) {
+      foreign += space == KeySpace.MESSAGE || space == KeySpace.DELAYED || space == KeySpace.DEAD_LETTER ? 1 : 0;
+      return;
+    }
     String partition = KeyLayout.partition(key);
     byte[] prefix = KeyLayout.prefixOf(key);
     switch (space) {
       case MESSAGE -> {
-        queued++;
         long number = message(key, KeyLayout.userValue(value));
         byte[] stored = db.get(OutboxLayout.queue(prefix, OutboxLayout.queueName(key).receiver()));
         Queue queue = stored == null ? null : Queue.of(stored);
@@ -69,13 +80,11 @@ final class OutboxVerifier {
             "message " + number + " is in no queue: " + partition);
       }
       case DELAYED -> {
-        delayed++;
         long number = message(key, KeyLayout.userValue(value));
         require(db.get(Expiring.MESSAGES.pointer(KeyLayout.expiresMs(value), key)) != null,
             "delayed message " + number + " would never be due: " + partition);
       }
       case DEAD_LETTER -> {
-        dead++;
         Letter letter = Letter.of(value);
         require(message(key, letter.message()) == StoredMessage.Refusal.of(letter.refusal()).number(),
             "a dead letter has two numbers: " + partition);

@@ -11,6 +11,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ExportInfo;
@@ -198,6 +199,20 @@ public final class StoreSeed implements AutoCloseable {
         throw ErrorCode.CORRUPT_DATA.failure("the store of shard " + shard + " has " + arc() + ", not " + arc);
       }
     } while (untrimmed() != null);
+  }
+
+  public StoredArc storedArc() {
+    return new StoredArc(arc(), untrimmed());
+  }
+
+  /**
+   * Ends any split of the store, and leaves it the records of exactly an arc's points. The arc's epoch does not count:
+   * the store's own rises by one if it changes. Fails as {@link #trim} does.
+   */
+  public void fit(Arc points) {
+    if (!storedArc().isTrimmedTo(points)) {
+      trim(new Arc(points.first(), points.last(), arc().epoch() + 1, List.of(), List.of()), Feature.SPLITS.level());
+    }
   }
 
   /** Frees the store's files of all that was removed or overwritten. Needs space for a second copy of them. */

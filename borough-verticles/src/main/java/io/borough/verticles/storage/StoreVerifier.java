@@ -4,13 +4,16 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.topology.Arc;
 import io.borough.verticles.io.FileProblem;
+import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ErasureTable;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.borough.verticles.storage.rocks.StoreFolder;
@@ -18,6 +21,7 @@ import io.borough.verticles.storage.rocks.TableVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -56,10 +60,11 @@ public final class StoreVerifier {
    * @param revision the last that was given
    * @param digest of everything that was applied; the same on each replica that has applied as much
    * @param entries how many keys of users it holds
+   * @param arc its partitions
    * @param files the data files that its manifest names
    */
   public record Content(
-      int format, long term, long index, long revision, long digest, long entries, List<Path> files) {}
+      int format, long term, long index, long revision, long digest, long entries, StoredArc arc, List<Path> files) {}
 
   /**
    * Returns the database that a shard uses; null when there is none. Reports a problem when the file that names the
@@ -92,28 +97,36 @@ public final class StoreVerifier {
       AppliedState applied = AppliedState.NOTHING;
       int format = 0;
       long entries = 0;
+      StoredArc arc = StoredArc.UNKNOWN;
       try {
         byte[] stored = db.get(KeyLayout.APPLIED_KEY);
         applied = stored == null ? AppliedState.NOTHING : AppliedState.read(stored);
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
         EntryApplier.holdOf(db.get(KeyLayout.HOLD_KEY));
+        arc = new StoredArc(GuardedRocksDb.arcOf(db.get(KeyLayout.ARC_KEY), folder),
+            Untrimmed.read(db.get(KeyLayout.UNTRIMMED_KEY)));
+        require(arc.arc() != null || arc.untrimmed() == null, "the store is untrimmed, and has no arc");
+        Arc bound = arc.untrimmed() == null ? arc.arc() : null;
         long revision = applied.revision();
         for (KeySpace space : KeySpace.values()) {
           long records = RangeIterator.forEach(db, space.prefix(), each -> {
             if (space.isByPartition()) {
               verifyRecord(each.key(), KeyLayout.revision(each.value()), revision);
             }
+            if (bound != null) {
+              verifyPlace(space, each.key(), bound);
+            }
           });
           entries += space == KeySpace.ENTRY ? records : 0;
         }
         ErasureTable.load(db, ReplyTable.load(db));
-        new OutboxVerifier(db, revision).verify();
+        new OutboxVerifier(db, revision, arc.whole()).verify();
         new TaskVerifier(db).verify();
       } catch (RocksDBException | BoroughException e) {
         add(folder, e);
       }
       return new Content(
-          format, applied.term(), applied.index(), applied.revision(), applied.digest(), entries, files);
+          format, applied.term(), applied.index(), applied.revision(), applied.digest(), entries, arc, files);
     } catch (RocksDBException e) {
       add(folder, e);
       return null;
@@ -157,6 +170,17 @@ public final class StoreVerifier {
     } else if (revision > lastRevision) {
       throw ErrorCode.CORRUPT_DATA.failure(
           "there is a value of revision " + revision + ", and the last revision is " + lastRevision);
+    }
+  }
+
+  /** Checks that a trimmed store has no record of another shard's partition, and no pointer that a trim removes. */
+  private static void verifyPlace(KeySpace space, byte[] key, Arc arc) {
+    boolean isPointer = space.keyed() == KeySpace.Keyed.BY_TIME && space.onSplit() == KeySpace.Effect.REMOVED
+        && key.length > Long.BYTES;
+    byte[] named = space.isByPartition() ? key : isPointer ? Arrays.copyOfRange(key, Long.BYTES, key.length) : null;
+    if (named != null && KeyLayout.namesPartition(named) && !KeyLayout.isWithin(arc, named)) {
+      throw ErrorCode.CORRUPT_DATA.failure(
+          "there is a record of partition " + KeyLayout.partition(named) + ", which belongs to another shard");
     }
   }
 

@@ -54,6 +54,11 @@ public record Arc(long first, long last, long epoch, List<String> in, List<Strin
     return Long.compareUnsigned(from, first) <= 0 && Long.compareUnsigned(last, to) <= 0;
   }
 
+  /** Returns whether the arc has every point of another. */
+  public boolean covers(Arc other) {
+    return other.liesWithin(first, last);
+  }
+
   @Override
   public void writeTo(WireWriter wire) {
     wire.int8(VERSION).int64(first).int64(last).int64(epoch).list(in, WireWriter::text).list(out, WireWriter::text);

@@ -2,6 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.BackupMessages.Checkpointed;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.BackupInfo;
@@ -47,6 +48,13 @@ public record Manifest(String clusterName, String clusterId, long number, long t
   /** Returns the files of all shards. */
   public List<BackupFile> files() {
     return shards.stream().flatMap(shard -> shard.files().stream()).toList();
+  }
+
+  /** Returns the arc that the ring gave to one of the shards. */
+  public Arc arcOf(Shard shard) {
+    long next = shards.stream().map(Shard::arcStart).filter(start -> Long.compareUnsigned(start, shard.arcStart()) > 0)
+        .min(Long::compareUnsigned).orElse(0L);
+    return new Arc(shard.arcStart(), next - 1, ringEpoch, List.of(), List.of());
   }
 
   public BackupInfo info() {

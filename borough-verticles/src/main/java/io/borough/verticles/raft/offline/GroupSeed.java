@@ -64,11 +64,12 @@ public final class GroupSeed {
   }
 
   /** Takes the folder of a former group out of use, and keeps it under another name, which is returned. */
-  public static Path retire(Path shards, UUID former) throws IOException {
+  public static Path retire(Path root, UUID former) throws IOException {
+    Path shards = root.getParent();
     Path kept = shards.resolve(ReplicaFolders.FORMER + former);
     new ReplicaMarkers(shards).remove(former);
-    if (Files.exists(shards.resolve(former.toString()))) {
-      DurableFiles.move(shards.resolve(former.toString()), kept);
+    if (Files.exists(root)) {
+      DurableFiles.move(root, kept);
     }
     return kept;
   }

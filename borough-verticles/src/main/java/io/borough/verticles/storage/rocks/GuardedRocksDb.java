@@ -174,7 +174,11 @@ public final class GuardedRocksDb {
 
   /** Returns the partitions that the shard holds; null when the database does not say it. */
   public Arc arc() {
-    byte[] stored = use("read the arc of " + folder, rocks -> rocks.get(KeyLayout.ARC_KEY));
+    return arcOf(use("read the arc of " + folder, rocks -> rocks.get(KeyLayout.ARC_KEY)), folder);
+  }
+
+  /** Reads the value of {@link KeyLayout#ARC_KEY}, which may be null. Throws {@code CORRUPT_DATA}. */
+  public static Arc arcOf(byte[] stored, Path folder) {
     try {
       return stored == null ? null : Arc.readFrom(new WireReader(stored));
     } catch (WireFormatException e) {

@@ -7,6 +7,7 @@ import io.borough.codec.StateCodecs;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -58,12 +59,13 @@ final class SavedBank {
   SavedBank(String prefix, BackupTarget target, BackupId id, List<MomentId> moments, Path scratch) {
     this.prefix = prefix;
     try {
-      for (Manifest.Shard shard : target.manifest(id).shards()) {
+      Manifest backup = target.manifest(id);
+      for (Manifest.Shard shard : backup.shards()) {
         Path checkpoint = Files.createDirectories(scratch.resolve("checkpoint"));
         for (BackupFile file : shard.files()) {
           target.download(id, file, checkpoint.resolve(file.name()));
         }
-        read(moments.isEmpty() ? checkpoint : replay(target.log(), moments, shard.shard(), checkpoint));
+        read(replay(target.log(), moments, shard.shard(), backup.arcOf(shard), checkpoint));
         DurableFiles.delete(scratch);
       }
     } catch (IOException | RocksDBException e) {
@@ -71,8 +73,9 @@ final class SavedBank {
     }
   }
 
-  /** Returns the checkpoint that the log leads to. */
-  private static Path replay(TargetLog log, List<MomentId> moments, ShardId shard, Path base) throws IOException {
+  /** Returns the checkpoint that the log leads to, trimmed as by a restore. */
+  private static Path replay(TargetLog log, List<MomentId> moments, ShardId shard, Arc arc, Path base)
+      throws IOException {
     try (StoreSeed store = StoreSeed.make(shard, base.resolveSibling("store"), base)) {
       for (MomentId id : moments) {
         Moment moment = log.moment(id);
@@ -85,6 +88,8 @@ final class SavedBank {
         }
         assertThat(store.digest()).as("the digest of shard %s at moment %s", shard, id).isEqualTo(cut.digest());
       }
+      assertThat(store.storedArc().mismatch(arc)).as("what is wrong with the arc of shard %s", shard).isNull();
+      store.fit(arc);
       Path replayed = base.resolveSibling("replayed");
       store.snapshot(replayed);
       return replayed;

@@ -3,7 +3,6 @@ package io.borough.verticles.offline;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
 import io.borough.impl.message.BackupMessages.BackupFile;
-import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.io.DurableFiles;
@@ -54,7 +53,7 @@ public final class BackupVerifier {
     for (Manifest.Shard shard : backup.shards()) {
       Path copy = Files.createTempDirectory(scratch, "borough-verify-");
       try {
-        found.add(verify(backup.id(), shard, copy));
+        found.add(verify(backup, shard, copy));
       } finally {
         DurableFiles.delete(copy);
       }
@@ -62,11 +61,11 @@ public final class BackupVerifier {
     return found;
   }
 
-  private Found verify(BackupId backup, Manifest.Shard shard, Path copy) throws IOException {
+  private Found verify(Manifest backup, Manifest.Shard shard, Path copy) throws IOException {
     List<String> problems = new ArrayList<>();
     for (BackupFile file : shard.files()) {
       try {
-        target.download(backup, file, copy.resolve(file.name()));
+        target.download(backup.id(), file, copy.resolve(file.name()));
       } catch (StorageException e) {
         if (e.code() != ErrorCode.CORRUPT_DATA) {
           throw e;
@@ -85,6 +84,10 @@ public final class BackupVerifier {
     if (store != null && store.index() < shard.applied().index()) {
       problems.add("the store" + ofShard + "it has entry " + store.index() + ", and the manifest says "
           + shard.applied().index());
+    }
+    String mismatch = store == null ? null : store.arc().mismatch(backup.arcOf(shard));
+    if (mismatch != null) {
+      problems.add("the store" + ofShard + mismatch);
     }
     return new Found(shard, store == null ? -1 : store.entries(), problems);
   }

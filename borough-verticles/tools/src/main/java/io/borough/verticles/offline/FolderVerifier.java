@@ -1,5 +1,7 @@
 package io.borough.verticles.offline;
 
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
@@ -8,6 +10,7 @@ import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.raft.offline.StoppedGroup;
 import io.borough.verticles.ring.NodeRecord;
 import io.borough.verticles.ring.StoppedFolder;
+import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.storage.StoreVerifier;
 import io.borough.verticles.storage.history.FeedLogs;
 import java.io.IOException;
@@ -31,7 +34,7 @@ import java.util.stream.Stream;
  *
  * <p>Files that begin with a dot in {@code shards}, other than the marks of replicas, are left over from a deletion. So
  * are databases and parts of snapshots that are not in use. A node deletes them when it starts, and nothing here reads
- * them.
+ * them. Only a recovery reads the seeds of splits.
  */
 public final class FolderVerifier {
   private static final Pattern GROUP = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -42,6 +45,7 @@ public final class FolderVerifier {
   private final Set<Object> seen = new HashSet<>(); // the files that were read, by their identity on the disk
   private final byte[] chunk = new byte[CHUNK_BYTES];
   private long bytes;
+  private Arc arc; // of the replica that is being read
 
   private FolderVerifier(StoppedFolder folder) {
     this.folder = folder;
@@ -55,7 +59,8 @@ public final class FolderVerifier {
   /**
    * Verifies a folder. Otherwise like {@link #verify(StoppedFolder)}.
    *
-   * @param names names the shards of the groups, instead of the folder's own copy of the ring
+   * @param names names the shards of the groups, instead of the folder's own copy of the ring. The seed of such a
+   *     group counts as its replica, unless the folder has another
    */
   static Verification verify(StoppedFolder folder, Ring names) throws IOException {
     return new FolderVerifier(folder).all(names);
@@ -70,7 +75,14 @@ public final class FolderVerifier {
     List<Verification.Replica> replicas = new ArrayList<>();
     for (Path group : DurableFiles.listIfPresent(folder.shards())) {
       if (GROUP.matcher(group.getFileName().toString()).matches()) {
-        replicas.add(replica(group, node, names == null ? ring : names));
+        replicas.add(replica(group, UUID.fromString(group.getFileName().toString()), node,
+            names == null ? ring : names));
+      }
+    }
+    for (SeedFolder seed : SeedFolder.list(folder.shards())) {
+      if (shardOf(names, seed.group()) != null && replicas.stream().noneMatch(each -> each.group().equals(seed.group()))
+          && !new StoppedGroup(seed.path()).snapshots().isEmpty()) {
+        replicas.add(replica(seed.path(), seed.group(), node, names));
       }
     }
     replicas.sort(Comparator.comparing(Verification.Replica::shard, Comparator.nullsLast(Comparator.naturalOrder())));
@@ -78,8 +90,8 @@ public final class FolderVerifier {
         ring == null ? 0 : ring.epoch(), replicas, bytes, List.copyOf(problems));
   }
 
-  private Verification.Replica replica(Path root, NodeRecord node, Ring ring) {
-    UUID group = UUID.fromString(root.getFileName().toString());
+  private Verification.Replica replica(Path root, UUID group, NodeRecord node, Ring ring) {
+    arc = null;
     int problemsBefore = problems.size();
     long bytesBefore = bytes;
     StoppedGroup files = new StoppedGroup(root);
@@ -90,12 +102,14 @@ public final class FolderVerifier {
     int problemsBeforeStore = problems.size();
     Path active = StoreVerifier.active(root, problems::add);
     StoreVerifier.Content store = active == null ? null : stores.verify(active);
+    note(store == null ? null : store.arc().whole());
     boolean isStoreWhole = problems.size() == problemsBeforeStore;
     appliedTerm[0] = store == null ? -1 : store.index();
     StoppedGroup.Log log = attempt(root, empty, () -> files.log(problems::add, (term, index, commands) -> {
       if (index == appliedTerm[0]) {
         appliedTerm[1] = term;
       }
+      note(commands == null ? null : LogEntry.of(commands).arc());
     }));
     log.files().forEach(this::isNew); // they are read, and count
     List<StoppedGroup.Snapshot> snapshots = attempt(root, List.of(), () -> files.snapshots());
@@ -115,9 +129,16 @@ public final class FolderVerifier {
       used.add(active);
     }
     used.forEach(this::readRest);
-    return new Verification.Replica(shardOf(ring, group), group,
-        node == null ? null : node.nodeId() + "-" + node.incarnation(), vote, log, store, snapshots,
+    return new Verification.Replica(shardOf(ring, group), group, root,
+        node == null ? null : node.nodeId() + "-" + node.incarnation(), vote, log, store, arc, snapshots,
         bytes - bytesBefore, List.copyOf(problems.subList(problemsBefore, problems.size())), isWhole);
+  }
+
+  /** Keeps the newest arc. The entry of a split has none, since it deletes nothing. */
+  private void note(Arc found) {
+    if (found != null && (arc == null || found.epoch() > arc.epoch())) {
+      arc = found;
+    }
   }
 
   private static boolean opens(StoppedGroup files) {
@@ -132,6 +153,7 @@ public final class FolderVerifier {
   private boolean verify(StoppedGroup.Snapshot snapshot, StoreVerifier stores) {
     int problemsBefore = problems.size();
     StoreVerifier.Content content = stores.verify(snapshot.folder());
+    note(content == null ? null : content.arc().whole());
     if (content != null && (content.index() != snapshot.index() || content.term() != snapshot.term())) {
       problems.add(new FileProblem(snapshot.folder(), FileProblem.UNKNOWN, "the snapshot holds the state of entry "
           + content.index() + " of term " + content.term() + ", and its name says another"));
@@ -170,6 +192,9 @@ public final class FolderVerifier {
   }
 
   private static ShardId shardOf(Ring ring, UUID group) {
+    if (ring != null && ring.split().isOpen() && ring.split().groupId().equals(group)) {
+      return ring.split().child();
+    }
     return ring == null ? null : ring.shards().stream().filter(row -> row.groupId().equals(group))
         .map(RingShard::shard).findFirst().orElse(null);
   }

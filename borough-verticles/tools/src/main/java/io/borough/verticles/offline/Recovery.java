@@ -6,6 +6,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.Tombstone;
 import io.borough.impl.wire.WireReader;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Makes the newest remaining copy of a shard its only one, under a new Raft group, when a majority of the copies is
@@ -40,6 +42,8 @@ import java.util.UUID;
  * ring's tombstones have them deleted. The ring's epoch, the rows' epochs and the terms rise by {@link #LEAP}: whatever
  * the lost copies have agreed on that this copy does not know, the recovered ring and the recovered leaders are newer.
  * Revisions leap too ({@link StoreSeed#leap}), so that none is given twice.
+ *
+ * <p>The recovered ring has no open split, and each recovered store is trimmed to the arc that this ring gives it.
  */
 public final class Recovery {
   static final long LEAP = Ring.EPOCH_LEAP;
@@ -132,7 +136,10 @@ public final class Recovery {
     }
     List<Path> kept = new ArrayList<>();
     for (RecoveryPlan.Copy copy : plan.chosen()) {
-      kept.add(GroupSeed.retire(copy.folder().shards(), copy.replica().group()));
+      Verification.Replica replica = copy.replica();
+      if (replica.group().equals(plan.ring().shard(replica.shard()).groupId())) { // else it is another shard's
+        kept.add(GroupSeed.retire(replica.root(), replica.group()));
+      }
     }
     return kept;
   }
@@ -175,7 +182,7 @@ public final class Recovery {
   /** Makes the files of a new group. Returns the recovered ring when the group is the system shard's. */
   private Ring seed(RecoveryPlan.Copy copy, GroupSeed seed, List<RingShard> rows) throws IOException {
     ShardId shard = copy.replica().shard();
-    Path root = copy.folder().shards().resolve(copy.replica().group().toString());
+    Path root = copy.replica().root();
     Ring next = null;
     try (StoreSeed store = StoreSeed.make(shard, seed.folder(), base(copy, root))) {
       new StoppedGroup(root).log(problem -> { }, (term, index, commands) -> {
@@ -183,6 +190,9 @@ public final class Recovery {
           store.apply(term, index, commands);
         }
       });
+      if (!shard.isSystem()) {
+        store.fit(plan.ring().arcOf(shard));
+      }
       store.leap(System.currentTimeMillis());
       if (shard.isSystem()) {
         next = recovered(plan, ringIn(store), rows);
@@ -224,7 +234,8 @@ public final class Recovery {
    * @param stored the ring in the system shard's copy, which may be older or newer than the plan's; or null
    */
   static Ring recovered(RecoveryPlan plan, Ring stored, List<RingShard> rows) {
-    Ring newest = stored == null || stored.epoch() < plan.ring().epoch() ? plan.ring() : stored;
+    Ring newest = withPlannedArcs(stored == null || stored.epoch() < plan.ring().epoch() ? plan.ring() : stored,
+        plan.ring(), rows);
     List<RingShard> next = new ArrayList<>(newest.shards());
     List<Tombstone> tombstones = new ArrayList<>(newest.tombstones());
     for (RingShard row : rows) {
@@ -246,5 +257,21 @@ public final class Recovery {
         .map(node -> plan.given().contains(node.nodeId()) ? node.withLife(Life.NONE) : node).toList();
     return newest.withFeatureLevel(newest.featureLevel(), nodes).withEpoch(newest.epoch() + LEAP).withShards(next)
         .withTombstones(tombstones);
+  }
+
+  /**
+   * Ends an open split as the plan has it. Also takes back the splits of recovered shards that only the system shard's
+   * copy knows: the recovered store has both halves, and no copy of such a child was recovered.
+   */
+  private static Ring withPlannedArcs(Ring newest, Ring planned, List<RingShard> recovered) {
+    Set<ShardId> undone = newest.shards().stream().filter(row -> planned.shard(row.shard()) == null
+            && recovered.stream().anyMatch(each -> each.shard().equals(planned.shardAt(row.arcStart()).shard())))
+        .map(RingShard::shard).collect(Collectors.toSet());
+    Ring ring = undone.isEmpty() ? newest
+        : newest.withShards(newest.shards().stream().filter(row -> !undone.contains(row.shard())).toList())
+            .withTombstones(newest.tombstones().stream().filter(each -> !undone.contains(each.shard())).toList());
+    RingSplit split = ring.split();
+    return !split.isOpen() && !undone.contains(split.child()) ? ring
+        : ring.withSplit(split.ended(planned.shard(split.child()) != null ? "" : "the cluster was recovered"));
   }
 }

@@ -6,6 +6,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.ring.StoppedFolder;
 import java.nio.file.Path;
@@ -24,8 +25,9 @@ import java.util.stream.Stream;
  * Which copies of which shards are in the data folders that were given, and which of them would be recovered. Pure but
  * for the folders that it names.
  *
- * @param ring the newest copy of the ring in the folders
- * @param copies all copies of the ring's shards, ordered by shard, the newest copy of a shard first
+ * @param ring the newest copy of the ring in the folders, with its open split committed if a copy proves that
+ * @param copies all copies of the ring's shards, ordered by shard, the newest copy of a shard first. A child without a
+ *     copy of its own has those of its parent that still have its records
  * @param chosen the copies that would become their shards' only ones; the system shard's is the last
  * @param given the nodes whose folders were given
  * @param absent the nodes of the ring whose folders were not given
@@ -60,7 +62,7 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
 
     /** Returns why the copy cannot be used, or null. A log can be used up to its first damaged record. */
     String unusable() {
-      Path log = folder.shards().resolve(replica.group().toString()).resolve("current");
+      Path log = replica.root().resolve("current");
       return replica.problems().stream().filter(problem -> !problem.file().startsWith(log)).findFirst()
           .map(problem -> problem.file() + ": " + problem.problem()).orElse(null);
     }
@@ -73,15 +75,18 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
    * @param wanted the shards to recover; none for all that have no majority of intact copies in the folders
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when a shard cannot or need not be recovered
    */
-  static RecoveryPlan of(Ring ring, List<Copy> all, Map<NodeId, Life> lives, Collection<ShardId> wanted) {
+  static RecoveryPlan of(Ring known, List<Copy> all, Map<NodeId, Life> lives, Collection<ShardId> wanted) {
+    Ring ring = isCommitted(known, all) ? known.withSplit(known.split().ended("")) : known;
     Set<NodeId> starting = new HashSet<>(lives.keySet()); // without outdated folders, whose nodes do not start
     starting.removeIf(id -> ring.node(id) != null && ring.node(id).life().outdates(lives.get(id)));
-    List<Copy> copies = all.stream().filter(copy -> copy.replica().shard() != null).sorted(
+    List<Copy> own = all.stream()
+        .filter(copy -> copy.replica().shard() != null && ring.shard(copy.replica().shard()) != null).toList();
+    List<Copy> copies = Stream.concat(own.stream(), inherited(ring, own)).sorted(
         Comparator.comparing((Copy copy) -> copy.replica().shard())
             .thenComparing(Comparator.comparingLong(Copy::lastTerm).thenComparingLong(Copy::lastIndex).reversed())
             .thenComparing(copy -> copy.unusable() != null))
         .toList();
-    Map<ShardId, Set<NodeId>> whole = copies.stream()
+    Map<ShardId, Set<NodeId>> whole = own.stream()
         .filter(copy -> copy.replica().isWhole() && starting.contains(copy.nodeId()))
         .collect(Collectors.groupingBy(copy -> copy.replica().shard(),
             Collectors.mapping(Copy::nodeId, Collectors.toSet())));
@@ -113,6 +118,11 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
       }
     }
     if (!shards.isEmpty()) {
+      own.stream().filter(copy -> isNarrower(copy, ring)).findFirst().ifPresent(copy -> {
+        throw refused("--data: shard " + copy.replica().shard() + " of node " + copy.nodeId() + " was split, and the"
+            + " newest ring in these folders, of epoch " + known.epoch() + ", lacks the new shard: give the folder of a"
+            + " node with a newer ring, too, or restore a backup");
+      });
       shards.add(ShardId.SYSTEM); // it says which group a shard has
     }
     List<Copy> chosen = new ArrayList<>();
@@ -131,6 +141,27 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
     List<RingNode> absent = ring.nodes().stream().filter(node -> !lives.containsKey(node.nodeId()))
         .toList();
     return new RecoveryPlan(ring, copies, chosen, Set.copyOf(lives.keySet()), absent);
+  }
+
+  /** Returns whether a node has acted on the commit of the split that is open in a ring. */
+  private static boolean isCommitted(Ring ring, List<Copy> copies) {
+    RingSplit split = ring.split();
+    return split.isOpen() && copies.stream().anyMatch(copy -> split.child().equals(copy.replica().shard())
+        ? !copy.replica().isSeed() : split.parent().equals(copy.replica().shard()) && isNarrower(copy, ring));
+  }
+
+  /** Returns whether a copy has given up some of the partitions that a ring gives to its shard. */
+  private static boolean isNarrower(Copy copy, Ring ring) {
+    ShardId shard = copy.replica().shard();
+    return !shard.isSystem() && copy.replica().arc() != null && !copy.replica().arc().covers(ring.arcOf(shard));
+  }
+
+  /** Returns, for each shard without a copy, the copies of other shards that are from before it was split off. */
+  private static Stream<Copy> inherited(Ring ring, List<Copy> own) {
+    return ring.shards().stream().map(RingShard::shard).filter(shard -> !shard.isSystem() && newest(own, shard) == null)
+        .flatMap(child -> own.stream()
+            .filter(copy -> copy.replica().arc() != null && copy.replica().arc().covers(ring.arcOf(child)))
+            .map(copy -> new Copy(copy.folder(), copy.nodeId(), copy.replica().as(child))));
   }
 
   /**

@@ -29,7 +29,7 @@ import java.util.function.LongConsumer;
  *
  * <p>The cluster and its groups have new ids, so that nodes and clients of the former cluster cannot take part in it.
  * Revisions leap ({@link StoreSeed#leap}), so that none is given twice. The ring's epoch lies above that of every arc
- * in the stores, which would otherwise ignore later arcs.
+ * in the stores, which would otherwise ignore later arcs. A store that was cut before the end of a split is trimmed.
  */
 public final class Restore {
   private static final long SPARE_BYTES = 64 << 20; // for the logs and the system shard
@@ -132,6 +132,7 @@ public final class Restore {
     try (ShardReplay replay = new ShardReplay(target, route, shard, group.folder(), progress)) {
       replay.advance(Replay.END);
       StoreSeed store = replay.store();
+      store.fit(backup.arcOf(shard)); // before the erasures, whose rewrite then drops the other half's bytes too
       long revision = store.revision();
       store.leap(System.currentTimeMillis());
       erased += erasures.applyTo(shard, store, revision);

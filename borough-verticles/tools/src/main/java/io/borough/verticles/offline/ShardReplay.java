@@ -61,6 +61,10 @@ final class ShardReplay implements AutoCloseable {
         throw ErrorCode.CORRUPT_DATA.failure("the checkpoint of shard " + shard.shard() + " has entry " + store.index()
             + ", and the manifest says " + shard.applied().index());
       }
+      String mismatch = store.storedArc().mismatch(route.base().arcOf(shard));
+      if (mismatch != null) {
+        throw ErrorCode.CORRUPT_DATA.failure("the checkpoint of shard " + shard.shard() + ": " + mismatch);
+      }
     } catch (IOException | RuntimeException e) {
       store.close();
       throw e;

@@ -3,13 +3,16 @@ package io.borough.verticles.offline;
 import static io.borough.testing.Ids.nodeId;
 import static io.borough.testing.Ids.nodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Life;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import io.borough.impl.topology.Tombstone;
@@ -29,11 +32,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which shards a recovery takes, and which ring it leaves. */
 @UnitTest
 class RecoveryPlanTest {
   private static final ShardId SHARD = ShardId.of(1);
+  private static final ShardId CHILD = ShardId.of(2);
+  private static final RingSplit SPLIT =
+      new RingSplit(12, SHARD, 1L << 63, CHILD, new UUID(7, CHILD.number()), RingSplit.State.OPEN, "");
+  private static final Arc WHOLE = new Arc(0, -1, 1, List.of(), List.of());
+  private static final Arc LOWER = new Arc(0, Long.MAX_VALUE, 13, List.of(), List.of());
 
   private final Ring ring = new Ring("borough", "c", 10,
       Stream.of("a", "b", "c").map(RecoveryPlanTest::node).toList(),
@@ -65,9 +75,15 @@ class RecoveryPlanTest {
   }
 
   private RecoveryPlan.Copy copy(ShardId shard, String node, long lastIndex, boolean isWhole) {
-    RecoveryPlan.Copy copy = new RecoveryPlan.Copy(folder, nodeId(node), new Verification.Replica(shard,
-        new UUID(7, shard.number()), node, new StoppedGroup.Vote(1, ""),
-        new StoppedGroup.Log(1, 0, 1, lastIndex, lastIndex + 1, List.of()), null, List.of(), 0, List.of(), isWhole));
+    return copy(shard, node, lastIndex, isWhole, "", null);
+  }
+
+  private RecoveryPlan.Copy copy(ShardId shard, String node, long lastIndex, boolean isWhole, String prefix, Arc arc) {
+    UUID group = new UUID(7, shard.number());
+    RecoveryPlan.Copy copy = new RecoveryPlan.Copy(folder, nodeId(node), new Verification.Replica(shard, group,
+        folder.shards().resolve(prefix + group), node, new StoppedGroup.Vote(1, ""),
+        new StoppedGroup.Log(1, 0, 1, lastIndex, lastIndex + 1, List.of()), null, arc, List.of(), 0, List.of(),
+        isWhole));
     copies.add(copy);
     return copy;
   }
@@ -145,6 +161,69 @@ class RecoveryPlanTest {
     Ring stored =
         ring.withFeatureLevel(FeatureLevel.NEWEST, ring.nodes().stream().map(node -> node.withLife(last)).toList());
     assertThat(recovered(ring, stored).nodes()).extracting(RingNode::life).containsExactly(Life.NONE, last, last);
+  }
+
+  private Ring splitting() {
+    return ring.withFeatureLevel(FeatureLevel.NEWEST, ring.nodes()).withSplit(SPLIT);
+  }
+
+  private Ring grown() {
+    return splitting().withSplit(SPLIT.ended(""));
+  }
+
+  /** Returns the ring after the recovery of every shard that the plan has chosen. */
+  private static Ring recovered(RecoveryPlan plan, Ring stored) {
+    return Recovery.recovered(plan, stored, plan.chosen().stream().map(copy -> new RingShard(copy.replica().shard(),
+        plan.ring().shard(copy.replica().shard()).arcStart(), UUID.randomUUID(), 2, copy.nodeId(),
+        List.of(copy.nodeId()), null)).toList());
+  }
+
+  @Test
+  void aRingThatLacksAChildIsRefused() {
+    give("a");
+    copy(SHARD, "a", 9, true, "", LOWER);
+
+    assertThatThrownBy(() -> plan(ring)).hasMessageContaining("of epoch 10, lacks the new shard");
+  }
+
+  /** In the second ring the system shard's copy has the commit, which the node had not learnt yet. */
+  @Test
+  void aSplitOnWhoseCommitNoCopyHasActedIsAbandoned() {
+    give("a");
+    RecoveryPlan.Copy parent = copy(SHARD, "a", 9, true, "", WHOLE);
+    copy(CHILD, "a", 8, true, ".seed-12-", WHOLE);
+    RecoveryPlan plan = plan(splitting());
+
+    assertThat(plan.chosen()).hasSize(2).startsWith(parent);
+    for (Ring stored : List.of(splitting(), grown())) {
+      assertThat(recovered(plan, stored)).returns(null, recovered -> recovered.shard(CHILD))
+          .returns(RingSplit.State.ABANDONED, recovered -> recovered.split().state());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOpenSplitIsCommittedWhenTheParentHasTrimmedOrTheChildIsPublished(boolean hasTrimmed) {
+    give("a");
+    RecoveryPlan.Copy parent = copy(SHARD, "a", 9, true, "", hasTrimmed ? LOWER : WHOLE);
+    RecoveryPlan.Copy child = copy(CHILD, "a", 8, true, hasTrimmed ? ".seed-12-" : "", WHOLE);
+    RecoveryPlan plan = plan(splitting());
+
+    assertThat(plan.chosen()).hasSize(3).startsWith(child, parent);
+    for (Ring stored : List.of(splitting(), splitting().withRedundancy(1), grown())) {
+      assertThat(recovered(plan, stored)).returns(nodeIds("a"), recovered -> recovered.shard(CHILD).replicas())
+          .returns(RingSplit.State.COMMITTED, recovered -> recovered.split().state());
+    }
+  }
+
+  @Test
+  void aChildWithoutACopyIsMadeOfItsParentsUnlessThatIsTrimmed() {
+    give("a", "b");
+    RecoveryPlan.Copy trimmed = copy(SHARD, "a", 9, true, "", LOWER);
+    assertThat(plan(grown()).chosen()).hasSize(2).startsWith(trimmed);
+
+    RecoveryPlan.Copy older = copy(SHARD, "b", 4, true, "", WHOLE);
+    assertThat(plan(grown()).chosen()).map(RecoveryPlan.Copy::replica).hasSize(2).startsWith(older.replica().as(CHILD));
   }
 
   private Ring recovered(Ring inFolders, Ring stored) {

@@ -27,6 +27,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Fills a target from a real store of one shard, with entries whose times and contents a test chooses. */
@@ -99,6 +100,11 @@ public final class ScriptedLog implements AutoCloseable {
 
   /** Makes a full backup. As in a cluster, its checkpoint has an entry more than its moment. */
   public void backup(long timeMs) throws IOException {
+    backup(timeMs, new long[] {0});
+  }
+
+  /** Makes a backup in which the store stands for a shard at each of some points. */
+  void backup(long timeMs, long... arcStarts) throws IOException {
     moment(timeMs);
     append(null);
     Path checkpoint = folder.resolve("checkpoint-" + number);
@@ -108,7 +114,8 @@ public final class ScriptedLog implements AutoCloseable {
       files.add(upload(file.getFileName().toString(), Files.readAllBytes(file), id()::file));
     }
     target.complete(new Manifest("borough", cluster.toString(), number, timeMs, LEVEL, number, 1, 0,
-        List.of(new Manifest.Shard(SHARD, 0, NODE, new Checkpointed(1, store.index(), store.revision()), files))));
+        IntStream.range(0, arcStarts.length).mapToObj(at -> new Manifest.Shard(ShardId.of(at + 1), arcStarts[at], NODE,
+            new Checkpointed(1, store.index(), store.revision()), files)).toList()));
   }
 
   private BackupFile upload(String name, byte[] bytes, UnaryOperator<String> objectOf) {

@@ -1,0 +1,151 @@
+package io.borough.verticles.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.LogEntry;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.ring.StoppedFolder;
+import io.borough.verticles.storage.StoreVerifier;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups and logs that were cut in the middle of a split. */
+@UnitTest
+class SplitReplayTest {
+  private static final long MIDDLE = Long.MIN_VALUE;
+  private static final Arc LOWER = new Arc(0, MIDDLE - 1, 3, List.of(), List.of());
+  private static final List<String> NAMES = IntStream.range(0, 9).mapToObj(number -> "p" + number).toList();
+  private static final long LOWER_NAMES = NAMES.stream().filter(LOWER::contains).count();
+  private static final String UPPER_NAME = NAMES.stream().filter(name -> !LOWER.contains(name)).findFirst().get();
+
+  @TempDir
+  private Path folder;
+  private ScriptedLog log;
+
+  @BeforeEach
+  void fill() throws IOException {
+    log = new ScriptedLog(folder);
+    setWholeArc(1_000, 1);
+    NAMES.forEach(name -> put(1_000, name, "a"));
+  }
+
+  @AfterEach
+  void close() {
+    log.close();
+  }
+
+  private void put(long timeMs, String partition, String key) {
+    log.write(timeMs, Command.of(partition, new Mutation.Put(Buffer.buffer(key), Buffer.buffer())));
+  }
+
+  private void setWholeArc(long timeMs, long epoch) {
+    log.append(LogEntry.setArc(ScriptedLog.LEVEL, timeMs, new Arc(0, -1, epoch, List.of(), List.of())));
+  }
+
+  private void split(long timeMs) {
+    log.append(LogEntry.split(ScriptedLog.LEVEL, timeMs,
+        new RingSplit(2, ShardId.of(1), MIDDLE, ShardId.of(2), new UUID(1, 2), RingSplit.State.OPEN, "")));
+  }
+
+  private Chain chain() {
+    return log.target().log().chain(log.id());
+  }
+
+  /** Restores, checks the stores and their arcs, and returns how many entries each shard has. */
+  private List<Long> restore(Chain.Route route) throws IOException {
+    Ring ring = new Restore(log.target(), route, bytes -> { }).into(folder.resolve("data"), "borough");
+    List<Long> entries = new ArrayList<>();
+    try (StoppedFolder data = StoppedFolder.open(folder.resolve("data"))) {
+      Verification found = FolderVerifier.verify(data);
+      assertThat(found.problems()).isEmpty();
+      for (Verification.Replica replica : found.replicas().subList(1, found.replicas().size())) {
+        StoreVerifier.Content store =
+            new StoreVerifier(problem -> { }, file -> false).verify(replica.snapshots().get(0).folder());
+        assertThat(store.arc().isTrimmedTo(ring.arcOf(replica.shard()))).as("%s", store.arc()).isTrue();
+        assertThat(store.arc().arc().epoch()).isLessThan(ring.epoch());
+        entries.add(store.entries());
+      }
+    }
+    return entries;
+  }
+
+  private List<String> problems() throws IOException {
+    return new BackupVerifier(log.target(), folder, bytes -> { }).verify(log.target().manifest(log.id())).stream()
+        .flatMap(found -> found.problems().stream()).toList();
+  }
+
+  private Replay open(long timeMs) throws IOException {
+    return Replay.open(log.target(), log.id(), UPPER_NAME, timeMs, folder, bytes -> { });
+  }
+
+  @Test
+  void theUpperHalfIsReadAndRestoredAtAnyTimeOfAnAbandonedSplit() throws IOException {
+    log.backup(1_000);
+    split(2_000);
+    put(2_000, UPPER_NAME, "refused");
+    log.moment(2_500);
+    setWholeArc(3_000, 3);
+    put(4_000, UPPER_NAME, "b");
+    log.moment(5_000);
+
+    try (Replay replay = open(2_200)) {
+      assertThat(replay.export(line -> { }).entries()).isOne();
+      List<Long> times = new ArrayList<>();
+      replay.advance(Replay.END, write -> times.add(write.timeMs()));
+      assertThat(times).containsExactly(4_000L);
+    }
+    assertThat(restore(chain().toMoment(2_500))).containsExactly((long) NAMES.size());
+  }
+
+  /** Right after the commit, the child's store is the same as the parent's. */
+  @Test
+  void aBackupOfUntrimmedHalvesRestoresEachPartitionOnce() throws IOException {
+    split(2_000);
+    log.backup(2_000, 0, MIDDLE);
+
+    assertThat(problems()).isEmpty();
+    try (Replay replay = open(Replay.END)) {
+      assertThat(replay.export(line -> { }).entries()).isOne();
+    }
+    assertThat(restore(chain().toNewest())).containsExactly(LOWER_NAMES, NAMES.size() - LOWER_NAMES);
+  }
+
+  @Test
+  void halfAShardThatIsRecordedAsAWholeOneIsRefused() throws IOException {
+    split(2_000);
+    log.append(LogEntry.trim(ScriptedLog.LEVEL, 2_000, LOWER, 99));
+    log.backup(2_000);
+
+    assertRefused("0000000000000000 to 7fffffffffffffff, and the manifest says 0000000000000000 to ffffffffffffffff");
+  }
+
+  @Test
+  void aWholeShardThatIsRecordedAsAHalfIsRefused() throws IOException {
+    log.backup(2_000, 0, MIDDLE);
+
+    assertRefused("0000000000000000 to ffffffffffffffff, and the manifest says");
+  }
+
+  private void assertRefused(String cause) throws IOException {
+    assertThat(problems()).isNotEmpty().allMatch(problem -> problem.contains(cause));
+    assertThatThrownBy(() -> open(Replay.END)).hasMessageContaining(cause);
+    assertThatThrownBy(() -> restore(chain().toNewest())).hasMessageContaining(cause);
+  }
+}
