@@ -69,10 +69,14 @@ public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<Stri
     return nodes.stream().filter(node -> node.figures() != null).toList();
   }
 
-  /** Returns the partitions that the nodes have named as their busiest, the busiest first. */
+  /**
+   * Returns the partitions that the nodes have named as their busiest, the busiest first. Less than one operation a
+   * second is no load: gathering the status reads the list of views half as often.
+   */
   public Stream<PartitionLoad> hot() {
     return PartitionLoad.ranked(
-        answered().stream().flatMap(node -> Stream.ofNullable(node.figures().hot())).flatMap(List::stream));
+        answered().stream().flatMap(node -> Stream.ofNullable(node.figures().hot())).flatMap(List::stream))
+        .filter(load -> load.total() >= 60);
   }
 
   /** Returns the row of the shard that holds a partition. */

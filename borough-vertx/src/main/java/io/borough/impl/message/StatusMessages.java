@@ -89,7 +89,11 @@ public sealed interface StatusMessages extends RecordMessage {
     /** Adds up the loads of each partition, and returns the sums, the highest first. */
     public static Stream<PartitionLoad> ranked(Stream<PartitionLoad> loads) {
       return loads.collect(Collectors.toMap(PartitionLoad::partition, load -> load, PartitionLoad::plus, TreeMap::new))
-          .values().stream().sorted(Comparator.comparingLong(load -> -(load.calls + load.reads + load.writes)));
+          .values().stream().sorted(Comparator.comparingLong(load -> -load.total()));
+    }
+
+    public long total() {
+      return calls + reads + writes;
     }
 
     private PartitionLoad plus(PartitionLoad other) {

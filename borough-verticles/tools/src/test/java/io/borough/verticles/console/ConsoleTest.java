@@ -373,12 +373,26 @@ class ConsoleTest {
   }
 
   @Test
+  void aShardIsSplitWhenItsNumberIsTyped() {
+    user.visit("shards");
+    browser.click("[aria-label='Split shard 1']");
+    browser.type("#confirmation", "1", Keys.ENTER);
+    user.awaitTrue("document.querySelector('[data-key=\"4\"]') || (document.querySelector('dialog [role=alert]')"
+        + "?.innerText.includes('UNAVAILABLE') && document.querySelector('dialog .solid').click())"); // as in a backup
+    browser.awaitTexts("[data-label=Arc]", List.of("–", "16.7%", "33.3%", "33.3%", "16.7%"));
+    browser.awaitText(".announcements", "is now shard 4");
+    user.await(() -> cluster.gateway().api().ring().isSettled());
+  }
+
+  @Test
   void theRingDrawsUnevenArcsAnOpenSplitAndAMove() {
     user.visit("");
-    user.awaitTrue("document.querySelector('.ring')");
+    user.awaitTrue("document.querySelector('#attention')");
     browser.script("""
         return import('./gateway/cluster.js').then(({ cluster, stopWatching }) => {
           stopWatching()
+          cluster.ring.shards.length = 4
+          cluster.status.split = { message: 'It waits for a backup.' }
           const [, one, two, three] = cluster.ring.shards
           Object.assign(one, { arc: { first: '0000000000000000', share: 0.25 } })
           Object.assign(two, { arc: { first: '8000000000000000', share: 0.5 }, splitting: true })
@@ -388,6 +402,7 @@ class ConsoleTest {
       user.visit("shards");
       browser.awaitText("[data-key='2']", "splitting");
       browser.awaitText("[data-key='3']", "to new");
+      browser.awaitText("main", "It waits for a backup.");
 
       user.visit("");
       browser.awaitText(".ring ~ .hint", "Shard 2 is being split");
@@ -471,8 +486,8 @@ class ConsoleTest {
     cluster.clutter("desk/guarded", "chore");
     cluster.put("desk/guarded", "k", "v");
     user.signIn(cluster.gateway(), cluster.reader());
-    for (String page : List.of("nodes", "backups", part("desk/guarded", "entries"), entry("desk/guarded", "k"),
-        part("desk/guarded", "messages"), part("desk/guarded", "tasks"))) {
+    for (String page : List.of("nodes", "shards", "backups", part("desk/guarded", "entries"),
+        entry("desk/guarded", "k"), part("desk/guarded", "messages"), part("desk/guarded", "tasks"))) {
       user.visit(page);
       assertThat(browser.texts("main button:not([aria-disabled])")).isSubsetOf("Refresh", "Filter");
       browser.click("main button[aria-disabled]");

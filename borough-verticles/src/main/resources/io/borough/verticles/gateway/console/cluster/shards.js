@@ -1,5 +1,7 @@
 // The shards with their arcs, sizes, replicas and moves, and the action that splits one. Problems come first.
 import { request } from '../gateway/api.js';
+import { cluster } from '../gateway/cluster.js';
+import { visible } from '../text/bytes.js';
 import { number, size } from '../text/format.js';
 import { actionButton, announce, confirmByName } from '../ui/actions.js';
 import { badge, card, h, heading, name } from '../ui/dom.js';
@@ -17,6 +19,7 @@ export function shardsPage(page) {
   return [heading('Shards'), card(null, live(page, () => {
     const shards = shardStates().sort((a, b) => Boolean(b.problem) - Boolean(a.problem));
     return [
+      cluster.status?.split && h('p', { class: 'notice plain' }, visible(cluster.status.split.message)),
       table('Shards', [
         ['Shard', shard => shardName(shard.number)],
         ['State', stateOf],
