@@ -99,7 +99,8 @@ public enum RetryPolicy {
 
   /** Returns whether the call may be sent to a second node while the first has not replied. */
   boolean mayRedirect() {
-    return this == READ || this == LOCAL_READ || this == WRITE || this == TURN || this == READ_TURN;
+    return this == READ || this == LOCAL_READ || this == WRITE || this == TURN || this == READ_TURN
+        || this == DECISION;
   }
 
   /** Returns whether the call may change data. */
