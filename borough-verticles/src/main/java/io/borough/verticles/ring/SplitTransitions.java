@@ -79,7 +79,8 @@ final class SplitTransitions {
     }
     RingShard parent = ring.shard(split.parent());
     String failure = end.failure();
-    if (failure.isEmpty() && (parent.move() != null || !Set.copyOf(parent.replicas()).equals(Set.copyOf(end.seeds())))) {
+    boolean isSeeded = parent.move() == null && Set.copyOf(parent.replicas()).equals(Set.copyOf(end.seeds()));
+    if (failure.isEmpty() && !isSeeded) {
       failure = "the replicas of shard " + split.parent() + " have changed";
     }
     int length = Math.min(MAX_FAILURE_CHARS, failure.codePointCount(0, failure.length()));

@@ -45,6 +45,19 @@ class MutationTest {
     assertThat(failure()).containsPattern("the effects of Payment.*saved/");
   }
 
+  @Test
+  void withoutTheNewTermOfASplitAPartitionHasTwoActors() throws Exception {
+    replace("shard/split/SplitDriver.java", "group.isUntrimmed() ? group.log().stand()", "false ? group.log().stand()");
+    replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
+    assertThat(failure(SimulatedSplitsTest.class)).contains("had two actors at once");
+  }
+
+  @Test
+  void withoutTheTrimOfASplitWorkOfTheOtherHalfNeverEnds() throws Exception {
+    replace("storage/apply/ArcApplier.java", "byte[] rest = records", "byte[] rest = true ? null : records");
+    assertThat(failure(SimulatedSplitsTest.class)).containsPattern("what is left after .* has (a timer|Outbox|\\{work)");
+  }
+
   /** Compiles a changed copy of a file into the overlay. */
   private void replace(String file, String mechanism, String instead) throws IOException {
     String source = Files.readString(SOURCES.resolve(file));
@@ -55,7 +68,11 @@ class MutationTest {
   }
 
   private String failure() throws IOException, InterruptedException {
-    List<String> runs = ForkedRuns.of(List.of(overlay), SimulationTest.SEEDS);
+    return failure(ForkedRuns.class);
+  }
+
+  private String failure(Class<?> main) throws IOException, InterruptedException {
+    List<String> runs = ForkedRuns.of(List.of(overlay), main, SimulationTest.SEEDS);
     runs.forEach(System.out::println);
     assertThat(runs).last().asString().contains(ForkedRuns.FAILS);
     return runs.get(runs.size() - 1);

@@ -130,7 +130,7 @@ class SimulatedSplitsTest {
   }
 
   /** Splits a shard, and then each half, under requests. */
-  void splitThrice(SimulatedCluster cluster, int nodes) {
+  private void splitThrice(SimulatedCluster cluster, int nodes) {
     SimulatedNode client = start(cluster, nodes);
     List<Future<Payload>> calls = ask(cluster, client, "first", 2);
     int rounds = 2;
@@ -148,6 +148,12 @@ class SimulatedSplitsTest {
     assertThat(taskCalls.stream().distinct()).as("the tasks that were called").hasSize(rounds * NAMES.size());
     assertThat(cluster.ring().shards()).filteredOn(row -> !row.shard().isSystem()).map(row -> row.arcStart() >>> 62)
         .containsExactly(0L, 2L, 3L, 1L);
+  }
+
+  /** Runs the first test for {@link MutationTest}. */
+  public static void main(String[] seeds) {
+    ForkedRuns.print(seeds, seed -> "seed " + seed + ": " + Simulation.run(SimulatedSplitsTest.class.getSimpleName(),
+        seed, cluster -> new SimulatedSplitsTest().splitThrice(cluster, 3)));
   }
 
   @Test

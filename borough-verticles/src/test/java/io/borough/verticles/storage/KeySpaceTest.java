@@ -19,7 +19,9 @@ import io.borough.impl.command.WriteId;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
@@ -85,7 +87,7 @@ class KeySpaceTest extends OpenStore {
     return records();
   }
 
-  /** Returns all records but the applied index, with a character for each byte. */
+  /** Returns all records but the applied index and the arc, with a character for each byte. */
   private Map<String, String> records() {
     Map<String, String> records = new HashMap<>();
     store.onCurrent(current -> current.use("read", db -> {
@@ -94,6 +96,7 @@ class KeySpaceTest extends OpenStore {
           records.put(text(each.key()), text(each.value()));
         }
       }
+      records.remove(text(KeyLayout.ARC_KEY));
       return records.remove(text(KeyLayout.APPLIED_KEY));
     }));
     return records;
@@ -179,21 +182,25 @@ class KeySpaceTest extends OpenStore {
     assertEffects(KeySpace::onErasure);
   }
 
+  /** Each entry examines one record, and continues in a store that was opened anew. */
   @Test
-  void aStoreThatIsTrimmedAsTheRowsSayIsIntactAndHasNoContentOfTheOtherHalf() {
-    Map<String, String> trimmed = new HashMap<>();
-    for (KeySpace space : KeySpace.values()) {
-      Map<String, String> left = in(space, space.onSplit() == Effect.RECOUNTED ? others : full);
-      String range = text(space.key(KeyLayout.prefix(GONE)));
-      left.entrySet().removeIf(each -> space.onSplit() == Effect.CLEARED ? each.getKey().startsWith(range)
-          : space.onSplit() == Effect.REMOVED && each.toString().contains(GONE));
-      if (space.is(Trait.CONTENT) || space.onSplit() != Effect.STALE) {
-        assertThat(left.toString()).as("%s", space).doesNotContain(GONE);
-      }
-      trimmed.putAll(left);
-    }
-    replaceRecords(trimmed);
+  void aTrimDoesWhatTheRowsSayAndLeavesNoContentOfTheOtherHalf() {
+    long stayer = PartitionHash.of("stayer");
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, NOW_MS, new Arc(0, -1, 1, List.of(), List.of())));
+    byte[] trim = LogEntry.trim(FeatureLevel.NEWEST, NOW_MS, new Arc(stayer, stayer, 2, List.of(), List.of()), 1);
+    int entries = 0;
+    do {
+      apply(trim);
+      Path copy = root.resolve("copy-" + ++entries);
+      store.checkpoint(copy);
+      store.install(copy);
+    } while (store.untrimmed() != null);
+
+    assertThat(entries).isGreaterThan(5);
     assertEffects(KeySpace::onSplit);
+    for (KeySpace space : KeySpace.where(each -> each.is(Trait.CONTENT))) {
+      assertThat(in(space, records()).toString()).as("%s", space).doesNotContain(GONE);
+    }
   }
 
   @Test

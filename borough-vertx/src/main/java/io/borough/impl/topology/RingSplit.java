@@ -19,7 +19,7 @@ public record RingSplit(long number, ShardId parent, long point, ShardId child, 
   public static final RingSplit NONE =
       new RingSplit(0, ShardId.SYSTEM, 0, ShardId.SYSTEM, new UUID(0, 0), State.ABANDONED, "");
 
-  /** How far a split has come. The order is part of the format. */
+  /** How far a split has come. The names are part of the format. */
   public enum State {
     /** The child has no row yet, and the ring gives the whole arc to the parent. */
     OPEN,

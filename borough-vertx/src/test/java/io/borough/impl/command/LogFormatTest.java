@@ -9,6 +9,8 @@ import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.testing.UnitTest;
@@ -166,6 +168,23 @@ class LogFormatTest {
     assertThat(bytes).isEqualTo(hex("03 05 0a 0000000000000007 4c6685b0 0000000000000009 00000001 00002710"));
     assertThat(LogEntry.of(bytes).hold()).isEqualTo(hold);
     assertThat(LogEntry.of(LogEntry.hold(9, 7, hold)).kind()).isEqualTo(LogEntry.UNSUPPORTED);
+  }
+
+  @Test
+  void theEntriesOfASplitAreTheseBytes() {
+    RingSplit split = new RingSplit(9, ShardId.of(1), 258, ShardId.of(4), new UUID(5, 6), RingSplit.State.OPEN, "");
+    byte[] bytes = LogEntry.split(11, 7, split);
+    assertThat(bytes).isEqualTo(hex("03 02 0b 0000000000000007 f592e731 0000000000000009 00000001 0000000000000102"
+        + "00000004 00000000000000050000000000000006 00000004 4f50454e 00000000"));
+    assertThat(LogEntry.of(bytes).split()).isEqualTo(split);
+    assertThat(LogEntry.of(LogEntry.split(10, 7, split)).kind()).isEqualTo(LogEntry.UNSUPPORTED);
+
+    Arc arc = new Arc(1, 257, 10, List.of(), List.of());
+    byte[] trim = hex("03 06 0b 0000000000000007 07d85a87 01 0000000000000001 0000000000000101 000000000000000a"
+        + "00000000 00000000 00000100");
+    assertThat(LogEntry.trim(11, 7, arc, 256)).isEqualTo(trim);
+    assertThat(LogEntry.of(trim)).isEqualTo(new LogEntry(11, LogEntry.TRIM, 7, List.of(), 256, arc, 0));
+    assertThat(LogEntry.of(LogEntry.trim(11, 7, arc, 0)).kind()).isEqualTo(LogEntry.MALFORMED);
   }
 
   @Test

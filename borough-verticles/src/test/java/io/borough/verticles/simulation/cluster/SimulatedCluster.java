@@ -192,7 +192,7 @@ public final class SimulatedCluster implements AutoCloseable {
     logs.elect(shard, candidate.nodeId());
   }
 
-  /** Asks the coordinator once to split a shard. Completes with the split when a running node knows how it has ended. */
+  /** Asks the coordinator once to split a shard. Completes when a running node knows how the split has ended. */
   public Future<RingSplit> split(ShardId shard) {
     SimulatedNode coordinator = leaderOf(ShardId.SYSTEM);
     if (coordinator == null || !coordinator.isUp()) {
