@@ -1,5 +1,6 @@
 package io.borough.verticles.simulation;
 
+import io.borough.impl.topology.RingSplit;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.fault.Fault;
@@ -24,14 +25,17 @@ import java.util.random.RandomGenerator;
  *
  * @param digest of the trace
  * @param faults how many of each kind have begun
+ * @param splits how many have ended in each way
  */
-public record RandomRun(long seed, String digest, List<String> workloads, Map<Fault, Integer> faults) {
+public record RandomRun(long seed, String digest, List<String> workloads, Map<Fault, Integer> faults,
+    Map<RingSplit.State, Integer> splits) {
   private static final Duration FAULTY_TIME = Duration.ofSeconds(20);
 
   /** Runs a seed, or throws an {@link AssertionError} with its trace and the command that repeats it. */
   public static RandomRun of(long seed) {
     List<String> names = new ArrayList<>();
     Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
+    Map<RingSplit.State, Integer> ends = new EnumMap<>(RingSplit.State.class);
     String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
       World world = cluster.world();
       Random random = new Random(world.random().nextLong());
@@ -40,13 +44,13 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
       FaultSchedule faults = new FaultSchedule(cluster, world.fork());
       world.trace().add("run", "workloads " + names);
       world.trace().add("run", "faults " + faults);
-      run(cluster, workloads, faults, random);
+      ends.putAll(run(cluster, workloads, faults, random).counts());
       counts.putAll(faults.counts());
     });
-    return new RandomRun(seed, digest, names, counts);
+    return new RandomRun(seed, digest, names, counts, ends);
   }
 
-  private static void run(SimulatedCluster cluster, List<Workload> workloads, FaultSchedule faults, Random random) {
+  private static Splits run(SimulatedCluster cluster, List<Workload> workloads, FaultSchedule faults, Random random) {
     chooseOptions(cluster, cluster.world().fork());
     workloads.forEach(workload ->
         cluster.options(workload::configure).onStart(node -> workload.deploy(node.borough(), node.vertx())));
@@ -65,6 +69,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     users.finish();
     workloads.forEach(workload -> trace.add("run", workload.name() + " holds: " + workload.verify(users)));
     calm.verify();
+    return splits;
   }
 
   /** Chooses between usual values and small ones, with which a short run reaches the limits. */
@@ -96,6 +101,6 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
 
   @Override
   public String toString() {
-    return "seed " + seed + ": " + workloads + ", " + faultCount() + " faults, trace " + digest;
+    return "seed " + seed + ": " + workloads + ", " + faultCount() + " faults, splits " + splits + ", trace " + digest;
   }
 }

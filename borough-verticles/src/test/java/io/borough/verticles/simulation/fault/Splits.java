@@ -1,9 +1,12 @@
 package io.borough.verticles.simulation.fault;
 
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.loop.World;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -19,6 +22,7 @@ public final class Splits {
   private final SimulatedCluster cluster;
   private final World world;
   private final RandomGenerator random;
+  private final Map<RingSplit.State, Integer> counts = new EnumMap<>(RingSplit.State.class);
   private boolean ended;
 
   /** Begins to ask for splits, if the seed is odd. */
@@ -36,13 +40,23 @@ public final class Splits {
     ended = true;
   }
 
+  /** Returns how many splits were committed and abandoned, as far as their caller has lived to see it. */
+  public Map<RingSplit.State, Integer> counts() {
+    return counts;
+  }
+
+  private void count(RingSplit split) {
+    counts.merge(split.state(), 1, Integer::sum);
+    world.trace().add("run", "the split has ended: " + split);
+  }
+
   private void scheduleNext() {
     world.after(random.nextLong(MAX_PAUSE_NANOS), () -> {
       Ring ring = cluster.ring();
       if (!ended && ring.shards().size() <= MAX_SHARDS) {
         ShardId shard = ShardId.of(random.nextInt(1, ring.shards().size()));
         world.trace().add("run", "shard " + shard + " is to be split");
-        cluster.split(shard).onComplete(split -> world.trace().add("run", "the split has ended: " + split),
+        cluster.split(shard).onComplete(this::count,
             cause -> world.trace().add("run", "the split is refused: " + cause.getMessage()));
         scheduleNext();
       }
