@@ -110,7 +110,7 @@ public final class FeedWindow {
       if (files != null) {
         files.restartAt(revision);
       }
-      empty(revision, false);
+      empty(revision);
     }
   }
 
@@ -189,16 +189,32 @@ public final class FeedWindow {
     }
   }
 
-  /** Frees the records, and has the waiting polls answered with the head, so that their readers go on elsewhere. */
+  /**
+   * Has the waiting polls answered with the head, so that their readers go on elsewhere, and frees the records. While a
+   * child of a split reads them, they stay until they are evicted.
+   */
   public void close() {
     all.remove(shard, this);
-    empty(head(), true);
+    synchronized (this) {
+      closed = true;
+    }
+    if (all.hasHeirOf(this)) {
+      all.wake(takeIf(poll -> true));
+    } else {
+      empty(head());
+    }
     if (files != null) {
       files.close();
     }
   }
 
-  private void empty(long revision, boolean closes) {
+  /** Returns whether this window continues another one, through one split or several. */
+  boolean descendsFrom(FeedWindow other) {
+    Split split = origin;
+    return split != null && (split.parent() == other || split.parent().descendsFrom(other));
+  }
+
+  private void empty(long revision) {
     origin = null;
     all.evictAll(this);
     List<OpenPoll> released;
@@ -207,7 +223,6 @@ public final class FeedWindow {
       floor = revision;
       head = revision;
       oldestWaiting = 0;
-      closed = closes;
     }
     all.wake(released);
   }
@@ -227,19 +242,23 @@ public final class FeedWindow {
 
   /** Returns the next records after a revision, or null when the window lacks some or is closed. */
   FeedSlice after(long revision) {
+    return isClosed() ? null : keptAfter(revision);
+  }
+
+  private FeedSlice keptAfter(long revision) {
     Split split = origin;
     if (split == null || revision >= split.revision()) {
       return ownAfter(revision);
     }
     ErasedPartitions hidden = erased(); // before the read, as for the files
-    FeedSlice inherited = split.parent().after(revision);
+    FeedSlice inherited = split.parent().keptAfter(revision);
     return inherited == null || inherited.end() == revision ? null : new FeedSlice(
         inherited.records().stream().takeWhile(record -> record.revision() <= split.revision()).toList(),
         Math.min(inherited.end(), split.revision()), head(), hidden.and(inherited.erased()));
   }
 
   private synchronized FeedSlice ownAfter(long revision) {
-    if (closed || revision < floor) {
+    if (revision < floor) {
       return null;
     }
     int from = evicted;

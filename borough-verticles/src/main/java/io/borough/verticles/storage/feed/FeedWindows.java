@@ -76,6 +76,10 @@ public final class FeedWindows {
     return windows.get(shard);
   }
 
+  boolean hasHeirOf(FeedWindow window) {
+    return windows.values().stream().anyMatch(open -> open.descendsFrom(window));
+  }
+
   boolean keepsHistory() {
     return capacityBytes > 0;
   }

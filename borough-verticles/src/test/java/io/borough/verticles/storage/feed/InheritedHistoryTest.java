@@ -139,12 +139,17 @@ class InheritedHistoryTest {
   }
 
   @Test
-  void aChildWhoseParentHasLeftTheNodeReadsItsFiles() throws IOException {
+  void aChildKeepsTheHistoryWhenItsParentLeavesTheNode() throws IOException {
     FeedWindow child = split();
     parent.close();
     DurableFiles.delete(rootOf(1));
+    assertThat(parent.after(0)).isNull();
+    assertThat(changes(child::after, UPPER)).isEqualTo(changes(child::fromFiles, UPPER))
+        .containsExactly("1 moves", "3 moves", "5 moves");
+
+    IntStream.range(0, 40).forEach(i -> put(child, MOVES, "later"));
+    assertThat(parent.evictAll()).as("the bytes that no eviction has freed").isZero();
     assertThat(child.after(0)).isNull();
-    assertThat(changes(child::fromFiles, UPPER)).containsExactly("1 moves", "3 moves", "5 moves");
   }
 
   @Test
