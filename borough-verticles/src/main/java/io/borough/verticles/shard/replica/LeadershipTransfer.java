@@ -63,22 +63,23 @@ public final class LeadershipTransfer {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
           transferee + " does not reply to the leader of shard " + group.shard()));
     }
-    return endTerm(group, () -> group.log().transfer(transferee, timeoutMs));
+    return endTerm(group, Integer.MAX_VALUE, () -> group.log().transfer(transferee, timeoutMs));
   }
 
   /**
    * Runs the last step of a leader's term when the shard has no open request or write. Fails as {@link #to} does.
    *
+   * @param maxWaitMs the longest wait for open requests, however many transfers they have prevented
    * @param last completes when the term has ended; the shard takes requests again after that, or after its failure
    */
-  public Future<Void> endTerm(Replica group, Supplier<Future<Void>> last) {
+  public Future<Void> endTerm(Replica group, int maxWaitMs, Supplier<Future<Void>> last) {
     if (open.containsKey(group)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
     }
     Promise<Void> ended = Promise.promise();
     open.put(group, ended.future());
     group.batcher().setHurried(true);
-    return pause(group, pauseMs(failedPauses.getOrDefault(group, 0)))
+    return pause(group, Math.min(pauseMs(failedPauses.getOrDefault(group, 0)), 2L * maxWaitMs))
         .onSuccess(idle -> failedPauses.remove(group))
         .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
         .compose(paused -> drain(group))

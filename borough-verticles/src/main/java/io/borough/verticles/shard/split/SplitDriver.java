@@ -41,6 +41,7 @@ import org.slf4j.Logger;
 public final class SplitDriver {
   private static final Logger LOG = EscapingLogger.of(SplitDriver.class);
   private static final long ASK_MS = 4_000; // the upper half waits this long for a replica, within a call's deadline
+  private static final int MAX_WAIT_MS = 28_000; // for open requests; the coordinator abandons a split after 30 s
   private static final int TRIM_RECORDS = 4_096; // some milliseconds of the shard's time
   private static final long PAUSE_MS = 3; // between two steps, which leaves the log to requests
   private static final long AGAIN_MS = 100; // after a step that has changed nothing
@@ -109,7 +110,7 @@ public final class SplitDriver {
     } else if (outcome != null && outcome.number() == ring.split().number()) {
       return report(outcome);
     } else if (step == SplitStep.END_TERM) {
-      return transfers.endTerm(group, () -> group.log().stand());
+      return transfers.endTerm(group, MAX_WAIT_MS, () -> group.log().stand());
     }
     return step == SplitStep.CUT ? cut(group, ring, level) : decide(group, ring, untrimmed);
   }
@@ -127,7 +128,7 @@ public final class SplitDriver {
       return Future.succeededFuture();
     }
     return transfers
-        .endTerm(group, () -> log(group, timeMs -> LogEntry.split(level, timeMs, split))
+        .endTerm(group, MAX_WAIT_MS, () -> log(group, timeMs -> LogEntry.split(level, timeMs, split))
             .compose(ended -> group.isUntrimmed() ? group.log().stand().otherwiseEmpty() : Future.succeededFuture()))
         .recover(cause -> abandon(split, cause));
   }
