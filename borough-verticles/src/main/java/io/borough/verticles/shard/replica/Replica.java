@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -59,7 +60,12 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), setup.features(), this::clockAllows,
-        entry -> log.submit(entry.within(isUntrimmed() ? null : store().arc()), this), gathering, ticker);
+        entry -> log.submit(entry.within(settledArc()), this), gathering, ticker);
+  }
+
+  /** Returns the store's arc, or null while the store has none or the arc may still widen. */
+  protected Arc settledArc() {
+    return isUntrimmed() ? null : store().arc();
   }
 
   private boolean clockAllows(int level) {

@@ -4,6 +4,7 @@ import static io.borough.testing.Ids.nodeId;
 import static io.borough.verticles.raft.Stubs.stub;
 
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
@@ -104,6 +105,11 @@ public final class FakeReplica {
       @Override
       public long nextExpiryMs() {
         return ShardStore.NEVER; // it has no store
+      }
+
+      @Override
+      protected Arc settledArc() {
+        return null;
       }
     };
   }
