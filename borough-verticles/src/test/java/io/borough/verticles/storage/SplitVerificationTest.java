@@ -2,6 +2,7 @@ package io.borough.verticles.storage;
 
 import static io.borough.verticles.storage.StoreFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Payload;
 import io.borough.impl.client.request.StoredMessage;
@@ -18,6 +19,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -74,6 +76,21 @@ class SplitVerificationTest extends OpenStore {
 
     assertThat(checkpoints).isGreaterThan(5);
     assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aRestoreCompletesATrimThatHasBegunAndCannotWidenItsStore() throws IOException {
+    apply(LogEntry.trim(LEVEL, 1, LOWER, 1));
+    store.checkpoint(root.resolve("begun"));
+
+    try (StoreSeed seed = StoreSeed.make(SHARD, root.resolve("seed"), root.resolve("begun"))) {
+      assertThatThrownBy(() -> seed.fit(new Arc(0, -1, 9, List.of(), List.of())))
+          .hasMessageContaining("not Arc[first=0, last=-1");
+      seed.fit(LOWER);
+      assertThat(seed.untrimmed()).isNull();
+      seed.snapshot(root.resolve("fitted"));
+    }
+    assertThat(OutboxStoreTest.problemsOf(root.resolve("fitted"))).isEmpty();
   }
 
   @Test
