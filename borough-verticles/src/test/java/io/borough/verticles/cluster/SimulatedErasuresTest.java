@@ -11,6 +11,11 @@ import io.borough.ScanOptions;
 import io.borough.Turn;
 import io.borough.View;
 import io.borough.ViewRow;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -18,15 +23,21 @@ import io.borough.info.ErasureInfo;
 import io.borough.options.ActorOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.RandomMarkers;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.statemachine.SeedFolder;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -184,7 +195,7 @@ class SimulatedErasuresTest {
 
   /** The follower crashes with its seed. The split may end either way. */
   @Test
-  void erasuresThatBeginDuringASplitWaitForTheSeedOfANodeThatIsDown() {
+  void erasuresThatBeginDuringASplitWaitForANodeThatIsDown() {
     fill(LOWER);
     fill(UPPER);
     SimulatedNode follower =
@@ -202,6 +213,40 @@ class SimulatedErasuresTest {
     scenario.await(follower.start());
     awaitErased(UPPER, upper);
     awaitErased(LOWER, lower);
+  }
+
+  /** The seed's number is ahead of the ring, so that no node deletes it. */
+  @Test
+  void aSeedHoldsUpAnErasure() throws IOException {
+    Path seed = Files.createDirectory(
+        new SeedFolder(cluster.node(1).folder().resolve("shards"), 1L << 40, new UUID(1, 2)).path());
+    Future<ErasureInfo> erasure = borough.admin().erase(LOWER);
+    cluster.runFor(LONGER_THAN_A_PURGE);
+    assertThat(scenario.await(borough.admin().erasures(LOWER)).get(0).remaining()).singleElement().asString()
+        .contains(seed.getFileName().toString());
+
+    Files.delete(seed);
+
+    assertThat(scenario.await(erasure).isComplete()).isTrue();
+  }
+
+  @Test
+  void aLateWriteToTheParentLeavesNoByteInItsLog() throws IOException {
+    split(FIRST);
+    new CalmPhase(cluster).verify();
+    SimulatedNode leader = cluster.leaderOf(FIRST);
+    Replica parent = leader.shards().replicas().of(cluster.ring().shard(FIRST).groupId());
+    long before = parent.appliedIndex();
+    byte[] put = Command.of(UPPER, new Mutation.Put(KEY, Buffer.buffer(markers.of(UPPER + " value")))).toBytes();
+
+    Throwable refusal = scenario.await(leader.call(node -> leader.messenger()
+        .request(leader.messenger().busId(), new WriteRequest(FIRST, null, put), LIMIT.toMillis())
+        .transform(reply -> Future.succeededFuture(reply.cause()))));
+
+    assertThat(Failures.of(refusal).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
+    assertThat(parent.appliedIndex()).isGreaterThan(before);
+    assertThat(parent.log().linkEntries(before + 1, parent.appliedIndex(), cluster.folder().resolve("log"))).isTrue();
+    assertThat(left(UPPER)).isEmpty();
   }
 
   @Test
