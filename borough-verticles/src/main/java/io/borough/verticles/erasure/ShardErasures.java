@@ -5,7 +5,6 @@ import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
-import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;
 import io.vertx.core.Future;
