@@ -5,6 +5,7 @@ import static io.borough.verticles.storage.StoreFixture.delete;
 import static io.borough.verticles.storage.StoreFixture.put;
 import static io.borough.verticles.storage.StoreFixture.putFor;
 import static io.borough.verticles.storage.StoreFixture.text;
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,21 +13,29 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.options.StorageOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.kit.RandomMarkers;
 import io.borough.verticles.statemachine.ShardStore.Purge;
+import io.borough.verticles.storage.compaction.TablePurge;
+import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.rocksdb.Snapshot;
@@ -125,6 +134,22 @@ class TablePurgeTest extends OpenStore {
     finish(purge);
 
     assertThat(markers.in(root)).isEmpty();
+  }
+
+  /** The files of a small store cannot show this, because any compaction rewrites its only table. */
+  @Test
+  void aPurgeAfterASplitCompactsTheEntriesOnBothSidesOfTheArcAndNotThoseWithin() throws IOException {
+    List<String> names = Stream.of("a", "b", "c").sorted(comparing(PartitionHash::of, Long::compareUnsigned)).toList();
+    long point = PartitionHash.of(names.get(1));
+    List<String> compacted = new ArrayList<>();
+
+    new TablePurge(database(), stores.settings(), List.of(OpenErasure.FOREIGN),
+        new Arc(point, point, 1, List.of(), List.of()), (first, last) -> names.stream()
+            .filter(name -> Arrays.compareUnsigned(first, KeyLayout.prefix(name)) <= 0)
+            .filter(name -> Arrays.compareUnsigned(KeyLayout.prefix(name), last) <= 0).forEach(compacted::add))
+        .advance();
+
+    assertThat(compacted).containsExactly(names.get(0), names.get(2));
   }
 
   /** Prints the figures of docs/reference/performance.md. Partitions of ten entries are written in no order. */
