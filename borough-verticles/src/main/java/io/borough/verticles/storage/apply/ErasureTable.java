@@ -98,7 +98,8 @@ public final class ErasureTable {
 
   /** Opens the purge of all that lies outside an arc, in place of the erasures there and an earlier such purge. */
   void trimmed(RawWriteBatch batch, Arc arc) {
-    open.stream().filter(each -> each.isOfSplit() || !arc.contains(each.partition())).forEach(each -> remove(batch, each));
+    open.stream().filter(each -> each.isOfSplit() || !arc.contains(each.partition()))
+        .forEach(each -> remove(batch, each));
     put(batch, OpenErasure.afterSplit(index, timersMs));
   }
 
