@@ -55,7 +55,8 @@ class MutationTest {
   @Test
   void withoutTheTrimOfASplitWorkOfTheOtherHalfNeverEnds() throws Exception {
     replace("storage/apply/ArcApplier.java", "byte[] rest = records", "byte[] rest = true ? null : records");
-    assertThat(failure(SimulatedSplitsTest.class)).containsPattern("what is left after .* has (a timer|Outbox|\\{work)");
+    assertThat(failure(SimulatedSplitsTest.class))
+        .containsPattern("what is left after .* has (a timer|Outbox|\\{work)");
   }
 
   /** Compiles a changed copy of a file into the overlay. */

@@ -74,6 +74,8 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
 
   /** Chooses between usual values and small ones, with which a short run reaches the limits. */
   private static void chooseOptions(SimulatedCluster cluster, RandomGenerator random) {
+    // A scan whose end was lost holds up the purge after a split, which must end within the calm phase.
+    cluster.options(all -> all.getStorage().setScanIdleMs(60_000));
     Options options = new Options(cluster, random);
     options.choose("shards", BoroughOptions::setShards, 1, 2, 2, 2, 3, 3);
     options.choose("redundancy", BoroughOptions::setRedundancy, 2, 2, 2, 2, 3, 4);

@@ -192,7 +192,7 @@ class SimulatedSplitsTest {
   }
 
   @Test
-  void theShardIsNotPausedAfterAnOpenRequestHasPreventedItsSplit() {
+  void aLongRequestToAHandlerPreventsTheSplitAndFailsNoOtherCall() {
     Simulation.run(cluster -> {
       cluster.options(options -> options.setShards(1)).onStart(node -> {
         node.borough().requestHandler(request -> request.partition().name().equals("slow")
@@ -204,9 +204,13 @@ class SimulatedSplitsTest {
       only.call(node -> node.request("slow", Payload.of(null), patient));
       cluster.runFor(Duration.ofSeconds(1));
 
-      for (int attempt = 0; attempt < 4; attempt++) { // each waits twice as long as the one before
-        assertThat(cluster.await(cluster.split(FIRST)).state()).isEqualTo(RingSplit.State.ABANDONED);
-        cluster.await(only.call(node -> node.request("quick", Payload.of(null))));
+      for (int attempt = 0; attempt < 4; attempt++) { // hand-overs wait longer each time
+        Future<RingSplit> split = cluster.split(FIRST);
+        while (!split.isComplete()) {
+          cluster.await(only.call(node -> node.request("quick", Payload.of(null))));
+          cluster.runFor(Duration.ofMillis(50));
+        }
+        assertThat(cluster.await(split).failure()).contains("still has open requests");
       }
     });
   }

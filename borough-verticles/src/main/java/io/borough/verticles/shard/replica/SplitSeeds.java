@@ -10,12 +10,14 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.SeedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import org.slf4j.Logger;
 
 /**
  * The seeds of this node: folders that become the replicas of splits' children. A replica makes a seed when it applies
@@ -25,6 +27,7 @@ import java.util.UUID;
  * <p>Thread: any that may block. The lock keeps a sweep from deleting a seed while it is prepared or published.
  */
 public final class SplitSeeds {
+  private static final Logger LOG = EscapingLogger.of(SplitSeeds.class);
   private static final String VOTERS = "first-voters";
   private static final int VERSION = 1;
 
@@ -60,18 +63,24 @@ public final class SplitSeeds {
       if (seed != null && Files.exists(seed.path().resolve(VOTERS))) {
         DurableFiles.move(seed.path(), folder);
       }
-      if (Files.notExists(folder.resolve(VOTERS))) {
-        return request;
-      }
-      WireReader wire = new WireReader(Files.readAllBytes(folder.resolve(VOTERS)));
+      return Files.notExists(folder.resolve(VOTERS)) ? request
+          : new OpenGroup(request.shard(), request.groupId(), votersIn(folder.resolve(VOTERS)));
+    } catch (IOException e) {
+      throw ErrorCode.STORAGE_FAILED.failure("the seed of group " + request.groupId() + " cannot be used: " + e, e);
+    }
+  }
+
+  /** Returns none for a damaged file. The replica then has its voters from its log, or gets them from its leader. */
+  private static List<RingNode> votersIn(Path file) throws IOException {
+    try {
+      WireReader wire = new WireReader(Files.readAllBytes(file));
       wire.version(VERSION);
       List<RingNode> voters = wire.list(RingNode::readFrom);
       wire.end();
-      return new OpenGroup(request.shard(), request.groupId(), voters);
-    } catch (IOException e) {
-      throw ErrorCode.STORAGE_FAILED.failure("the seed of group " + request.groupId() + " cannot be used: " + e, e);
+      return voters;
     } catch (WireFormatException e) {
-      throw ErrorCode.CORRUPT_DATA.failure(folder.resolve(VOTERS) + " is damaged: " + e.getMessage(), e);
+      LOG.warn("{} is damaged, and is ignored: {}", file, e.getMessage());
+      return List.of();
     }
   }
 

@@ -103,7 +103,7 @@ public final class SeedHandler {
   /** Looks for needless seeds now and then: a replica that lags makes its seed long after the split has ended. */
   public void poll() {
     Ring ring = routes.ring();
-    if (sweeping || ring == null || ring.split().equals(RingSplit.NONE)
+    if (sweeping || ring == null || ring.split().equals(RingSplit.NONE) && !ring.mayBeRestored()
         || setup.ticker().nanos() - sweptNanos < SWEEP_NANOS) {
       return;
     }

@@ -40,8 +40,9 @@ import org.slf4j.Logger;
  */
 public final class SplitDriver {
   private static final Logger LOG = EscapingLogger.of(SplitDriver.class);
-  private static final long ASK_MS = 4_000; // the upper half waits this long for a replica, within a call's deadline
-  private static final int MAX_WAIT_MS = 28_000; // for open requests; the coordinator abandons a split after 30 s
+  private static final long ROOM_MS = 10_000; // nobody waits while the replicas look for room
+  /** For open requests, for seeds and for the ring. Calls wait meanwhile, and must survive that by default. */
+  private static final int WAIT_MS = 2_000;
   private static final int TRIM_RECORDS = 4_096; // some milliseconds of the shard's time
   private static final long PAUSE_MS = 3; // between two steps, which leaves the log to requests
   private static final long AGAIN_MS = 100; // after a step that has changed nothing
@@ -110,7 +111,7 @@ public final class SplitDriver {
     } else if (outcome != null && outcome.number() == ring.split().number()) {
       return report(outcome);
     } else if (step == SplitStep.END_TERM) {
-      return transfers.endTerm(group, MAX_WAIT_MS, () -> group.log().stand());
+      return transfers.endTerm(group, WAIT_MS, () -> group.log().stand());
     }
     return step == SplitStep.CUT ? cut(group, ring, level) : decide(group, ring, untrimmed);
   }
@@ -118,7 +119,7 @@ public final class SplitDriver {
   /** A replica that declines does so before the shard pauses. */
   private Future<?> cut(Replica group, Ring ring, int level) {
     RingSplit split = ring.split();
-    return askAll(votersOf(group, ring), new CheckRoom(group.shard(), group.appliedIndex()))
+    return askAll(votersOf(group, ring), new CheckRoom(group.shard(), group.appliedIndex()), ROOM_MS)
         .compose(room -> transfers.awaitOpen(group).compose(idle -> drainAndCut(group, split, level)),
             cause -> abandon(split, cause));
   }
@@ -128,7 +129,7 @@ public final class SplitDriver {
       return Future.succeededFuture();
     }
     return transfers
-        .endTerm(group, MAX_WAIT_MS, () -> log(group, timeMs -> LogEntry.split(level, timeMs, split))
+        .endTerm(group, WAIT_MS, () -> log(group, timeMs -> LogEntry.split(level, timeMs, split))
             .compose(ended -> group.isUntrimmed() ? group.log().stand().otherwiseEmpty() : Future.succeededFuture()))
         .recover(cause -> abandon(split, cause));
   }
@@ -136,7 +137,7 @@ public final class SplitDriver {
   private Future<Void> decide(Replica group, Ring ring, Untrimmed untrimmed) {
     RingSplit split = ring.split();
     List<RingNode> voters = votersOf(group, ring);
-    return askAll(voters, new PrepareSeed(split, untrimmed.term(), untrimmed.index(), voters)).compose(
+    return askAll(voters, new PrepareSeed(split, untrimmed.term(), untrimmed.index(), voters), WAIT_MS).compose(
         prepared -> report(new EndSplit(split.number(), voters.stream().map(RingNode::nodeId).toList(), "")),
         cause -> abandon(split, cause));
   }
@@ -146,10 +147,10 @@ public final class SplitDriver {
   }
 
   /** Fails as soon as one node does, and names that node. */
-  private Future<?> askAll(List<RingNode> nodes, WireMessage request) {
+  private Future<?> askAll(List<RingNode> nodes, WireMessage request, long timeoutMs) {
     return Future.all(nodes.stream().map(node -> {
       BusId busId = peers.busIdOf(node.peerId());
-      Future<WireMessage> reply = busId != null ? messenger.request(busId, request, ASK_MS)
+      Future<WireMessage> reply = busId != null ? messenger.request(busId, request, timeoutMs)
           : Future.failedFuture(ErrorCode.NODE_UNREACHABLE.failure("it cannot be reached"));
       return reply.recover(cause -> Future.failedFuture(
           ErrorCode.UNAVAILABLE.failure("node " + node.nodeId() + ": " + Failures.messageOf(cause))));
@@ -162,7 +163,7 @@ public final class SplitDriver {
 
   private Future<Void> report(EndSplit end) {
     outcome = end;
-    return messenger.<RingReply>request(messenger.busId(), end, ASK_MS)
+    return messenger.<RingReply>request(messenger.busId(), end, WAIT_MS)
         .onSuccess(reply -> routes.setRing(reply.ring())).mapEmpty();
   }
 

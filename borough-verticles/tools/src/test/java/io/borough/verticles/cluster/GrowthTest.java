@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GrowthTest {
   private static final int LEDGERS = 60; // some lie in every shard
   private static final Buffer KEY = Buffer.buffer("k");
-  private static final Map<String, String> EAGER = Map.of("BOROUGH_PLACEMENT_SPLIT_AFTER", "2s");
+  private static final Map<String, String> EAGER = Map.of("BOROUGH_PLACEMENT_SPLIT_AFTER_MS", "2s");
 
   @TempDir
   private Path folder;

@@ -14,11 +14,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -124,8 +124,11 @@ final class FeedRun implements ShardSource.Sink {
   }
 
   @Override
-  public void pollParts(int arc, Consumer<ShardPoller> begin) {
-    divide(arc, part -> begin.accept(newPoller(part)));
+  public void pollParts(int arc, OptionalLong after) {
+    divide(arc, part -> {
+      ShardPoller poller = newPoller(part);
+      after.ifPresentOrElse(poller::beginAfter, poller::beginNow);
+    });
   }
 
   @Override

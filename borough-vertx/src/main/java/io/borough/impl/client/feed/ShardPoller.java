@@ -18,6 +18,7 @@ import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -68,7 +69,7 @@ final class ShardPoller extends ShardSource {
   /** Begins at the shard's last revision. */
   void beginNow() {
     if (hasMoved()) {
-      sink.pollParts(arc, ShardPoller::beginNow);
+      sink.pollParts(arc, OptionalLong.empty());
       return;
     }
     askHead(this::beginNow, head -> sink.add(new Page(arc, Collections.emptyIterator(), head, false,
@@ -120,7 +121,7 @@ final class ShardPoller extends ShardSource {
     asked = null;
     if (hasMoved()) {
       releasePermit();
-      sink.pollParts(arc, part -> part.beginAfter(position));
+      sink.pollParts(arc, OptionalLong.of(position));
       return;
     }
     RingShard row = node.ring().shard(scope.shard());

@@ -11,8 +11,8 @@ import io.borough.impl.text.LogLimiter;
 import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The part of a feed that reads from one shard, one page at a time. Thread: the feed's context. */
@@ -52,8 +52,12 @@ abstract class ShardSource {
     /** Notes that a call has failed and is repeated. */
     void stalled(int arc);
 
-    /** Replaces the poller of an arc that has moved or split by one for each of its shards, and begins these. */
-    void pollParts(int arc, Consumer<ShardPoller> begin);
+    /**
+     * Replaces the poller of an arc that has moved or split by one for each of its shards.
+     *
+     * @param after the revision after which they begin; without one, each begins at its shard's last
+     */
+    void pollParts(int arc, OptionalLong after);
 
     /** Replaces the unopened scan of an arc that has moved or split by one for each of its shards. */
     void scanParts(int arc);
