@@ -110,7 +110,8 @@ public final class SplitPlan {
     Optional<NodeId> absent = ring.nodes().stream().filter(node -> isMissed(ring, node, live)).map(RingNode::nodeId)
         .findFirst();
     if (shardCount(ring) >= maxShards) {
-      return new Step(shard, Wait.MAX_SHARDS, waits + "for a higher placement.maxShards than " + maxShards + ".");
+      return new Step(shard, Wait.MAX_SHARDS, maxShards == 0 ? "Automatic splits are off: placement.maxShards is 0."
+          : waits + "for a higher placement.maxShards than " + maxShards + ".");
     } else if (!Feature.SPLITS.isAvailable(ring.featureLevel())) {
       return new Step(shard, Wait.FEATURE_LEVEL,
           waits + "for feature level " + Feature.SPLITS.level() + ": upgrade Borough on all nodes.");

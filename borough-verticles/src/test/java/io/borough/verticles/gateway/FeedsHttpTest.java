@@ -16,6 +16,7 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.UnavailableException;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.FeedResponse;
@@ -200,7 +201,8 @@ class FeedsHttpTest {
     try (FeedClient running = new FeedClient(port, target, TOKEN, EVENTS)) {
       String id = running.event().id();
       long before = put(moves, "k", "before");
-      await(node.admin().split(2));
+      Awaitility.await().atMost(Duration.ofMinutes(2)).ignoreException(UnavailableException.class) // after a stall
+          .until(() -> await(node.admin().split(2)) > 0);
       long after = put(moves, "k", "after");
       try (FeedClient resumed = new FeedClient(port, target, TOKEN, EVENTS, "Last-Event-ID: " + id)) {
         for (FeedClient feed : List.of(running, resumed)) {

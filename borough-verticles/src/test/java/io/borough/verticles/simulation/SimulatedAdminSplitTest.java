@@ -13,6 +13,7 @@ import io.borough.testing.SmokeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,9 @@ class SimulatedAdminSplitTest {
       SimulatedNode client = start(cluster);
       assertThat(failure(cluster, split(client, -1)).code()).isEqualTo(ErrorCode.NOT_FOUND);
       Future<Integer> first = split(client, 1);
+      cluster.logs().slowApply(cluster.nodes().stream().filter(node -> node != cluster.leaderOf(ShardId.SYSTEM))
+          .findFirst().orElseThrow().nodeId(), Duration.ofMillis(500)); // keeps the split open
+      cluster.runUntil("the open split", () -> cluster.ring().split().isOpen());
       BoroughException refusal = failure(cluster, split(client, 1));
 
       assertThat(refusal.code()).isEqualTo(ErrorCode.UNAVAILABLE);

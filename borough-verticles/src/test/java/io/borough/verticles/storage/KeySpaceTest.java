@@ -13,6 +13,7 @@ import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.WriteId;
@@ -25,6 +26,7 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.storage.format.ErasureLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;
@@ -124,6 +126,8 @@ class KeySpaceTest extends OpenStore {
 
   private void assertEffects(Function<KeySpace, Effect> column) {
     Map<String, String> after = records();
+    store.erasures().stream().filter(OpenErasure::isOfSplit)
+        .forEach(purge -> after.remove(text(ErasureLayout.open(purge.revision()))));
     for (KeySpace space : KeySpace.values()) {
       Map<String, String> expected = in(space, full);
       switch (column.apply(space)) {
@@ -186,6 +190,7 @@ class KeySpaceTest extends OpenStore {
   @Test
   void aTrimDoesWhatTheRowsSayAndLeavesNoContentOfTheOtherHalf() {
     long stayer = PartitionHash.of("stayer");
+    others.keySet().removeIf(key -> key.charAt(0) == KeySpace.OPEN_ERASURE.id()); // of a partition that leaves too
     apply(LogEntry.setArc(FeatureLevel.NEWEST, NOW_MS, new Arc(0, -1, 1, List.of(), List.of())));
     byte[] trim = LogEntry.trim(FeatureLevel.NEWEST, NOW_MS, new Arc(stayer, stayer, 2, List.of(), List.of()), 1);
     int entries = 0;

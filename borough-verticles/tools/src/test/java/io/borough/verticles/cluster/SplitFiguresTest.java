@@ -11,6 +11,7 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.WriteBatch;
 import io.borough.codec.Codec;
+import io.borough.error.UnavailableException;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prints the figures of docs/operating/growing.md. It asserts none of them. */
+/** Prints the figures of a growing cluster for docs/reference/performance.md. It asserts none of them. */
 @ProcessTest
 @LongTest
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -43,7 +44,7 @@ class SplitFiguresTest {
   private static final int MOST_NODES = Integer.getInteger("borough.nodes", 6);
   private static final int PER_PARTITION = 100;
   private static final int TIMERS = 100_000;
-  private static final int TURNS = 20_000;
+  private static final int TURNS = 100_000;
   private static final Buffer KEY = Buffer.buffer("k");
 
   @TempDir
@@ -87,7 +88,7 @@ class SplitFiguresTest {
       await(client.request(clock, Payload.of(null)));
 
       Partition moving = client.partition(upper("probe/"));
-      Future<Integer> split = client.admin().split(1);
+      Future<Integer> split = split(client, 5);
       long longestNanos = 0;
       for (int after = 0; after < 200; after += split.isComplete() ? 1 : 0) {
         long began = System.nanoTime();
@@ -101,6 +102,12 @@ class SplitFiguresTest {
       System.out.printf("%,d entries, %,d timers: the longest put took %d ms, and timers paused for %d ms%n", ENTRIES,
           TIMERS, longestNanos / 1_000_000, gapMs);
     }
+  }
+
+  /** A stall of the machine abandons a split. Its pause counts too. */
+  private static Future<Integer> split(Borough client, int tries) {
+    return client.admin().split(1).recover(cause -> tries > 1 && cause instanceof UnavailableException
+        ? split(client, tries - 1) : Future.failedFuture(cause));
   }
 
   /** Returns a name in the upper half of the circle. */
@@ -121,10 +128,10 @@ class SplitFiguresTest {
         }
         patiently().until(() -> isSpread(await(client.ring()), nodes));
         IntFunction<Future<?>> turn = number -> client.request("count/" + number % 1_000, Payload.of(null));
-        each(TURNS, 256, turn); // warms the nodes up
+        each(TURNS, 128 * nodes, turn); // warms the nodes up
         long[] turns = cluster.nodes().stream().mapToLong(GrowthTest::turns).toArray();
         long[] micros = cluster.nodes().stream().mapToLong(SplitFiguresTest::processorMicros).toArray();
-        each(TURNS, 256, turn);
+        each(TURNS, 128 * nodes, turn);
         Arrays.setAll(micros, node -> (processorMicros(cluster.node(node)) - micros[node]) / TURNS);
         Arrays.setAll(turns, node -> GrowthTest.turns(cluster.node(node)) - turns[node]);
         assertThat(turns).doesNotContain(0);

@@ -85,7 +85,7 @@ function openTurns() {
 }
 
 function busiest() {
-  const loads = cluster.status?.hot.slice(0, MOST_BUSY) ?? [];
+  const loads = cluster.status?.hot?.slice(0, MOST_BUSY) ?? [];
   return loads.length > 0 && card('The busiest partitions of the last seconds', table('Busiest partitions', [
     ['Partition', load => link(address(['partitions', load.partition]), name(load.partition))],
     ['Shard', load => String(load.shard)],

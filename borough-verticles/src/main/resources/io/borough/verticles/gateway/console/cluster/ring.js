@@ -51,9 +51,10 @@ function band(outer, inner, from, to) {
     + `L${point(inner, to)} A${inner},${inner} 0 ${large} 0 ${point(inner, from)} Z`;
 }
 
-function arc(shard) {
-  const { first: firstHash, share } = shard.arc;
-  const start = parseInt(firstHash, 16) / 2 ** 64;
+/** A node of an earlier release names no arcs, and its cluster has equal ones. */
+function arc(shard, position, all) {
+  const share = shard.arc?.share ?? 1 / all.length;
+  const start = shard.arc ? parseInt(shard.arc.first, 16) / 2 ** 64 : position * share;
   const gap = Math.min(0.004, 0.08 * share);
   const [from, to] = [start + gap, start + share - gap];
   const firstFollower = OUTER_RADIUS - LEADER_WIDTH - SPACE;

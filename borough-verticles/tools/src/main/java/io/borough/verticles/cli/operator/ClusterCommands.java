@@ -192,10 +192,14 @@ public final class ClusterCommands {
     }
 
     /** Returns the fields {@code split} and {@code abandonedSplit}, where they apply and the gateway has a status. */
-    private JsonObject splitsOf(GatewayClient gateway) throws IOException, CommandException {
-      GatewayResponse response = send(gateway, GatewayRequest.get(RequestUri.of("/status")));
-      JsonObject status = response.isFailure() ? new JsonObject() : response.object();
+    private JsonObject splitsOf(GatewayClient gateway) {
       JsonObject splits = new JsonObject();
+      JsonObject status;
+      try {
+        status = send(gateway, GatewayRequest.get(RequestUri.of("/status"))).orFail().object();
+      } catch (IOException | CommandException e) {
+        return splits; // the other lines and the exit code do not depend on that route
+      }
       if (status.containsKey("split")) {
         splits.put("split", status.getJsonObject("split"));
       }
