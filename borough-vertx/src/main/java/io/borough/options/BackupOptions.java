@@ -125,7 +125,7 @@ public final class BackupOptions extends AbstractOptions<BackupOptions> {
 
   /**
    * Sets how many complete backups of this cluster the target keeps. Older ones are deleted before and after each
-   * backup.
+   * backup. The first backup after a split does not count.
    *
    * @param keep 1 to 1,000; 7 by default
    * @return this

@@ -209,25 +209,34 @@ public final class BackupTarget implements AutoCloseable {
 
   /**
    * Deletes all but some of the complete backups up to one, and the files of earlier attempts that no remaining backup
-   * has. A backup that lacks a file does not count. Later attempts and other clusters are left alone. The log and the
-   * records of erasures stay from the oldest remaining backup on.
+   * has. A backup that lacks a file does not count, nor does one with more shards than the one before it, which a split
+   * may have forced. Later attempts and other clusters are left alone. The log and the records of erasures stay from
+   * the oldest remaining backup on.
    */
   public void prune(BackupId newest, int keep) {
     Set<String> spared = new HashSet<>();
     Map<String, Long> stored = list(BackupId.FILES);
     int complete = 0;
+    int countedShards = 0; // of the backup that was counted last, until the one before it is read
     BackupId oldest = newest;
     for (BackupId id : idsLike(newest)) {
+      Manifest manifest = complete < keep || countedShards > 0 ? intactManifest(id) : null;
+      if (manifest != null) {
+        complete -= manifest.shards().size() < countedShards ? 1 : 0;
+        countedShards = 0;
+      }
       if (complete == keep) {
         delete(id.manifest());
         continue;
       }
-      Manifest manifest = intactManifest(id);
       spared.add(id.manifest());
       oldest = id.number() < oldest.number() ? id : oldest;
       if (manifest != null) {
         spared.addAll(objectsOf(manifest));
-        complete += id.number() <= newest.number() && areIn(stored, manifest) ? 1 : 0;
+        if (id.number() <= newest.number() && areIn(stored, manifest)) {
+          complete++;
+          countedShards = manifest.shards().size();
+        }
       } else if (id.equals(newest)) {
         throw ErrorCode.BACKUP_FAILED.failure(describe(id.manifest()) + " was written, and cannot be read");
       }

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,6 +157,31 @@ class BackupTargetTest {
     assertThat(Stream.of(old, abandoned)).noneMatch(this::has);
     assertThat(part.getParent()).doesNotExist();
     assertThat(notes).exists();
+  }
+
+  private BackupId completeAndKeepTwo(String cluster, long number, int shards) {
+    List<BackupFile> files = List.of(upload(cluster, number, "file" + number));
+    Manifest manifest = new Manifest("shop", cluster, number, 0, 11, 40, 2, 7, IntStream.rangeClosed(1, shards)
+        .mapToObj(shard -> new Manifest.Shard(ShardId.of(shard), shard - 1, new NodeId("n1"),
+            new Checkpointed(3, 4, 5), files)).toList());
+    target.complete(manifest);
+    target.prune(manifest.id(), 2);
+    return manifest.id();
+  }
+
+  @Test
+  void aBackupWithMoreShardsThanTheOneBeforeItInItsClusterDoesNotCountAndGoesWithTheOlderOnes() {
+    BackupId other = completeAndKeepTwo(OTHER, 1, 1);
+    int[] shards = {3, 3, 4, 6, 6, 7, 7, 7};
+    long[] oldestKept = {1, 1, 1, 1, 2, 2, 5, 7};
+
+    for (int number = 1; number <= shards.length; number++) {
+      BackupId newest = completeAndKeepTwo(CLUSTER, number, shards[number - 1]);
+
+      assertThat(target.idsLike(newest).stream().map(BackupId::number).sorted())
+          .isEqualTo(LongStream.rangeClosed(oldestKept[number - 1], number).boxed().toList());
+      assertThat(target.ids()).contains(other).flatMap(id -> target.manifest(id).files()).allMatch(this::has);
+    }
   }
 
   @Test
