@@ -107,8 +107,8 @@ public final class SplitPlan {
     String waits = "The split of shard " + shard + " for " + upCount(ring) + " nodes waits ";
     long dueInMs = splitAfterMs - msSince(upSince.get(nodesWithoutSplit(ring)), nowNanos);
     long pauseLeftMs = abandonedInARow == 0 ? 0 : pauseMs() - msSince(abandonedNanos, nowNanos);
-    Optional<NodeId> absent = ring.nodes().stream().filter(node -> isMissed(ring, node, live)).map(RingNode::nodeId)
-        .findFirst();
+    Optional<NodeId> absent = ring.nodes().stream().filter(node -> isMissed(ring, shard, node, live))
+        .map(RingNode::nodeId).findFirst();
     if (shardCount(ring) >= maxShards) {
       return new Step(shard, Wait.MAX_SHARDS, maxShards == 0 ? "Automatic splits are off: placement.maxShards is 0."
           : waits + "for a higher placement.maxShards than " + maxShards + ".");
@@ -125,7 +125,8 @@ public final class SplitPlan {
       return new Step(shard, Wait.PAUSE,
           waits + seconds(pauseLeftMs) + " more, because the last split was abandoned: " + last.failure());
     } else if (absent.isPresent()) {
-      return new Step(shard, Wait.NODE, waits + "until node " + absent.get() + " is UP or holds no replica.");
+      return new Step(shard, Wait.NODE, waits + "until node " + absent.get()
+          + (ring.hasTombstone(shard, absent.get()) ? " is UP or removed." : " is UP or holds no replica."));
     } else if (ring.shards().stream().anyMatch(row -> row.move() != null)) {
       return new Step(shard, Wait.MOVE, waits + "for the moves of replicas.");
     } else if (ring.backups().isWanted()) {
@@ -135,10 +136,14 @@ public final class SplitPlan {
         + " nodes outnumber the data shards.");
   }
 
-  /** A dead node whose replicas were rebuilt elsewhere may stay in the ring for ever, and is not waited for. */
-  private static boolean isMissed(Ring ring, RingNode node, Set<NodeId> live) {
+  /**
+   * A dead node whose replicas were rebuilt elsewhere is waited for only if it has files of this shard: it would keep
+   * the purge after the split open, and with it every erasure.
+   */
+  private static boolean isMissed(Ring ring, ShardId shard, RingNode node, Set<NodeId> live) {
     return node.state() == NodeState.UP ? !live.contains(node.nodeId())
-        : ring.shards().stream().anyMatch(row -> row.concerns(node.nodeId()));
+        : ring.hasTombstone(shard, node.nodeId())
+            || ring.shards().stream().anyMatch(row -> row.concerns(node.nodeId()));
   }
 
   private long pauseMs() {

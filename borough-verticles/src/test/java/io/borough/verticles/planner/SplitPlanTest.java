@@ -10,6 +10,7 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
+import io.borough.impl.topology.Tombstone;
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.planner.SplitPlan.Step;
@@ -178,6 +179,23 @@ class SplitPlanTest {
     assertThat(after(WAIT_SECONDS)).isEqualTo(Wait.NODE);
     change(ring.withShards(ring.shards().stream().map(row -> row.withReplicas(nodeIds("n1", "n2", "n4"))).toList()));
     assertThat(splitAll()).hasSize(1);
+  }
+
+  @Test
+  void aDeadNodeWithAFormerReplicaOfTheShardIsWaitedForUntilItIsRemoved() {
+    found(3);
+    join(4, 5);
+    live.remove(nodeId("n5"));
+    mark(5, NodeState.DOWN);
+    after(WAIT_SECONDS);
+    ShardId next = step().shard();
+    change(ring.withTombstones(List.of(new Tombstone(ShardId.SYSTEM, UUID.randomUUID(), nodeId("n5"), 1))));
+    assertThat(after(0)).isEqualTo(Wait.NOTHING);
+    change(ring.withTombstones(List.of(new Tombstone(next, ring.shard(next).groupId(), nodeId("n5"), 1))));
+    assertThat(after(0)).isEqualTo(Wait.NODE);
+    assertThat(step().message()).contains("node n5", "removed");
+    change(ring.withoutNode(nodeId("n5")));
+    assertThat(splitAll()).containsExactly(next.number());
   }
 
   @Test
