@@ -1,5 +1,6 @@
 package io.borough.verticles.erasure;
 
+import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
@@ -21,6 +22,7 @@ import java.util.List;
 final class ShardErasures {
   private static final long SWEEP_PAUSE_MS = 10; // about as long as a step holds up the shard's writes
   private static final long MOMENT_PAUSE_MS = 2_000;
+  private static final long WALK_PAUSE_MS = 2_000; // a walk asks every shard
 
   private final Vertx vertx;
   private final ErasureHost host;
@@ -35,6 +37,7 @@ final class ShardErasures {
   private long recorded; // the last revision that the target has
   private ReplicaSurvey survey; // null before the first
   private List<String> inOtherHalves = List.of(); // what the last attempt at a completion has found
+  private Deadline nextWalk;
 
   ShardErasures(Vertx vertx, ErasureHost host, ErasureLedger ledger, ShardId shard) {
     this.vertx = vertx;
@@ -48,6 +51,7 @@ final class ShardErasures {
     this.surveying = new Chore(ticker, 0);
     this.backingUp = new Chore(ticker, MOMENT_PAUSE_MS);
     this.completing = new Chore(ticker, 0);
+    this.nextWalk = Deadline.after(ticker, 0);
   }
 
   /** Takes the steps that are due. */
@@ -85,18 +89,22 @@ final class ShardErasures {
     List<OpenErasure> ofSplit = purged.stream().filter(OpenErasure::isOfSplit).toList();
     if (!ofSplit.isEmpty()) {
       completing.run(() -> complete(ofSplit));
-    } else if (!purged.isEmpty()) {
+    } else if (!purged.isEmpty() && nextWalk.hasPassed()) {
       completing.run(() -> completeUnlessSplit(purged));
     }
   }
 
   /**
-   * Any shard may stem from one that had the partition, so all are asked. That must follow the survey, before which
-   * this shard may have given the bytes to a child.
+   * Any shard may stem from one that had the partition. Asking them must follow the survey, before which this
+   * shard may have given the bytes to a child.
    */
   private Future<?> completeUnlessSplit(List<OpenErasure> purged) {
-    return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits()
-        .onComplete(left -> inOtherHalves = left.failed() ? List.of() : left.result())
+    return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits(shard)
+        .onComplete(left -> {
+          inOtherHalves = left.failed() ? List.of() : left.result();
+          boolean waits = left.failed() || !inOtherHalves.isEmpty();
+          nextWalk = Deadline.after(host.messenger().ticker(), waits ? WALK_PAUSE_MS : 0);
+        })
         .compose(left -> left.isEmpty() && host.open().apply(shard).containsAll(purged) ? complete(purged)
             : Future.succeededFuture());
   }

@@ -15,6 +15,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,6 +144,13 @@ class SimulatedErasuresTest {
     assertThat(left(UPPER)).isNotEmpty();
     assertThat(scenario.await(borough.admin().erasures(UPPER)).get(0).remaining()).singleElement().asString()
         .contains("after the split of shard " + cluster.shardOf(second), "older scan");
+    AtomicInteger walks = new AtomicInteger();
+    cluster.nodes().forEach(node -> node.messenger().loseReplies(reply -> {
+      walks.addAndGet(reply instanceof ErasureList list && list.shard().equals(FIRST) ? 1 : 0);
+      return false;
+    }));
+    cluster.runFor(Duration.ofSeconds(10));
+    assertThat(walks).hasValueBetween(1, 6);
     scan.close();
     awaitErased(UPPER, erasure);
   }

@@ -18,6 +18,8 @@ import io.borough.impl.message.ErasureMessages.ErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ErasureInfo;
 import io.vertx.core.Future;
@@ -111,8 +113,23 @@ public final class ErasureClient {
         .sorted(Comparator.comparingLong(ErasureInfo::timeMs)).toList());
   }
 
-  /** Returns a sentence for each shard whose files may have bytes of partitions that it has lost by a split. */
-  public Future<List<String>> unpurgedSplits() {
+  /**
+   * Returns a sentence for each shard whose files may have bytes that a split has left of one shard's partitions.
+   *
+   * <p>By a ring without splits the shard has no ancestor. That ring may be old, so only the shard's own store can tell
+   * that it has no child either, by still having its whole arc. Then no other shard is asked.
+   */
+  public Future<List<String>> unpurgedSplits(ShardId shard) {
+    Ring ring = state.parts().routes().ring();
+    if (!ring.split().equals(RingSplit.NONE) || ring.mayBeRestored()) {
+      return unpurgedSplits();
+    }
+    Arc arc = ring.arcOf(shard);
+    return guarded(() -> listAt(arc.first(), false)).compose(own ->
+        !own.splitting() && own.last() == arc.last() ? Future.succeededFuture(List.of()) : unpurgedSplits());
+  }
+
+  private Future<List<String>> unpurgedSplits() {
     return ofAllShards(false).map(lists -> lists.stream().flatMap(list ->
         list.splitting() || isWiderThanInRing(list) ? Stream.of("shard " + list.shard() + " is being split")
             : list.open().stream().filter(each -> each.erasure().isOfSplit())
@@ -130,12 +147,15 @@ public final class ErasureClient {
 
   /** Follows the stores' own arcs, so that a split meanwhile makes it neither skip nor repeat a point. */
   private Future<List<ErasureList>> listFrom(long point, boolean drops, List<ErasureList> found) {
+    return listAt(point, drops).compose(list -> {
+      found.add(list);
+      return list.last() != LAST_HASH ? listFrom(list.last() + 1, drops, found) : Future.succeededFuture(found);
+    });
+  }
+
+  private Future<ErasureList> listAt(long point, boolean drops) {
     return state.parts().router().<ErasureList>callAt(point, (shard, busId) -> request(shard, null, 0, drops, point),
-        RetryPolicy.LONG_READ, timeoutMs).compose(answer -> {
-          found.add(answer.reply());
-          long last = answer.reply().last();
-          return last != LAST_HASH ? listFrom(last + 1, drops, found) : Future.succeededFuture(found);
-        });
+        RetryPolicy.LONG_READ, timeoutMs).map(answer -> answer.reply());
   }
 
   private Future<List<ErasureInfo>> ask(String partition, long revision, boolean drops) {
