@@ -37,11 +37,11 @@ final class SplitTransitions {
     RingShard parent = ring.shard(shard);
     int count = ring.shards().size() - 1; // without the system shard
     if (parent == null) {
-      throw ErrorCode.NOT_FOUND.failure("the cluster has no shard " + shard + "; its shards are 1 to " + count);
+      throw ErrorCode.NOT_FOUND.failure("the cluster has no shard " + shard + "; its data shards are 1 to " + count);
     } else if (shard.isSystem()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("shard 0 is the system shard, which holds only the ring");
     } else if (count >= (maxShards == 0 ? MAX_SHARDS : maxShards)) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the cluster has " + count + " shards, and "
+      throw ErrorCode.INVALID_ARGUMENT.failure("the cluster has " + count + " data shards, and "
           + (maxShards == 0 ? "no cluster has more" : "placement.maxShards is " + maxShards));
     }
     Arc arc = ring.arcOf(shard);
@@ -68,7 +68,7 @@ final class SplitTransitions {
       return "a backup runs";
     }
     return parent.replicas().stream().filter(nodeId -> !ring.isUp(nodeId) || !live.contains(nodeId)).findFirst()
-        .map(nodeId -> "its node " + nodeId + " is not up").orElse(null);
+        .map(nodeId -> "its node " + nodeId + " is not up or not reachable").orElse(null);
   }
 
   /** Commits an open split if every replica of its parent has a seed, and abandons it otherwise. */

@@ -49,7 +49,7 @@ class MutationTest {
   void withoutTheNewTermOfASplitAPartitionHasTwoActors() throws Exception {
     replace("shard/split/SplitDriver.java", "group.isUntrimmed() ? group.log().stand()", "false ? group.log().stand()");
     replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
-    assertThat(failure(SimulatedSplitsTest.class)).contains("had two actors at once");
+    assertThat(failure(SimulatedSplitsTest.class)).contains("the actors of each partition");
   }
 
   @Test

@@ -42,7 +42,6 @@ class SimulatedSplitsTest {
   private static final List<String> NAMES = IntStream.range(0, 12).mapToObj(number -> "tally/" + number).toList();
 
   private final Map<String, Integer> active = new TreeMap<>(); // actors, by partition
-  private final List<String> doubled = new ArrayList<>(); // partitions that had two actors
   private final List<String> taskCalls = new ArrayList<>();
 
   /** Counts its turns. A request also causes a timer, a task and a message, each of which is a turn. */
@@ -53,9 +52,7 @@ class SimulatedSplitsTest {
     @Override
     public Future<Void> activate(ReadTurn state) {
       name = state.partition();
-      if (active.merge(name, 1, Integer::sum) > 1) {
-        doubled.add(name);
-      }
+      active.merge(name, 1, Integer::sum);
       return Future.succeededFuture();
     }
 
@@ -145,7 +142,7 @@ class SimulatedSplitsTest {
     cluster.await(Future.all(calls));
 
     assertEachTookEffectOnce(cluster, client, rounds);
-    assertThat(doubled).as("the partitions that had two actors at once").isEmpty();
+    assertThat(active.values()).as("the actors of each partition").containsOnly(1);
     assertThat(taskCalls.stream().distinct()).as("the tasks that were called").hasSize(rounds * NAMES.size());
     assertThat(cluster.ring().shards()).filteredOn(row -> !row.shard().isSystem()).map(row -> row.arcStart() >>> 62)
         .containsExactly(0L, 2L, 3L, 1L);
@@ -182,6 +179,7 @@ class SimulatedSplitsTest {
 
       assertThat(cluster.await(split).failure()).contains("node " + follower.nodeId());
       cluster.await(Future.all(calls));
+      cluster.runUntil("the follower is DOWN", () -> !cluster.ring().isUp(follower.nodeId()));
       assertRefused(cluster, FIRST, ErrorCode.UNAVAILABLE, "its node " + follower.nodeId() + " is not up");
       cluster.await(follower.start());
       assertEachTookEffectOnce(cluster, client, 5);

@@ -122,7 +122,7 @@ public final class OperatorRoutes {
   private void split(HttpExchange exchange, RawPath path) {
     String number = path.text(SHARD);
     if (!number.matches("[0-9]{1,9}")) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the path has no number of a shard");
+      throw ErrorCode.INVALID_ARGUMENT.failure("a shard is named by its number, from 1 on");
     }
     int shard = Integer.parseInt(number);
     admin(200, true, admin -> admin.split(shard).map(child -> JsonObject.of("shard", shard, "newShard", child)))

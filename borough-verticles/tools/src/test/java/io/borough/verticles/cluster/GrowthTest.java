@@ -7,6 +7,7 @@ import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.View;
 import io.borough.ViewRow;
+import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.RingInfo;
@@ -14,6 +15,7 @@ import io.borough.info.ShardInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.testing.Futures;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
@@ -132,6 +134,7 @@ class GrowthTest {
 
   private static void upgrade(ForkedCluster cluster, Borough client) {
     for (ForkedNode node : cluster.nodes()) {
+      assertThat(Futures.failureCode(client.admin().split(1))).isEqualTo(ErrorCode.UNSUPPORTED);
       assertThat(node.stop()).isZero();
       node.running(null).given(EAGER).launch().awaitReady();
       cluster.awaitSettled();
