@@ -46,10 +46,10 @@ class MutationTest {
   }
 
   @Test
-  void withoutTheNewTermOfASplitAPartitionHasTwoActors() throws Exception {
+  void withoutTheNewTermActorsOutliveASplit() throws Exception {
     replace("shard/split/SplitDriver.java", "group.isUntrimmed() ? group.log().stand()", "false ? group.log().stand()");
     replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
-    assertThat(failure(SimulatedSplitsTest.class)).contains("the actors of each partition");
+    assertThat(failure(SimulatedSplitsTest.class)).contains("the parent's actors when the child may open");
   }
 
   @Test

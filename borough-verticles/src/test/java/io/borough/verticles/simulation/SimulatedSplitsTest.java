@@ -148,10 +148,27 @@ class SimulatedSplitsTest {
         .containsExactly(0L, 2L, 3L, 1L);
   }
 
-  /** Runs the first test for {@link MutationTest}. */
+  private void splitIdleActors(SimulatedCluster cluster) {
+    cluster.await(Future.all(ask(cluster, start(cluster, 3), "only", 1)));
+    new CalmPhase(cluster).verify();
+    assertThat(active.values()).hasSameSizeAs(NAMES).containsOnly(1);
+
+    cluster.split(FIRST);
+    cluster.runUntil("the commit", () -> cluster.ring().split().state() == RingSplit.State.COMMITTED);
+    assertThat(active.values()).as("the parent's actors when the child may open").containsOnly(0);
+  }
+
+  /** Runs the first two tests for {@link MutationTest}. */
   public static void main(String[] seeds) {
-    ForkedRuns.print(seeds, seed -> "seed " + seed + ": " + Simulation.run(SimulatedSplitsTest.class.getSimpleName(),
-        seed, cluster -> new SimulatedSplitsTest().splitThrice(cluster, 3)));
+    String test = SimulatedSplitsTest.class.getSimpleName();
+    ForkedRuns.print(seeds, seed -> "seed " + seed + ": "
+        + Simulation.run(test, seed, cluster -> new SimulatedSplitsTest().splitIdleActors(cluster)) + ", "
+        + Simulation.run(test, seed, cluster -> new SimulatedSplitsTest().splitThrice(cluster, 3)));
+  }
+
+  @Test
+  void noActorOutlivesTheCommitOfItsShardsSplit() {
+    Simulation.run(this::splitIdleActors);
   }
 
   @Test
