@@ -130,10 +130,14 @@ class ScenariosTest {
       RingShard row = cluster.options(options -> options.setShards(1).setRedundancy(0)).start(2).ring().shardOf("a");
       SimulatedNode holder = cluster.leaderOf("a");
       SimulatedNode added = cluster.node(cluster.node(0) == holder ? 1 : 0);
-      cluster.await(added.call(node ->
-          added.messenger().request(added.messenger().busId(), new OpenGroup(row.shard(), row.groupId(), List.of()),
-              5_000)));
-      changeVoters(cluster, row, List.of(holder.nodeId(), added.nodeId()));
+      cluster.runFor(Duration.ofSeconds(5)); // the system shard may still move
+      Future<?> changed = beginChange(cluster, row, List.of(holder.nodeId(), added.nodeId()));
+      while (!changed.isComplete()) { // placement discards an empty replica that the ring does not name
+        cluster.await(added.call(node -> added.messenger().request(added.messenger().busId(),
+            new OpenGroup(row.shard(), row.groupId(), List.of()), 5_000)).otherwiseEmpty());
+        cluster.runFor(Duration.ofMillis(10));
+      }
+      cluster.await(changed);
       cluster.elect(row.shard(), added);
       cluster.runUntil("the election", () -> cluster.leaderOf("a") == added);
 
@@ -226,9 +230,13 @@ class ScenariosTest {
   }
 
   private static void changeVoters(SimulatedCluster cluster, RingShard row, List<NodeId> voters) {
+    cluster.await(beginChange(cluster, row, voters));
+  }
+
+  private static Future<?> beginChange(SimulatedCluster cluster, RingShard row, List<NodeId> voters) {
     SimulatedNode leader = cluster.leaderOf(row.shard());
     ChangeGroup step = new ChangeGroup(row.shard(), row.replicas(), voters.stream().map(cluster.ring()::node).toList());
-    cluster.await(leader.call(node -> leader.messenger().request(leader.messenger().busId(), step, 5_000)));
+    return leader.call(node -> leader.messenger().request(leader.messenger().busId(), step, 5_000));
   }
 
   private static final class Greeter extends PartitionActor {
