@@ -1,11 +1,13 @@
 package io.borough.verticles.cluster;
 
+import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.ViewRow;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.node.PreparedNode;
+import io.borough.verticles.kit.PreparedRelease;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -51,11 +53,22 @@ public interface Errands {
     private Node() {}
 
     public static void main(String[] arguments) {
-      PreparedNode.run(node -> {
-        node.task("errand", new TaskOptions(), task -> Future.succeededFuture(task.payload()));
-        node.view("errands", 1, "errands/*",
-            (partition, entry) -> List.of(new ViewRow(Buffer.buffer(partition), entry.key())));
-      }, arguments);
+      PreparedNode.run(Node::prepare, arguments);
+    }
+
+    private static void prepare(Borough node) {
+      node.task("errand", new TaskOptions(), task -> Future.succeededFuture(task.payload()));
+      node.view("errands", 1, "errands/*",
+          (partition, entry) -> List.of(new ViewRow(Buffer.buffer(partition), entry.key())));
+    }
+  }
+
+  /** The same node on the jars of the last release. */
+  final class ReleasedNode {
+    private ReleasedNode() {}
+
+    public static void main(String[] arguments) throws ReflectiveOperationException {
+      PreparedRelease.run(Node::prepare, arguments);
     }
   }
 }

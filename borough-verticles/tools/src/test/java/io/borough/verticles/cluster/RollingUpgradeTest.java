@@ -73,7 +73,7 @@ class RollingUpgradeTest {
     String classPath = withTestClasses(build);
     boolean hasMessages = build != PreviousBuild.LEVEL_8;
     UnaryOperator<ForkedNode> previous =
-        node -> node.running(classPath).withMain(hasMessages ? Errands.Node.class : null);
+        node -> node.running(classPath).withMain(hasMessages ? Errands.ReleasedNode.class : null);
     String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
     try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags(target))) {
       List<ForkedNode> nodes = start(cluster, previous);
