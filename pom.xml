@@ -23,6 +23,7 @@
     <module>borough-verticles/s3</module>
     <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
+    <module>borough-verticles/cluster</module>
     <module>examples</module>
     <module>borough-verticles/bom</module>
     <module>borough-verticles/archive</module>
@@ -201,6 +202,11 @@
       <dependency>
         <groupId>io.borough</groupId>
         <artifactId>borough-junit5</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
 

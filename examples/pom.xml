@@ -35,6 +35,10 @@
       <artifactId>borough-vertx</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-cluster</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
     </dependency>

@@ -42,6 +42,11 @@
         <artifactId>borough-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -1,0 +1,5 @@
+/**
+ * What a Vert.x application expects of its cluster, kept in partitions: shared maps, counters and locks, singletons,
+ * and a cluster manager. Everything here uses only Borough's public API.
+ */
+package io.borough.cluster;
