@@ -1,0 +1,84 @@
+package io.borough.cluster;
+
+import io.borough.Borough;
+import io.borough.cluster.impl.PartitionNames;
+import io.borough.error.ErrorCode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Lock;
+
+/** Connects the methods of shared data with the parts that implement them. */
+final class PartitionSharedData implements BoroughSharedData {
+  private final Vertx vertx;
+  private final Borough borough;
+  private final SharedDataOptions options;
+  private final PartitionNames names;
+
+  PartitionSharedData(Vertx vertx, Borough borough, SharedDataOptions options) {
+    if (vertx == null || borough == null || options == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("shared data needs a Vert.x, a Borough and options, but one is null");
+    }
+    this.vertx = vertx;
+    this.borough = borough;
+    this.options = new SharedDataOptions(options);
+    this.names = new PartitionNames(options.getNamespace());
+  }
+
+  @Override
+  public <K, V> Future<AsyncMap<K, V>> getAsyncMap(String name) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("maps"));
+  }
+
+  @Override
+  public <K, V> Future<AsyncMap<K, V>> getClusterWideMap(String name) {
+    return getAsyncMap(name);
+  }
+
+  @Override
+  public Future<Counter> getCounter(String name) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("counters"));
+  }
+
+  @Override
+  public <K, V> Future<AsyncMap<K, V>> getLocalAsyncMap(String name) {
+    return vertx.sharedData().getLocalAsyncMap(name);
+  }
+
+  @Override
+  public <K, V> LocalMap<K, V> getLocalMap(String name) {
+    return vertx.sharedData().getLocalMap(name);
+  }
+
+  @Override
+  public Future<Counter> getLocalCounter(String name) {
+    return vertx.sharedData().getLocalCounter(name);
+  }
+
+  @Override
+  public Future<Lock> getLocalLock(String name) {
+    return vertx.sharedData().getLocalLock(name);
+  }
+
+  @Override
+  public Future<Lock> getLocalLockWithTimeout(String name, long timeout) {
+    return vertx.sharedData().getLocalLockWithTimeout(name, timeout);
+  }
+
+  @Override
+  public Future<Lock> getLock(String name) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("locks"));
+  }
+
+  @Override
+  public Future<Lock> getLockWithTimeout(String name, long timeout) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("locks"));
+  }
+
+  @Override
+  public Future<Void> close() {
+    return Future.succeededFuture();
+  }
+}

@@ -1,0 +1,123 @@
+package io.borough.cluster;
+
+import io.borough.error.ErrorCode;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The settings of {@link BoroughSharedData}. They are copied on receipt. A setter refuses a wrong value with {@link
+ * io.borough.error.RejectedException} {@code INVALID_OPTION}.
+ */
+public final class SharedDataOptions {
+  /** The namespace of applications that name none. */
+  public static final String DEFAULT_NAMESPACE = "default";
+
+  /** 10 seconds: a holder outlasts an election, and a dead one is replaced soon. */
+  public static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
+
+  private static final Duration MIN_LEASE = Duration.ofSeconds(1);
+  private static final Duration MAX_LEASE = Duration.ofHours(1);
+  private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+  private static final Pattern PACKAGE =
+      Pattern.compile("\\p{javaJavaIdentifierPart}+(\\.\\p{javaJavaIdentifierPart}+)*");
+
+  private final Set<Class<?>> allowedClasses = new LinkedHashSet<>();
+  private final Set<String> allowedPackages = new LinkedHashSet<>();
+  private String namespace = DEFAULT_NAMESPACE;
+  private Duration lease = DEFAULT_LEASE;
+
+  /** Makes options with the defaults. */
+  public SharedDataOptions() {}
+
+  /**
+   * Copies options.
+   *
+   * @param other not null
+   */
+  public SharedDataOptions(SharedDataOptions other) {
+    allowedClasses.addAll(other.allowedClasses);
+    allowedPackages.addAll(other.allowedPackages);
+    namespace = other.namespace;
+    lease = other.lease;
+  }
+
+  /** {@return the namespace} */
+  public String getNamespace() {
+    return namespace;
+  }
+
+  /**
+   * Sets the namespace. Those who have the same one share their data, in partitions under {@code .shared/NAMESPACE/}.
+   *
+   * @param namespace 1 to 64 ASCII letters, digits, dots, hyphens and underscores
+   * @return this
+   */
+  public SharedDataOptions setNamespace(String namespace) {
+    check(namespace != null && NAMESPACE.matcher(namespace).matches(),
+        "namespace must be 1 to 64 ASCII letters, digits, '.', '-' and '_'", namespace);
+    this.namespace = namespace;
+    return this;
+  }
+
+  /** {@return the time for which a holder that has fallen silent keeps its lock, singleton or membership} */
+  public Duration getLease() {
+    return lease;
+  }
+
+  /**
+   * Sets the time for which a holder that has fallen silent keeps its lock, singleton or membership.
+   *
+   * @param lease from a second to an hour
+   * @return this
+   */
+  public SharedDataOptions setLease(Duration lease) {
+    check(lease != null && lease.compareTo(MIN_LEASE) >= 0 && lease.compareTo(MAX_LEASE) <= 0,
+        "lease must be from a second to an hour", lease);
+    this.lease = lease;
+    return this;
+  }
+
+  /** {@return a copy of the classes that {@link #allowClass} has added} */
+  public Set<Class<?>> getAllowedClasses() {
+    return Set.copyOf(allowedClasses);
+  }
+
+  /**
+   * Lets maps store and instantiate a {@code Serializable} or {@code ClusterSerializable} class, and its serializable
+   * superclasses. This allows neither its subclasses nor the classes of its fields.
+   *
+   * @param type a class whose deserialization is harmless with any bytes; arrays of it are allowed with it
+   * @return this
+   */
+  public SharedDataOptions allowClass(Class<?> type) {
+    check(type != null && !type.isArray() && !type.isInterface(), "an allowed class is no array or interface", type);
+    allowedClasses.add(type);
+    return this;
+  }
+
+  /** {@return a copy of the packages that {@link #allowPackage} has added} */
+  public Set<String> getAllowedPackages() {
+    return Set.copyOf(allowedPackages);
+  }
+
+  /**
+   * Allows every class of a package and of the packages below it. They are loaded by the context class loader of the
+   * thread that creates the shared data.
+   *
+   * @param name such as {@code com.shop.model}, without a wildcard
+   * @return this
+   */
+  public SharedDataOptions allowPackage(String name) {
+    check(name != null && PACKAGE.matcher(name).matches(), "an allowed package has a name like com.shop.model", name);
+    allowedPackages.add(name);
+    return this;
+  }
+
+  private static void check(boolean valid, String rule, Object given) {
+    if (!valid) {
+      throw ErrorCode.INVALID_OPTION.failure(rule + ", but got " + given);
+    }
+  }
+}
