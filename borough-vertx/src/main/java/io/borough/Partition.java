@@ -378,6 +378,20 @@ public interface Partition {
   }
 
   /**
+   * Sets a timer that runs at the times of a schedule, as {@link Turn#setCron(String, Cron, Payload)} does; otherwise
+   * as {@link #setTimer}. The first time is the next one by this node's clock. Fails with {@code UNSUPPORTED} below
+   * feature level 11.
+   *
+   * @param id 1 to 64 bytes of UTF-8
+   * @param cron the times
+   * @param payload for the timer's turns, or null
+   * @return the revision of the write, greater than every one before it in this partition
+   */
+  default Future<Long> setCron(String id, Cron cron, Payload payload) {
+    return Unimplemented.future(this, "setCron");
+  }
+
+  /**
    * Returns {@link Turn#startTask tasks} of the partition, in the order of their keys as bytes; linearizable. Fails
    * with {@code UNSUPPORTED} below feature level 10.
    *

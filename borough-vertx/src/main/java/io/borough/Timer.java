@@ -9,19 +9,37 @@ import java.time.Instant;
  *
  * @param id distinguishes it from the partition's other timers
  * @param due when it is to run, by the clock of the partition's shard; also after turns that have failed
- * @param every the time between two runs, or null when it runs once
+ * @param every the time between two runs, or null when it runs once or by {@code cron}
  * @param payload what was given with it; never null
  * @param failures how many of its turns have failed since one succeeded
  * @param lastFailure the message of the last failure, or null
  * @param next when it runs next: {@code due}, or later after a failure
+ * @param cron its times if it was set by {@link Turn#setCron}, else null. Null also in a list on a JVM that does not
+ *     know the zone
  */
 public record Timer(String id, Instant due, Duration every, Payload payload, int failures, String lastFailure,
-    Instant next) {
+    Instant next, Cron cron) {
   /** The failures in a row after which a timer counts as stuck. It is tried again all the same. */
   public static final int STUCK_FAILURES = 10;
 
   /** The header that marks the payload of a timer which calls a method of its partition's service. */
   public static final String CALLS_METHOD = "borough-calls-method";
+
+  /**
+   * Makes a timer without {@link #cron}.
+   *
+   * @param id distinguishes it from the partition's other timers
+   * @param due when it is to run
+   * @param every the time between two runs, or null
+   * @param payload what was given with it
+   * @param failures how many of its turns have failed since one succeeded
+   * @param lastFailure the message of the last failure, or null
+   * @param next when it runs next
+   */
+  public Timer(String id, Instant due, Duration every, Payload payload, int failures, String lastFailure,
+      Instant next) {
+    this(id, due, every, payload, failures, lastFailure, next, null);
+  }
 
   /**
    * Tells whether the timer needs an operator's attention.

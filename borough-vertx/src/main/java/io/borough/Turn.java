@@ -159,6 +159,39 @@ public interface Turn extends ReadTurn {
   }
 
   /**
+   * Sets a timer that runs at the times of a schedule until it is cancelled; otherwise as
+   * {@link #setTimer(String, Instant, Payload)}. The first time is the next one after {@link #now}. One run makes up
+   * for all times that were missed while the partition had no leader or the timer's turn failed.
+   *
+   * <p>When the timer with this id has an {@link Cron#equals equal} schedule, only its payload is replaced. So an actor
+   * may set its schedule in any turn, and neither loses an overdue run nor repeats one. The turn fails with {@code
+   * UNSUPPORTED} below feature level 11.
+   *
+   * @param id 1 to 64 bytes of UTF-8
+   * @param cron the times
+   * @param payload for the timer's turns, or null
+   * @return this
+   */
+  default Turn setCron(String id, Cron cron, Payload payload) {
+    throw Unimplemented.failure(this, "setCron");
+  }
+
+  /**
+   * Sets a timer {@link #setCron(String, Cron, Payload) by a schedule} that calls a method, as
+   * {@link #setTimer(String, Instant, Class, Consumer)} does.
+   *
+   * @param id 1 to 64 bytes of UTF-8
+   * @param cron the times
+   * @param service the interface of this partition's service
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return this
+   */
+  default <S> Turn setCron(String id, Cron cron, Class<S> service, Consumer<S> call) {
+    return setCron(id, cron, RecordedCall.ofTimer(this, service, call));
+  }
+
+  /**
    * Sends a message when the turn succeeds. It is one of the turn's writes, so it is sent exactly if they take effect.
    *
    * <p>The message later runs a {@link PartitionActor#turn turn} of the receiver, whose reply nobody gets. That turn

@@ -25,7 +25,8 @@ public enum Feature {
   MOMENTS(FeatureLevel.MESSAGE_SALTS, "a backup of the log"),
   SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work"),
-  SPLITS(FeatureLevel.MESSAGE_SALTS, "a split of a shard");
+  SPLITS(FeatureLevel.MESSAGE_SALTS, "a split of a shard"),
+  SCHEDULES(FeatureLevel.MESSAGE_SALTS, "a timer by a cron expression");
 
   private final int firstLevel;
   private final String description;

@@ -84,8 +84,9 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
     try {
       timer = stored.toTimer(due.id(), due.atMs());
-    } catch (RuntimeException e) { // of a type that this node does not know, for example
-      throw ErrorCode.TURN_FAILED.failure("the timer's payload cannot be read: " + Failures.messageOf(e), e);
+    } catch (RuntimeException e) { // of a type or a time zone that this node does not know
+      throw ErrorCode.TURN_FAILED.failure("the timer" + (stored.cron() == null ? "'s payload" : "")
+          + " cannot be read: " + Failures.messageOf(e), e);
     }
     view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
@@ -117,7 +118,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public boolean continuesTrace() {
-    return timer.every() == null && !timer.isStuck(); // either would add spans to one trace for ever
+    return timer.every() == null && timer.cron() == null && !timer.isStuck(); // each would add spans for ever
   }
 
   @Override

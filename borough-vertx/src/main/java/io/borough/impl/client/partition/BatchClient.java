@@ -1,5 +1,6 @@
 package io.borough.impl.client.partition;
 
+import io.borough.Cron;
 import io.borough.KeyRange;
 import io.borough.Payload;
 import io.borough.WriteBatch;
@@ -8,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.StoredTimer.CronText;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
@@ -16,6 +18,7 @@ import io.borough.impl.command.RangeCondition;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.LongSupplier;
 
 /**
@@ -98,6 +101,22 @@ public final class BatchClient implements WriteBatch {
 
   public BatchClient setPeriodic(String id, Duration every, Payload payload) {
     return setTimer(id, () -> -StoredTimer.every(every), () -> StoredTimer.every(every), payload);
+  }
+
+  /** Sets a timer by cron, whose first time is the next one after {@code now}. */
+  public BatchClient setCron(String id, Cron cron, Instant now, Payload payload) {
+    refuse(StoredTimer.refusalOf(id));
+    refuse(cron == null ? ErrorCode.INVALID_ARGUMENT.failure("the timer's cron is null") : null);
+    if (bad == null) {
+      try {
+        Buffer timer = StoredTimer.of(payload, 0).by(CronText.of(cron)).toBuffer();
+        add(new Mutation.SetTimer(Buffer.buffer(id), timer, StoredTimer.at(cron.next(now))),
+            id.length() + timer.length());
+      } catch (BoroughException e) {
+        refuse(e);
+      }
+    }
+    return this;
   }
 
   public BatchClient cancelTimer(String id) {

@@ -3,6 +3,7 @@ package io.borough.impl.client.partition;
 import io.borough.BlobStream;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Cron;
 import io.borough.DeadLetter;
 import io.borough.Entry;
 import io.borough.EntryIterator;
@@ -202,6 +203,11 @@ public final class PartitionClient implements Partition {
   @Override
   public Future<Long> setPeriodic(String id, Duration every, Payload payload) {
     return new TimerClient(calls).setPeriodic(id, every, payload);
+  }
+
+  @Override
+  public Future<Long> setCron(String id, Cron cron, Payload payload) {
+    return new TimerClient(calls).setCron(id, cron, payload);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.impl.client.partition;
 
+import io.borough.Cron;
 import io.borough.Invocation.Kind;
 import io.borough.Listing;
 import io.borough.Payload;
@@ -40,6 +41,11 @@ final class TimerClient {
 
   Future<Long> setPeriodic(String id, Duration every, Payload payload) {
     return new BatchClient(partition).setPeriodic(id, every, payload).write();
+  }
+
+  Future<Long> setCron(String id, Cron cron, Payload payload) {
+    return new BatchClient(partition).setCron(id, cron, Instant.ofEpochMilli(partition.clock().wallMs()), payload)
+        .write();
   }
 
   Future<Long> cancel(String id) {

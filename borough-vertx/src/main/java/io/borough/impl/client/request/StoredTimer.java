@@ -1,5 +1,6 @@
 package io.borough.impl.client.request;
 
+import io.borough.Cron;
 import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
@@ -18,14 +19,17 @@ import java.util.random.RandomGenerator;
 
 /**
  * A timer as the store keeps it beside its id and the time at which it runs next. Encoded: the format (1 byte), the
- * fields in their order, texts and the payload as in messages.
+ * fields in their order, texts and the payload as in messages. Only a timer by cron has the last field, which
+ * a client of level 10 does not read: it sees a timer that runs once, at the next time.
  *
  * @param dueMs when it was to run first; 0 while it has not failed, and then it is the time beside it
- * @param everyMs the time between two runs; 0 when it runs once
+ * @param everyMs the time between two runs; 0 when it runs once or by cron
  * @param failures of its turns in a row
  * @param lastFailure their last message, or null
+ * @param cron null for other timers
  */
-public record StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload) {
+public record StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload,
+    CronText cron) {
   /** The most bytes of an id. */
   public static final int MAX_ID_BYTES = 64;
   /** The most bytes of an encoded payload. */
@@ -37,6 +41,23 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   private static final int VERSION = 1;
   private static final int MAX_FAILURE_CHARACTERS = 1_000;
   private static final long MAX_MS = Duration.ofDays(365_000).toMillis(); // so that no sum of two times overflows
+
+  /** A {@link Cron} as two texts, which also a JVM that does not know the zone can compare and pass on. */
+  public record CronText(String expression, String zone) {
+    public static CronText of(Cron cron) {
+      return new CronText(cron.expression(), cron.zone().getId());
+    }
+
+    /** Returns the schedule, or throws {@code INVALID_ARGUMENT}. */
+    public Cron parse() {
+      return Cron.parse(expression, zone);
+    }
+  }
+
+  /** Makes a timer that is not by cron. */
+  public StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload) {
+    this(dueMs, everyMs, failures, lastFailure, payload, null);
+  }
 
   /** Returns the failure of an invalid id, or null. */
   public static BoroughException refusalOf(String id) {
@@ -88,9 +109,20 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     return new StoredTimer(0, everyMs, 0, null, parts);
   }
 
+  /** Returns this timer with a schedule. */
+  public StoredTimer by(CronText schedule) {
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, schedule);
+  }
+
+  /** Returns this timer with another payload. */
+  public StoredTimer with(PayloadParts other) {
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, other, cron);
+  }
+
   public Buffer toBuffer() {
-    return Buffer.buffer(new WireWriter().int8(VERSION).int64(dueMs).int64(everyMs).int32(failures)
-        .nullableText(lastFailure).message(payload).toBytes());
+    WireWriter wire = new WireWriter().int8(VERSION).int64(dueMs).int64(everyMs).int32(failures)
+        .nullableText(lastFailure).message(payload);
+    return Buffer.buffer((cron == null ? wire : wire.text(cron.expression()).text(cron.zone())).toBytes());
   }
 
   /** Returns whether the bytes are a timer as callers set it: one that has not run, with a valid period. */
@@ -98,7 +130,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     try {
       StoredTimer timer = of(stored);
       return timer.dueMs == 0 && timer.failures == 0 && timer.payload.streams().isEmpty()
-          && (timer.everyMs == 0 || timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS)
+          && (timer.everyMs == 0 || timer.cron == null && timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS)
           && timer.toBuffer().equals(stored); // malformed text would grow when the timer is written again
     } catch (WireFormatException e) {
       return false;
@@ -109,8 +141,8 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   public static StoredTimer of(Buffer stored) {
     WireReader wire = new WireReader(stored.getBytes());
     wire.version(VERSION);
-    return new StoredTimer(
-        wire.int64(), wire.int64(), wire.int32(), wire.nullableText(), PayloadParts.readFrom(wire));
+    return new StoredTimer(wire.int64(), wire.int64(), wire.int32(), wire.nullableText(), PayloadParts.readFrom(wire),
+        wire.remaining() == 0 ? null : new CronText(wire.text(), wire.text()));
   }
 
   /**
@@ -119,10 +151,10 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
    * @param atMs the time beside it
    */
   public Timer toTimer(Buffer id, long atMs) {
-    return toTimer(id, atMs, StoredMessage.decode(payload));
+    return toTimer(id, atMs, StoredMessage.decode(payload), cron == null ? null : cron.parse());
   }
 
-  private Timer toTimer(Buffer id, long atMs, Payload decoded) {
+  private Timer toTimer(Buffer id, long atMs, Payload decoded, Cron parsed) {
     return new Timer(
         id.toString(),
         Instant.ofEpochMilli(dueMs(atMs)),
@@ -130,12 +162,21 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
         decoded,
         failures,
         lastFailure,
-        Instant.ofEpochMilli(atMs));
+        Instant.ofEpochMilli(atMs),
+        parsed);
   }
 
   /** Returns the timer for a list, which one timer must not break: a body that cannot be decoded stays bytes. */
   public Timer toListed(Buffer id, long atMs) {
-    return toTimer(id, atMs, StoredMessage.decodeOrKeep(payload));
+    return toTimer(id, atMs, StoredMessage.decodeOrKeep(payload), cronIfKnown());
+  }
+
+  private Cron cronIfKnown() {
+    try {
+      return cron == null ? null : cron.parse();
+    } catch (BoroughException e) { // this JVM's time zones are older than those of the JVM that has set the timer
+      return null;
+    }
   }
 
   /** Returns when the timer was to run first, given the time beside it. */
@@ -148,7 +189,10 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
    * is not past.
    */
   public Mutation succeeded(Buffer id, long atMs, long nowMs) {
-    if (everyMs == 0) {
+    if (cron != null) {
+      return new Mutation.SetTimer(id, new StoredTimer(0, 0, 0, null, payload, cron).toBuffer(),
+          cron.parse().next(Instant.ofEpochMilli(Math.max(nowMs, dueMs(atMs)))).toEpochMilli());
+    } else if (everyMs == 0) {
       return new Mutation.RemoveTimer(id, atMs);
     }
     long due = dueMs(atMs);
@@ -159,7 +203,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
   /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
   public Mutation failed(Buffer id, long atMs, String failure, RandomGenerator random) {
-    StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload);
+    StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload, cron);
     return new Mutation.SetTimer(id, next.toBuffer(), -pauseMs(failures, random));
   }
 

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.ActorCalls.TurnWrites;
+import io.borough.Cron;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
 import io.borough.KeyRange;
@@ -427,6 +428,17 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   public Turn setPeriodic(String id, Duration every, Payload given) {
     check(() -> batch.setPeriodic(id, every, withPassedOn(ofTimer(given))));
     return this;
+  }
+
+  @Override
+  public Turn setCron(String id, Cron cron, Payload given) {
+    Timer running = timer(); // now() is an estimate, and may lie just before the time that is running
+    Instant from = running != null && running.due().isAfter(now()) ? running.due() : now();
+    return use(() -> {
+      Feature.SCHEDULES.require(featureLevel.getAsInt());
+      check(() -> batch.setCron(id, cron, from, withPassedOn(ofTimer(given))));
+      return this;
+    });
   }
 
   @Override
