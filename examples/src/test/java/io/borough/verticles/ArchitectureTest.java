@@ -118,7 +118,7 @@ class ArchitectureTest {
   @Test
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
-        "Contexts", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
+        "Contexts", "LockLoop", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
         "WatchedFuture", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
@@ -141,6 +141,7 @@ class ArchitectureTest {
         "Ticker", "NodeClock", // their SYSTEM constants
         "EventLoopWatchdog", "LogLimiter", // a thread blocks, and a disk fills, in real time
         "ReplicaHealth", "SerializedRequests", "VoterElection", // they wait for Ratis, which runs in real time
+        "LockLoop", // a lease's holder has only the public API
         "PartialSnapshots", "WebTokens"); // they compare the times of files and of tokens, which others have set
     noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().accessTargetWhere(describe("the system's time", access ->

@@ -1,9 +1,14 @@
 package io.borough.cluster;
 
 import io.borough.Borough;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.SharedData;
+import java.time.Duration;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * Vert.x's {@link SharedData}, kept in partitions: its maps, counters and locks are durable and linearizable, and are
@@ -39,6 +44,60 @@ public interface BoroughSharedData extends SharedData {
   static BoroughSharedData create(Vertx vertx, Borough borough, SharedDataOptions options) {
     return new PartitionSharedData(vertx, borough, options);
   }
+
+  /**
+   * Takes a lock: the one that {@link #getLock} takes by this name. Locks are neither fair nor reentrant. A lock is
+   * held until it is released or lost, or this shared data is closed; undeploying the caller does not release it.
+   *
+   * @param name any text
+   * @param wait for how long to wait while another holds the lock; 0 or more. A last attempt follows that time
+   * @return the lock. Fails with {@code UNAVAILABLE} when it is still held, with {@code STOPPED} after {@link
+   *     #close()}, and otherwise as a write does. After a failure the caller holds nothing
+   */
+  Future<FencedLock> fencedLock(String name, Duration wait);
+
+  /**
+   * Runs a verticle on one node, as {@link #singleton(String, LongFunction, DeploymentOptions)} does.
+   *
+   * @param name any text
+   * @param verticle makes a new verticle at each call
+   * @return the deployment id of this node's candidacy
+   */
+  default Future<String> singleton(String name, Supplier<? extends Deployable> verticle) {
+    return singleton(name, verticle, new DeploymentOptions());
+  }
+
+  /**
+   * Runs a verticle on one node, as {@link #singleton(String, LongFunction, DeploymentOptions)} does.
+   *
+   * @param name any text
+   * @param verticle makes a new verticle at each call
+   * @param options of the verticle's deployments; copied
+   * @return the deployment id of this node's candidacy
+   */
+  default Future<String> singleton(String name, Supplier<? extends Deployable> verticle, DeploymentOptions options) {
+    return singleton(name, verticle == null ? null : token -> verticle.get(), options);
+  }
+
+  /**
+   * Runs a verticle on one of the nodes that call this method with the same name. The verticle is deployed while its
+   * node holds the singleton's lock. A paused node's verticle can overlap with its successor, so guard its writes by
+   * {@link Fences}.
+   *
+   * <p>The candidacy ends when its id is {@linkplain Vertx#undeploy undeployed}, and with the calling verticle, this
+   * shared data or its Vert.x. The verticle then stops, and another node takes over at once. Otherwise, also after
+   * {@link Borough#stop()} alone, another node takes over when the lease has ended.
+   *
+   * <p>A deployment that fails gives the lock back, goes to the {@linkplain Vertx#exceptionHandler() exception handler}
+   * of Vert.x, and is tried again after pauses that grow from 1 to 30 seconds.
+   *
+   * @param name any text; a lock of the same name is another one
+   * @param verticle makes a new verticle at each call, from the {@linkplain FencedLock#token() token}; must not block
+   * @param options of the verticle's deployments; copied
+   * @return the deployment id of this node's candidacy, without waiting for the lock. Fails with {@code
+   *     INVALID_ARGUMENT}, and with {@code STOPPED} after {@link #close()}
+   */
+  Future<String> singleton(String name, LongFunction<? extends Deployable> verticle, DeploymentOptions options);
 
   /**
    * Undeploys the singletons, releases the locks and stops the timers. Maps and counters keep their contents.

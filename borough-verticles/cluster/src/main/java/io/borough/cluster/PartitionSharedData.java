@@ -2,20 +2,30 @@ package io.borough.cluster;
 
 import io.borough.Borough;
 import io.borough.cluster.impl.PartitionNames;
+import io.borough.cluster.impl.lock.Locks;
+import io.borough.cluster.impl.lock.Singletons;
 import io.borough.error.ErrorCode;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
+import java.time.Duration;
+import java.util.function.LongFunction;
 
 /** Connects the methods of shared data with the parts that implement them. */
 final class PartitionSharedData implements BoroughSharedData {
+  private static final long DEFAULT_LOCK_TIMEOUT_MS = 10_000; // as in Vert.x
+
   private final Vertx vertx;
   private final Borough borough;
   private final SharedDataOptions options;
   private final PartitionNames names;
+  private final Locks locks;
+  private final Singletons singletons;
 
   PartitionSharedData(Vertx vertx, Borough borough, SharedDataOptions options) {
     if (vertx == null || borough == null || options == null) {
@@ -25,6 +35,8 @@ final class PartitionSharedData implements BoroughSharedData {
     this.borough = borough;
     this.options = new SharedDataOptions(options);
     this.names = new PartitionNames(options.getNamespace());
+    this.locks = new Locks(vertx, borough, names, options.getLease());
+    this.singletons = new Singletons(vertx, locks);
   }
 
   @Override
@@ -69,16 +81,27 @@ final class PartitionSharedData implements BoroughSharedData {
 
   @Override
   public Future<Lock> getLock(String name) {
-    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("locks"));
+    return getLockWithTimeout(name, DEFAULT_LOCK_TIMEOUT_MS);
   }
 
   @Override
   public Future<Lock> getLockWithTimeout(String name, long timeout) {
-    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("locks"));
+    return fencedLock(name, Duration.ofMillis(timeout)).map(lock -> lock);
+  }
+
+  @Override
+  public Future<FencedLock> fencedLock(String name, Duration wait) {
+    return locks.acquire(name, wait);
+  }
+
+  @Override
+  public Future<String> singleton(String name, LongFunction<? extends Deployable> verticle,
+      DeploymentOptions deployment) {
+    return singletons.add(name, verticle, deployment);
   }
 
   @Override
   public Future<Void> close() {
-    return Future.succeededFuture();
+    return singletons.close().compose(undeployed -> locks.close());
   }
 }

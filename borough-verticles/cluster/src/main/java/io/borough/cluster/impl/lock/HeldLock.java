@@ -1,0 +1,143 @@
+package io.borough.cluster.impl.lock;
+
+import io.borough.cluster.FencedLock;
+import io.borough.error.ErrorCode;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+/**
+ * A lock from its acquisition until it is released or lost: renews it, and watches the end of its lease.
+ *
+ * <p>The shard counts the lease from when it logs a write, and ends it at most one percent early, whatever elections
+ * and clocks do. The holder counts nine tenths of it from when it <em>sent</em> that write, and so gives up first.
+ * Thread: the {@link LockLoop}, except for the methods of the interface.
+ */
+final class HeldLock implements FencedLock {
+  private static final long RETRY_MS = 100;
+
+  private final LockLoop loop;
+  private final LockQueue queue;
+  private final Claim claim;
+  private final long token;
+  private final long leaseMs;
+  private final Promise<Void> lost = Promise.promise();
+  private long validUntilMs; // guarded by this
+  private boolean over; // guarded by this; once true, it stays
+  private long renewal = -1;
+  private long expiry = -1;
+  private boolean ended;
+  private Future<Void> removed;
+
+  HeldLock(LockLoop loop, LockQueue queue, Claim claim, long token, long leaseMs) {
+    this.loop = loop;
+    this.queue = queue;
+    this.claim = claim;
+    this.token = token;
+    this.leaseMs = leaseMs;
+  }
+
+  /** Returns for how long a holder relies on a write, counted from its sending. */
+  static long validMs(long leaseMs) {
+    return leaseMs * 9 / 10;
+  }
+
+  /** Begins a lease, for a write that was sent at the given time and has succeeded. */
+  void extend(long sentMs) {
+    synchronized (this) {
+      validUntilMs = sentMs + validMs(leaseMs);
+    }
+    long passedMs = LockLoop.nowMs() - sentMs;
+    loop.cancel(expiry);
+    expiry = loop.after(validMs(leaseMs) - passedMs, this::lose);
+    renewal = loop.after(validMs(leaseMs) / 3 - passedMs, this::renew);
+  }
+
+  private void renew() {
+    if (!isHeld()) {
+      return;
+    }
+    long sentMs = LockLoop.nowMs();
+    claim.write().onComplete(written -> {
+      if (!isHeld()) {
+        return; // released, or the expiry's timer is due
+      }
+      if (written.succeeded()) {
+        extend(sentMs);
+      } else if (Claim.has(written.cause(), ErrorCode.REVISION_MISMATCH)) {
+        // A renewal with an unknown outcome may have changed the revision.
+        claim.find().otherwise(true).onSuccess(own -> {
+          if (own) {
+            renewal = loop.after(RETRY_MS, this::renew);
+          } else {
+            lose();
+          }
+        });
+      } else {
+        renewal = loop.after(RETRY_MS, this::renew);
+      }
+    });
+  }
+
+  /** Tells the holder to stop. The entry stays for the rest of its lease, which is the holder's time to do so. */
+  void lose() {
+    if (end()) {
+      lost.complete();
+      queue.vacate(Future.succeededFuture());
+    }
+  }
+
+  /** Stops the renewals, and deletes the entry. */
+  Future<Void> giveBack() {
+    if (removed == null) {
+      removed = claim.remove();
+      if (end()) {
+        queue.vacate(removed);
+      }
+    }
+    return removed;
+  }
+
+  /** Tells the holder to stop, and deletes the entry at once. */
+  void revoke() {
+    disown();
+    lost.complete();
+    giveBack();
+  }
+
+  private boolean end() {
+    if (ended) {
+      return false;
+    }
+    ended = true;
+    disown();
+    loop.cancel(renewal);
+    loop.cancel(expiry);
+    return true;
+  }
+
+  private synchronized void disown() {
+    over = true;
+  }
+
+  @Override
+  public long token() {
+    return token;
+  }
+
+  @Override
+  public synchronized boolean isHeld() {
+    over |= LockLoop.nowMs() >= validUntilMs;
+    return !over;
+  }
+
+  @Override
+  public Future<Void> lost() {
+    return LockLoop.onCaller(lost.future());
+  }
+
+  @Override
+  public Future<Void> unlock() {
+    disown();
+    return loop.call(this::giveBack);
+  }
+}

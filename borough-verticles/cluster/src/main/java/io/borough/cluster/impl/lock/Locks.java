@@ -1,0 +1,78 @@
+package io.borough.cluster.impl.lock;
+
+import io.borough.Borough;
+import io.borough.cluster.FencedLock;
+import io.borough.cluster.impl.PartitionNames;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.Json;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The locks of one shared data. A lock is an expiring entry in a partition of its own ({@link Claim}), and its token is
+ * the revision of the write that took it. Each lock that is held or awaited here has a {@link LockQueue}.
+ *
+ * <p>Thread: any; the fields belong to the {@link LockLoop}.
+ */
+public final class Locks {
+  /** A wait of a hundred years or more has no end. */
+  static final long FOR_EVER_MS = Duration.ofDays(36_500).toMillis();
+
+  private final LockLoop loop;
+  private final Borough borough;
+  private final PartitionNames names;
+  private final Duration lease;
+  private final Map<String, LockQueue> queues = new HashMap<>(); // by partition
+  private boolean closed;
+
+  /** Creates the locks of a namespace; does no I/O. */
+  public Locks(Vertx vertx, Borough borough, PartitionNames names, Duration lease) {
+    this.loop = new LockLoop(vertx);
+    this.borough = borough;
+    this.names = names;
+    this.lease = lease;
+  }
+
+  /** Does what {@link io.borough.cluster.BoroughSharedData#fencedLock} says. */
+  public Future<FencedLock> acquire(String name, Duration wait) {
+    if (wait == null || wait.isNegative()) {
+      return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure(
+          "the wait for the lock " + Json.encode(name) + " is " + wait + ", not 0 or more"));
+    }
+    boolean endless = wait.compareTo(Duration.ofMillis(FOR_EVER_MS)) >= 0;
+    return acquire("lock", name, endless ? FOR_EVER_MS : wait.plusNanos(999_999).toMillis(), null);
+  }
+
+  /** Waits for the lock of a kind and a name, as {@link LockQueue#add} does. */
+  Future<FencedLock> acquire(String kind, String name, long waitMs, Future<Void> withdrawn) {
+    return loop.call(() -> closed ? Future.failedFuture(stopped()) : queueOf(kind, name).add(waitMs, withdrawn));
+  }
+
+  private LockQueue queueOf(String kind, String name) {
+    return queues.computeIfAbsent(names.of(kind, name), partition -> {
+      LockQueue queue =
+          new LockQueue(loop, borough.partition(partition), "the " + kind + " " + Json.encode(name), lease);
+      queue.drained().onComplete(drained -> queues.remove(partition));
+      return queue;
+    });
+  }
+
+  /** Fails the waiters and releases the locks. Never fails: a lock that cannot be released ends with its lease. */
+  public Future<Void> close() {
+    return loop.call(() -> {
+      closed = true;
+      List<LockQueue> open = List.copyOf(queues.values());
+      open.forEach(queue -> queue.close(stopped()));
+      return Future.join(open.stream().map(LockQueue::drained).toList()).<Void>mapEmpty();
+    }).otherwiseEmpty();
+  }
+
+  static BoroughException stopped() {
+    return ErrorCode.STOPPED.failure("the shared data is closed");
+  }
+}
