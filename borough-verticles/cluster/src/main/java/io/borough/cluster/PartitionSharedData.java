@@ -2,6 +2,8 @@ package io.borough.cluster;
 
 import io.borough.Borough;
 import io.borough.cluster.impl.PartitionNames;
+import io.borough.cluster.impl.data.SharedValues;
+import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.lock.Locks;
 import io.borough.cluster.impl.lock.Singletons;
 import io.borough.error.ErrorCode;
@@ -24,6 +26,7 @@ final class PartitionSharedData implements BoroughSharedData {
   private final Borough borough;
   private final SharedDataOptions options;
   private final PartitionNames names;
+  private final SharedValues values;
   private final Locks locks;
   private final Singletons singletons;
 
@@ -35,13 +38,15 @@ final class PartitionSharedData implements BoroughSharedData {
     this.borough = borough;
     this.options = new SharedDataOptions(options);
     this.names = new PartitionNames(options.getNamespace());
+    this.values = new SharedValues(vertx, borough, names,
+        new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages()));
     this.locks = new Locks(vertx, borough, names, options.getLease());
     this.singletons = new Singletons(vertx, locks);
   }
 
   @Override
   public <K, V> Future<AsyncMap<K, V>> getAsyncMap(String name) {
-    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("maps"));
+    return values.map(name);
   }
 
   @Override
@@ -51,7 +56,7 @@ final class PartitionSharedData implements BoroughSharedData {
 
   @Override
   public Future<Counter> getCounter(String name) {
-    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("counters"));
+    return values.counter(name);
   }
 
   @Override

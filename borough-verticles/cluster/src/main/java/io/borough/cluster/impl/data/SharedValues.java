@@ -1,0 +1,98 @@
+package io.borough.cluster.impl.data;
+
+import io.borough.Borough;
+import io.borough.Partition;
+import io.borough.cluster.impl.PartitionNames;
+import io.borough.cluster.impl.value.AllowedClasses;
+import io.borough.cluster.impl.value.EntryFormat;
+import io.borough.error.ErrorCode;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * The maps and counters of a namespace. It uses Vert.x's internal classes for a promise of the caller's context, and
+ * for a context that no verticle owns: the changes of one verticle must not end with another. Thread: any.
+ */
+public final class SharedValues {
+  private final Vertx vertx;
+  private final Borough borough;
+  private final PartitionNames names;
+  private final EntryFormat format;
+  private final Context context;
+  private final Map<String, CounterWriter> writers = new HashMap<>(); // of the busy counters; belongs to the context
+  private volatile boolean closed;
+
+  /** Does no I/O. */
+  public SharedValues(Vertx vertx, Borough borough, PartitionNames names, AllowedClasses allowed) {
+    this.vertx = vertx;
+    this.borough = borough;
+    this.names = names;
+    this.format = new EntryFormat(allowed);
+    this.context = ((VertxInternal) vertx).createEventLoopContext();
+  }
+
+  /** Returns the map of a name. */
+  public <K, V> Future<AsyncMap<K, V>> map(String name) {
+    return call(() ->
+        Future.succeededFuture(new PartitionMap<>(this, borough.partition(names.of("map", name)), format)));
+  }
+
+  /** Returns the counter of a name. */
+  public Future<Counter> counter(String name) {
+    return call(() -> Future.succeededFuture(new PartitionCounter(this, borough.partition(names.of("counter", name)))));
+  }
+
+  /** Refuses further calls, and completes when each change of a counter has been written or has failed. */
+  public Future<Void> close() {
+    if (closed) {
+      return Future.succeededFuture();
+    }
+    closed = true;
+    Promise<Void> ended = callersPromise();
+    context.runOnContext(ignored -> Future.join(writers.values().stream().map(CounterWriter::stop).toList())
+        .onComplete(all -> ended.complete()));
+    return ended.future();
+  }
+
+  /** Runs a call of the API: its result, also what it throws, completes a future of the caller's context. */
+  <T> Future<T> call(Supplier<Future<T>> work) {
+    Promise<T> result = callersPromise();
+    try {
+      (closed ? SharedValues.<T>refuseAsClosed() : work.get()).onComplete(result);
+    } catch (RuntimeException e) {
+      result.tryFail(e);
+    }
+    return result.future();
+  }
+
+  /** Applies a function to a counter atomically, and returns the value before. */
+  Future<Long> change(Partition counter, LongUnaryOperator function) {
+    return call(() -> Future.future(before -> context.runOnContext(ignored -> {
+      if (closed) {
+        before.handle(refuseAsClosed());
+      } else {
+        writers.computeIfAbsent(counter.name(), name -> new CounterWriter(vertx, counter, () -> writers.remove(name)))
+            .add(function, before);
+      }
+    })));
+  }
+
+  static <T> Future<T> refuseAsClosed() {
+    return Future.failedFuture(ErrorCode.STOPPED.failure("the shared data is closed"));
+  }
+
+  private <T> Promise<T> callersPromise() {
+    Context current = Vertx.currentContext(); // also one of another Vert.x
+    return ((ContextInternal) (current != null ? current : vertx.getOrCreateContext())).promise();
+  }
+}
