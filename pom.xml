@@ -107,6 +107,7 @@
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <archunit.version>1.5.1</archunit.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <s3proxy.version>3.3.0</s3proxy.version>
@@ -333,6 +334,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

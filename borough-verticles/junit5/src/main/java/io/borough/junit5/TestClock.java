@@ -47,8 +47,8 @@ public final class TestClock {
   }
 
   /**
-   * Skips time in several jumps, each as {@link #advance(Duration)} does. A periodic timer runs once in a jump, and a
-   * timer that a jump's work sets counts from the end of that jump.
+   * Skips time in several jumps, each as {@link #advance(Duration)} does. A timer that repeats, periodic or by cron,
+   * runs once in a jump, and a timer that a jump's work sets counts from the end of that jump.
    *
    * @param duration the sum of the jumps
    * @param step the longest jump; 1 ms or more

@@ -3,6 +3,7 @@ package io.borough.verticles.storage;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
+import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.ExportItem;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -33,6 +34,7 @@ final class ExportCursor extends SnapshotCursor {
   private final Deque<KeySpace> spaces = new ArrayDeque<>(KeySpace.where(space -> space.is(Trait.EXPORTED))); // unread
   private final int pageEntries;
   private final int pageBytes;
+  private final boolean readsCron;
   private boolean summarized;
   private byte[] from; // the next stored key, in the first of the unread spaces
 
@@ -42,6 +44,7 @@ final class ExportCursor extends SnapshotCursor {
     super(database, request.partition(), owner, onFailure);
     this.pageEntries = Math.max(1, request.pageEntries());
     this.pageBytes = pageBytes;
+    this.readsCron = request.readsCron();
     this.from = prefix();
   }
 
@@ -116,6 +119,10 @@ final class ExportCursor extends SnapshotCursor {
         case TIMER -> ExportItem.TIMER;
         default -> throw new IllegalStateException("an export has no item for the space " + space);
       };
+      if (kind == ExportItem.TIMER && !readsCron && StoredTimer.of(value).cron() != null) {
+        throw ErrorCode.UNSUPPORTED.failure("the partition has a timer by a cron expression, which this client's "
+            + "version cannot export");
+      }
       return kind.item(KeyLayout.userKey(key), value, atMs);
     }
 

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Cron;
 import io.borough.error.ErrorCode;
 import io.borough.options.Consistency;
 import io.borough.testing.UnitTest;
@@ -86,6 +87,9 @@ class EntriesHttpTest {
         + "\"stuck\":true}]");
     assertThat(gateway.ask("GET", "/partitions/p/timers?after=a&limit=1").text()).startsWith("[{\"id\":\"b\"");
     assertThat(gateway.ask("GET", "/partitions/p/timers?limit=1001").status()).isEqualTo(400);
+    gateway.node().partition("p", 1).setCron("c", Cron.parse("0 10 * * *", "Asia/Tokyo"), null);
+    assertThat(gateway.ask("GET", "/partitions/p/timers?after=b").text()).isEqualTo(
+        "[{\"id\":\"c\",\"due\":\"1970-01-01T01:00:00Z\",\"cron\":\"0 10 * * *\",\"zone\":\"Asia/Tokyo\"}]");
   }
 
   @Test

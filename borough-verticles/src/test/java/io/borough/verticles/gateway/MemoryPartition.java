@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway;
 
 import io.borough.BlobStream;
+import io.borough.Cron;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.EntryStream;
@@ -249,6 +250,13 @@ final class MemoryPartition implements Partition {
   public Future<Long> setPeriodic(String id, Duration every, Payload payload) {
     Instant due = Instant.EPOCH.plus(every);
     node.timers.put(id, new Timer(id, due, every, payload, 12, "no luck", due.plusSeconds(600)));
+    return Future.succeededFuture(1L);
+  }
+
+  @Override
+  public Future<Long> setCron(String id, Cron cron, Payload payload) {
+    Instant due = cron.next(Instant.EPOCH);
+    node.timers.put(id, new Timer(id, due, null, payload, 0, null, due, cron));
     return Future.succeededFuture(1L);
   }
 

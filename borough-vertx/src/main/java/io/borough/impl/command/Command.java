@@ -18,8 +18,8 @@ import java.util.List;
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
  * store the reply of a turn, 11 drop the partition, 12 put a lease, 24 put until a time, 25 store a
- * reply in a session, 26 erase the partition, 27 purge it. Kinds 8, 9 and 13 to 17 are those of {@link OutboxChange},
- * and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
+ * reply in a session, 26 erase the partition, 27 purge it, 28 set a timer by cron. Kinds 8, 9 and 13 to 17 are those
+ * of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
  *
  * @param partition the name
  * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
@@ -50,6 +50,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   static final int SESSION_REPLY = 25;
   static final int ERASE = 26;
   static final int PURGE = 27;
+  static final int SET_CRON = 28;
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -161,7 +162,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
         wire.int64(stored.firstOpen());
       }
     } else if (mutation instanceof Mutation.SetTimer set) {
-      wire.int8(SET_TIMER).bytes(set.id()).bytes(set.timer()).int64(set.atMs());
+      wire.int8(set.byCron() ? SET_CRON : SET_TIMER).bytes(set.id()).bytes(set.timer()).int64(set.atMs());
     } else if (mutation instanceof Mutation.RemoveTimer remove) {
       wire.int8(REMOVE_TIMER).bytes(remove.id()).int64(remove.atMs());
     } else if (mutation instanceof Mutation.Drop) {
@@ -302,8 +303,14 @@ public record Command(String partition, long term, List<Condition> conditions, L
      * @param timer what the timer is for, encoded
      * @param atMs when it is due, by the time that {@link LogEntry#timersMs} returns; when negative, so many
      *     milliseconds after the entry that applies the write
+     * @param byCron whether a caller sets a timer by cron: then one with the same id and schedule only takes the
+     *     payload, and keeps its time and its failures
      */
-    record SetTimer(Buffer id, Buffer timer, long atMs) implements Mutation {}
+    record SetTimer(Buffer id, Buffer timer, long atMs, boolean byCron) implements Mutation {
+      public SetTimer(Buffer id, Buffer timer, long atMs) {
+        this(id, timer, atMs, false);
+      }
+    }
 
     /**
      * Removes a timer; absent is no error.

@@ -32,6 +32,7 @@ public final class CommandView {
   private boolean malformed;
   private boolean setsMark;
   private boolean changesEntries;
+  private boolean setsCron;
   private boolean erases;
   private boolean purges;
   private GeneratedId answered;
@@ -230,11 +231,12 @@ public final class CommandView {
       }
       case Command.STORE_REPLY -> checkExpiring(wire, FeatureLevel.TURNS);
       case Command.SESSION_REPLY -> checkSessionReply(wire);
-      case Command.SET_TIMER -> {
+      case Command.SET_TIMER, Command.SET_CRON -> {
         wire.skip(wire.int32());
         wire.skip(wire.int32());
         wire.int64();
-        level = Math.max(level, FeatureLevel.TIMERS);
+        setsCron |= kind == Command.SET_CRON;
+        level = Math.max(level, setsCron ? FeatureLevel.MESSAGE_SALTS : FeatureLevel.TIMERS);
       }
       case Command.REMOVE_TIMER -> {
         wire.skip(wire.int32());
@@ -342,6 +344,11 @@ public final class CommandView {
     return level;
   }
 
+  /** Returns whether the command sets a timer {@link Mutation.SetTimer#byCron by cron}. */
+  public boolean setsCron() {
+    return setsCron;
+  }
+
   /** See {@link Command#term()}. */
   public long term() {
     return term;
@@ -427,6 +434,8 @@ public final class CommandView {
           visitor.storeSessionReply(key, keyLength, other, otherLength, wire.int64(), wire.int64());
         } else if (kind == Command.SET_TIMER) {
           visitor.setTimer(key, keyLength, other, otherLength, wire.int64());
+        } else if (kind == Command.SET_CRON) {
+          visitor.setCron(key, keyLength, other, otherLength, wire.int64());
         } else {
           visitor.clear(key, keyLength, other, otherLength);
         }
@@ -471,6 +480,11 @@ public final class CommandView {
     /** See {@link Mutation.SetTimer}. By default refuses a command that has one. */
     default void setTimer(int id, int idLength, int timer, int timerLength, long atMs) throws E {
       throw new UnsupportedOperationException("a command that sets a timer");
+    }
+
+    /** See {@link Mutation.SetTimer#byCron}. By default visits it as any timer. */
+    default void setCron(int id, int idLength, int timer, int timerLength, long atMs) throws E {
+      setTimer(id, idLength, timer, timerLength, atMs);
     }
 
     /** See {@link Mutation.RemoveTimer}. By default refuses a command that has one. */

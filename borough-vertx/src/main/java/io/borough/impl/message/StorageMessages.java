@@ -244,8 +244,10 @@ public sealed interface StorageMessages extends RecordMessage {
    * pages are {@link ExportItem}s.
    *
    * @param pageEntries most items of a page
+   * @param readsCron false from a client that would export a timer by cron as one that runs once
    */
-  record ExportOpen(ShardId shard, String partition, int pageEntries) implements StorageMessages, ShardRead {}
+  record ExportOpen(ShardId shard, String partition, int pageEntries, @Added boolean readsCron)
+      implements StorageMessages, ShardRead {}
 
   /** Closes a scan that its client no longer reads. */
   record ScanClose(long scanId) implements StorageMessages {}

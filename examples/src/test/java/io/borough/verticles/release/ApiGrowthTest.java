@@ -16,7 +16,7 @@ class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
   private static final List<String> INTENDED = List.of(
       "ActorCalls$DeclaredState", "ActorCalls$ServedMethod", // hidden; ActorCalls reads them from the API's package
-      "AddedParameter", "MethodName", "Migration",
+      "AddedParameter", "Cron", "MethodName", "Migration",
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
       "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
       "info.ShardInfo$Arc", "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions");

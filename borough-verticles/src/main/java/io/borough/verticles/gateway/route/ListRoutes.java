@@ -96,6 +96,8 @@ public final class ListRoutes {
     JsonObject shown = new JsonObject().put("id", timer.id()).put("due", timer.due().toString());
     if (timer.every() != null) {
       shown.put("everyMs", timer.every().toMillis());
+    } else if (timer.cron() != null) {
+      shown.put("cron", timer.cron().expression()).put("zone", timer.cron().zone().getId());
     }
     return timer.failures() == 0 ? shown : shown.put("next", timer.next().toString()).put("failures", timer.failures())
         .put("lastFailure", timer.lastFailure()).put("stuck", timer.isStuck());

@@ -153,6 +153,9 @@ public final class CommandBatcher {
   }
 
   private int sizeOf(CommandView checked, WriteId id, int length) {
+    if (checked.setsCron()) {
+      Feature.SCHEDULES.require(features.level()); // so that the failure names it
+    }
     Feature.requireForWrite(checked.level(), features.level());
     if (checked.level() > allowedLevel) {
       if (!clockAllows.test(checked.level())) {

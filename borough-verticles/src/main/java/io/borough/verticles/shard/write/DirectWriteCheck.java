@@ -49,10 +49,22 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.
 
   @Override
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
-    if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || timerLength > maxTimerBytes
-        || !StoredTimer.isNew(Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength))) {
+    checkedTimer(idLength, timer, timerLength, atMs, false);
+  }
+
+  @Override
+  public void setCron(int id, int idLength, int timer, int timerLength, long atMs) {
+    checkedTimer(idLength, timer, timerLength, atMs, true).cron().parse(); // the caller may know other zones
+  }
+
+  private StoredTimer checkedTimer(int idLength, int timer, int timerLength, long atMs, boolean byCron) {
+    Buffer encoded = Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength);
+    StoredTimer set = timerLength <= maxTimerBytes && StoredTimer.isNew(encoded) ? StoredTimer.of(encoded) : null;
+    if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || set == null
+        || byCron != (set.cron() != null)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write sets a timer that is malformed or too large");
     }
+    return set;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.apply;
 
+import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
@@ -61,6 +62,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
   private OutboxApplier outboxes; // null when no command of the entry concerns messages
   private TaskApplier tasks; // null when no command of the entry concerns tasks
+  private ChangedTimers changedTimers; // null when no command of the entry sets a timer by cron
   private FeedRecord.Builder recorded; // null when the node keeps no history
   private final RawWriteBatch batch;
   private long revision;
@@ -114,6 +116,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
+      }
+      if (command.setsCron() && stage.changedTimers == null) {
+        stage.changedTimers = new ChangedTimers();
       }
     }
     return stage;
@@ -371,9 +376,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   @Override
   public void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) {
     long expiresMs = timeMs + Math.min(keepMs, MAX_TTL_MS);
-    byte[] stored = KeyLayout.reply(prefix, id(requestId, requestIdLength));
+    byte[] stored = KeyLayout.reply(prefix, part(requestId, requestIdLength));
     replies.add(batch, stored, expiresMs);
-    put(stored, expiresMs, reply, replyLength);
+    put(stored, expiresMs, current.bytes(), reply, replyLength);
     if (storedReplies != null) {
       storedReplies.add(ByteBuffer.wrap(stored));
     }
@@ -392,37 +397,57 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   @Override
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) throws RocksDBException {
     long dueMs = atMs < 0 ? timersMs - Math.max(atMs, -MAX_TTL_MS) : atMs;
-    byte[] stored = KeyLayout.timer(prefix, id(id, idLength));
+    byte[] stored = KeyLayout.timer(prefix, part(id, idLength));
     timers.removePointer(db, batch, stored);
     timers.add(batch, stored, dueMs);
-    put(stored, dueMs, timer, timerLength);
+    put(stored, dueMs, current.bytes(), timer, timerLength);
     watched.replace(stored, revision);
+    if (changedTimers != null) {
+      changedTimers.set(stored, part(timer, timerLength), dueMs);
+    }
+  }
+
+  @Override
+  public void setCron(int id, int idLength, int timer, int timerLength, long atMs) throws RocksDBException {
+    byte[] stored = KeyLayout.timer(prefix, part(id, idLength));
+    ChangedTimers.Found former = changedTimers.find(db, stored);
+    Buffer continued = former == null ? null : StoredTimer.continued(former.timer(), part(timer, timerLength));
+    if (continued == null) {
+      setTimer(id, idLength, timer, timerLength, atMs);
+    } else { // its pointer stays
+      put(stored, former.atMs(), continued.getBytes(), 0, continued.length());
+      watched.replace(stored, revision);
+      changedTimers.set(stored, continued, former.atMs());
+    }
   }
 
   @Override
   public void removeTimer(int id, int idLength, long atMs) throws RocksDBException {
-    byte[] stored = KeyLayout.timer(prefix, id(id, idLength));
+    byte[] stored = KeyLayout.timer(prefix, part(id, idLength));
     if (atMs == 0) {
       timers.removePointer(db, batch, stored);
       batch.delete(stored);
       watched.replace(stored, Condition.ABSENT);
-    } else {
-      timers.remove(db, batch, stored, atMs);
+    } else if (!timers.remove(db, batch, stored, atMs)) {
+      return;
+    }
+    if (changedTimers != null) {
+      changedTimers.removed(stored);
     }
   }
 
-  private Buffer id(int from, int length) {
+  private Buffer part(int from, int length) {
     return Buffer.buffer(Arrays.copyOfRange(current.bytes(), from, from + length));
   }
 
   /** Adds a put of a record with a time to the batch. */
-  private void put(byte[] stored, long expiresMs, int value, int valueLength) {
+  private void put(byte[] stored, long expiresMs, byte[] from, int value, int valueLength) {
     batch.beginPut();
     int at = batch.keyOrValue(stored.length);
     System.arraycopy(stored, 0, batch.array(), at, stored.length);
     at = batch.keyOrValue(KeyLayout.EXPIRING_HEADER_BYTES + valueLength);
     KeyLayout.valueHeader(revision, expiresMs, batch.array(), at);
-    System.arraycopy(current.bytes(), value, batch.array(), at + KeyLayout.EXPIRING_HEADER_BYTES, valueLength);
+    System.arraycopy(from, value, batch.array(), at + KeyLayout.EXPIRING_HEADER_BYTES, valueLength);
   }
 
   @Override
@@ -462,6 +487,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
       batch.deleteRange(first, end);
       watched.subMap(first, end).replaceAll((key, now) -> Condition.ABSENT);
       noteCleared(first, end);
+      if (changedTimers != null) {
+        changedTimers.dropped(first, end);
+      }
     }
   }
 

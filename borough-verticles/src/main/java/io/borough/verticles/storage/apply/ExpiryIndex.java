@@ -212,12 +212,17 @@ public final class ExpiryIndex {
     firstRemoved |= expiresMs <= nextMs;
   }
 
-  /** Adds the removal of a pointer to a batch, and that of its entry unless that has another time meanwhile. */
-  void remove(RocksDB db, RawWriteBatch changes, byte[] key, long expiresMs) throws RocksDBException {
+  /**
+   * Adds the removal of a pointer to a batch, and that of its entry unless that has another time meanwhile. Returns
+   * whether it removes the entry.
+   */
+  boolean remove(RocksDB db, RawWriteBatch changes, byte[] key, long expiresMs) throws RocksDBException {
     removePointer(changes, key, expiresMs);
-    if (expiryOf(db, key) == expiresMs) {
+    boolean isCurrent = expiryOf(db, key) == expiresMs;
+    if (isCurrent) {
       changes.delete(key);
     }
+    return isCurrent;
   }
 
   /** Returns when a stored entry expires; 0 when it does not, or is absent. */

@@ -7,8 +7,10 @@ import io.borough.Borough;
 import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Cron;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
@@ -89,6 +91,7 @@ final class FeatureCalls {
       sweep(names);
     }
     erase();
+    schedule();
     previousNames = names;
     previousErrands = errands;
   }
@@ -180,6 +183,20 @@ final class FeatureCalls {
     } catch (RejectedException e) {
       assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
       assertThat(await(partition.get(key))).isEqualTo(key);
+    }
+  }
+
+  /** Sets a timer by cron, which a cluster below its level refuses. */
+  private void schedule() {
+    Partition partition = client.partition("counter/cron-" + round);
+    Cron cron = Cron.parse("0 0 29 2 *", "Europe/Berlin");
+    boolean available = Feature.SCHEDULES.isAvailable(await(client.ring()).featureLevel());
+    try {
+      await(partition.setCron("leap", cron, null));
+      assertThat(await(partition.timers(null, 9))).map(Timer::cron).containsExactly(cron);
+    } catch (RejectedException e) {
+      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
+      assertThat(await(partition.timers(null, 9))).isEmpty();
     }
   }
 

@@ -221,7 +221,7 @@ public final class PartitionCalls {
   public ScanPages exportPages(int pageEntries) {
     return pages(new ScanOptions(), false).openedBy(shard -> {
       Feature.EXPORTS.require(featureLevel()); // an earlier version does not know the message
-      return new ExportOpen(shard, name, pageEntries);
+      return new ExportOpen(shard, name, pageEntries, true);
     });
   }
 

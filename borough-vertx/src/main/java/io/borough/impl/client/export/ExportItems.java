@@ -30,7 +30,8 @@ public final class ExportItems {
     } else if (kind == ExportItem.TIMER) {
       timers++;
       StoredTimer timer = StoredTimer.of(item.value());
-      return new ExportLine.Timer(key.toString(), timer.dueMs(item.expiresMs()), timer.everyMs(), timer.payload());
+      return new ExportLine.Timer(key.toString(), timer.dueMs(item.expiresMs()), timer.everyMs(), timer.payload(),
+          timer.cron());
     }
     entries++;
     long expiresMs = item.expiresMs() == 0 ? 0 : item.expiresMs() + clockLagMs;

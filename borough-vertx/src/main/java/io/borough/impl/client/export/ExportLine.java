@@ -1,5 +1,6 @@
 package io.borough.impl.client.export;
 
+import io.borough.impl.client.request.StoredTimer.CronText;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.info.ExportInfo;
 import io.vertx.core.buffer.Buffer;
@@ -37,9 +38,10 @@ public sealed interface ExportLine {
   /**
    * A timer.
    *
-   * @param everyMs 0 when it runs once
+   * @param everyMs 0 when it runs once or by cron
+   * @param cron null for other timers
    */
-  record Timer(String id, long dueMs, long everyMs, PayloadParts payload) implements ExportLine {}
+  record Timer(String id, long dueMs, long everyMs, PayloadParts payload, CronText cron) implements ExportLine {}
 
   /**
    * The last line.

@@ -1,5 +1,6 @@
 package io.borough.impl.client.export;
 
+import io.borough.Cron;
 import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
@@ -8,6 +9,7 @@ import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.StoredTimer.CronText;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.info.ExportInfo;
@@ -159,7 +161,9 @@ public final class ExportReader {
     }
     follow("id", Buffer.buffer(id));
     long everyMs = fields.has("everyMs") ? StoredTimer.every(Duration.ofMillis(fields.number("everyMs"))) : 0;
-    return new ExportLine.Timer(id, fields.time("due"), everyMs, payload(fields));
+    CronText cron = fields.has("cron") ? CronText.of(Cron.parse(fields.text("cron"), fields.text("zone"))) : null;
+    require(cron == null || everyMs == 0, "it has both \"cron\" and \"everyMs\"");
+    return new ExportLine.Timer(id, fields.time("due"), everyMs, payload(fields), cron);
   }
 
   private static PayloadParts payload(LineFields fields) {

@@ -59,6 +59,10 @@ public final class ExportWriter {
     if (timer.everyMs() != 0) {
       number(out, "everyMs", timer.everyMs());
     }
+    if (timer.cron() != null) {
+      text(out, "cron", timer.cron().expression());
+      text(out, "zone", timer.cron().zone());
+    }
     if (payload.kind() != BodyCodec.KIND_NULL) {
       text(out, "kind", ExportLine.BODY_KINDS.get(payload.kind()));
       if (payload.kind() == BodyCodec.KIND_TYPED) {

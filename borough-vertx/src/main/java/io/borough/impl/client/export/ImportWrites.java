@@ -100,7 +100,8 @@ final class ImportWrites {
       openLeases.push(lease);
     } else if (line instanceof ExportLine.Timer timer) {
       Mutation.SetTimer set = new Mutation.SetTimer(Buffer.buffer(timer.id()),
-          new StoredTimer(0, timer.everyMs(), 0, null, timer.payload()).toBuffer(), timer.dueMs());
+          new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron()).toBuffer(), timer.dueMs(),
+          timer.cron() != null);
       Waiting next = new Waiting(set, set.id().length() + set.timer().length(), number);
       if (timer.id().equals(ImportMark.ID)) {
         timerWithMarksId = next;

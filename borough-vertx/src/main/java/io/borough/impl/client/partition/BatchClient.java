@@ -110,7 +110,7 @@ public final class BatchClient implements WriteBatch {
     if (bad == null) {
       try {
         Buffer timer = StoredTimer.of(payload, 0).by(CronText.of(cron)).toBuffer();
-        add(new Mutation.SetTimer(Buffer.buffer(id), timer, StoredTimer.at(cron.next(now))),
+        add(new Mutation.SetTimer(Buffer.buffer(id), timer, StoredTimer.at(cron.next(now)), true),
             id.length() + timer.length());
       } catch (BoroughException e) {
         refuse(e);

@@ -114,9 +114,19 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, schedule);
   }
 
-  /** Returns this timer with another payload. */
-  public StoredTimer with(PayloadParts other) {
-    return new StoredTimer(dueMs, everyMs, failures, lastFailure, other, cron);
+  /**
+   * Returns a stored timer with the payload of one that is set, or null unless both have the same schedule. Replicas
+   * decide by it, so it compares texts and needs no time zones.
+   */
+  public static Buffer continued(Buffer stored, Buffer set) {
+    try {
+      StoredTimer former = of(stored);
+      StoredTimer next = of(set);
+      return next.cron == null || !next.cron.equals(former.cron) ? null
+          : new StoredTimer(former.dueMs, 0, former.failures, former.lastFailure, next.payload, next.cron).toBuffer();
+    } catch (WireFormatException e) { // the store takes any bytes as a timer
+      return null;
+    }
   }
 
   public Buffer toBuffer() {

@@ -54,7 +54,7 @@ class ExportFormatTest {
 
   private static ExportLine timer(int kind, long everyMs, String type, String body, PayloadHeader... headers) {
     return new ExportLine.Timer(Integer.toString(kind), AT_MS, everyMs,
-        new PayloadParts(kind, type, Buffer.buffer(body), List.of(headers), List.of()));
+        new PayloadParts(kind, type, Buffer.buffer(body), List.of(headers), List.of()), null);
   }
 
   private static List<ExportLine> read(byte[] bytes, int partBytes) {
@@ -101,6 +101,19 @@ class ExportFormatTest {
       "2029-12-31T23:59:59.9991Z"})
   void aTimeIsReadAsOtherProgramsWriteIt(String time) {
     assertThat(read(VERSION_1.replace("2030-01-01T00:00:00Z", time))).isEqualTo(LINES);
+  }
+
+  @Test
+  void aTimerByCronHasItsExpressionAndItsZone() {
+    String line = "{'type':'timer','id':'t','due':'2030-01-01T00:00:00Z','cron':'0 9 * * MON','zone':'Asia/Tokyo'}\n"
+        .replace('\'', '"');
+    String text = HEADER + line + "{\"type\":\"end\",\"count\":1}\n";
+
+    assertThat(new String(ExportWriter.bytesOf(read(text).get(1)), UTF_8)).isEqualTo(line);
+    assertThatThrownBy(() -> read(text.replace("* * MON", "30 2 *"))).hasMessageContainingAll("line 2", "never");
+    assertThatThrownBy(() -> read(text.replace("Tokyo", "Atlantis"))).hasMessageContainingAll("line 2", "Atlantis");
+    assertThatThrownBy(() -> read(text.replace("zone", "class"))).hasMessageContaining("\"zone\" is missing");
+    assertThatThrownBy(() -> read(text.replace("\"cron", "\"everyMs\":100,\"cron"))).hasMessageContaining("both");
   }
 
   @Test

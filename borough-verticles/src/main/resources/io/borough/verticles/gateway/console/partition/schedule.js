@@ -21,7 +21,8 @@ export function timersPart(page) {
       ['Timer', timer => name(timer.id)],
       ['State', timer => stateOf(timer, 'set')],
       ['Due', timer => time(timer.due)],
-      ['Repeats', timer => (timer.everyMs ? `every ${duration(timer.everyMs)}` : 'no')],
+      ['Repeats', timer => (timer.cron ? `${timer.cron} (${timer.zone})`
+        : timer.everyMs ? `every ${duration(timer.everyMs)}` : 'no')],
     ],
   }));
 }

@@ -85,11 +85,12 @@ public final class ListCommands {
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       Pages timers =
           Pages.read(this, gateway, () -> partition().segment("timers".getBytes(US_ASCII)), "id", after, limit);
-      TextTable table = new TextTable("ID", "DUE", "EVERY MS", "FAILURES", "NEXT", "LAST FAILURE");
+      TextTable table = new TextTable("ID", "DUE", "EVERY MS", "FAILURES", "NEXT", "LAST FAILURE", "CRON");
       for (JsonObject timer : TextTable.objects(timers.items())) {
         table.row(timer.getValue("id"), timer.getValue("due"), timer.getValue("everyMs"),
             timer.getInteger("failures", 0) + (timer.getBoolean("stuck", false) ? " (stuck)" : ""),
-            timer.getValue("next"), timer.getValue("lastFailure"));
+            timer.getValue("next"), timer.getValue("lastFailure"),
+            timer.containsKey("cron") ? timer.getValue("cron") + " (" + timer.getValue("zone") + ")" : null);
       }
       print(timers.items(), table);
       if (timers.more()) {

@@ -86,6 +86,8 @@ public final class Event {
     text("id", timer.id()).time("due", timer.dueMs());
     if (timer.everyMs() != 0) {
       say("every").number("everyMs", timer.everyMs()).say("ms");
+    } else if (timer.cron() != null) {
+      say("by").text("cron", timer.cron().expression()).say("in").text("zone", timer.cron().zone());
     }
     return payload(timer.payload());
   }

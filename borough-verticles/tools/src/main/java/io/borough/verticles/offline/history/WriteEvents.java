@@ -95,7 +95,7 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
     StoredTimer stored = StoredTimer.of(bytes(timer, timerLength));
     Event event = new Event(Kind.SET_TIMER).timer(new ExportLine.Timer(bytes(id, idLength).toString(),
-        atMs < 0 ? write.timeMs() - atMs : atMs, stored.everyMs(), stored.payload()));
+        atMs < 0 ? write.timeMs() - atMs : atMs, stored.everyMs(), stored.payload(), stored.cron()));
     events.accept(stored.lastFailure() == null ? event : event.say("after:").text("failure", stored.lastFailure()));
   }
 

@@ -62,11 +62,11 @@ class ListCommandsTest {
     answering("""
         [{"id":"a b","due":"2026-01-01T00:00:00Z","everyMs":1000}]""", """
         [{"id":"c","due":"2026-01-01T00:00:00Z","next":"2026-01-01T00:10:00Z","failures":11,"lastFailure":"no luck",
-          "stuck":true}]""", "[]");
+          "stuck":true,"cron":"0 0 * * *","zone":"UTC"}]""", "[]");
     assertThat(Run.of("timers", "p", "--url", gateway.url()).out()).isEqualTo("""
-        ID   DUE                   EVERY MS  FAILURES    NEXT                  LAST FAILURE
-        a b  2026-01-01T00:00:00Z  1000      0           -                     -
-        c    2026-01-01T00:00:00Z  -         11 (stuck)  2026-01-01T00:10:00Z  no luck
+        ID   DUE                   EVERY MS  FAILURES    NEXT                  LAST FAILURE  CRON
+        a b  2026-01-01T00:00:00Z  1000      0           -                     -             -
+        c    2026-01-01T00:00:00Z  -         11 (stuck)  2026-01-01T00:10:00Z  no luck       0 0 * * * (UTC)
         """);
     assertThat(gateway.asked()).extracting(GatewayStub.Asked::line).isEqualTo(List.of(
         "GET /partitions/p/timers?limit=1000", "GET /partitions/p/timers?after=a%20b&limit=999",

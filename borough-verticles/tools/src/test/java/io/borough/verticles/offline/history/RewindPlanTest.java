@@ -33,7 +33,7 @@ class RewindPlanTest {
   }
 
   private static ExportLine timer(String id) {
-    return new ExportLine.Timer(id, 9_000, 0, StoredMessage.encode(Payload.of("x")));
+    return new ExportLine.Timer(id, 9_000, 0, StoredMessage.encode(Payload.of("x")), null);
   }
 
   private RewindPlan plan(String then, String now) throws IOException {
