@@ -1,0 +1,20 @@
+package io.borough.cluster.vertx;
+
+import io.borough.testing.NodeTest;
+import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.tests.ha.ComplexHATest;
+import org.junit.ClassRule;
+import org.junit.Rule;
+
+/** Vert.x's {@link ComplexHATest} on Borough. */
+@NodeTest
+public class VertxComplexHaTest extends ComplexHATest {
+  @ClassRule
+  @Rule
+  public static final Managers MANAGERS = new Managers();
+
+  @Override
+  protected ClusterManager getClusterManager() {
+    return MANAGERS.create();
+  }
+}
