@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <p>An outage of the partition lets the entries of living members lapse. So a member that could not renew its own
  * entry in time <em>doubts</em>: until it has been in touch for one lease, it believes no lapse of another member, and
- * clears no registrations. A new member doubts too, because it may have joined at the end of an outage.
+ * clears no registrations. In its first lease it clears none either: it may have joined at the end of an outage.
  *
  * <p>Thread: one context of the member's Vert.x.
  */
@@ -44,7 +44,8 @@ public final class Member {
   private final Routes routes;
   private long timer = -1;
   private int ticksSinceRenewal;
-  private int ticksOfDoubt = TICKS_PER_LEASE;
+  private int ticksOfDoubt;
+  private long ticks;
   private boolean sweeping;
 
   /** Creates a member that gives the sorted ids of all members to a handler whenever they may have changed. */
@@ -63,9 +64,11 @@ public final class Member {
 
   /** Completes when the member is stored, and knows those that have joined before. */
   public Future<Void> join() {
-    follower.open();
-    timer = vertx.setPeriodic(lease.toMillis() / TICKS_PER_LEASE, fired -> tick());
-    return own.renew().compose(stored -> follower.catchUp());
+    return own.renew().compose(stored -> {
+      follower.open();
+      timer = vertx.setPeriodic(lease.toMillis() / TICKS_PER_LEASE, fired -> tick());
+      return follower.catchUp();
+    });
   }
 
   /** Removes the member and its registrations. If that fails, they end with the lease. */
@@ -135,6 +138,7 @@ public final class Member {
   }
 
   private void tick() {
+    ticks++;
     ticksSinceRenewal++;
     ticksOfDoubt = ticksSinceRenewal >= OUT_OF_TOUCH_TICKS ? TICKS_PER_LEASE : Math.max(0, ticksOfDoubt - 1);
     if (ticksSinceRenewal >= RENEWAL_TICKS) {
@@ -143,7 +147,9 @@ public final class Member {
     follower.tick();
     if (follower.isWhole()) {
       settle();
-      sweep();
+      if (ticksOfDoubt == 0 && ticks >= TICKS_PER_LEASE) {
+        sweep();
+      }
     }
   }
 
@@ -159,7 +165,7 @@ public final class Member {
   /** Frees the space of one dead member's registrations. The first member does it, and a later tick does it again. */
   private void sweep() {
     List<String> orphans = directory.orphans();
-    if (sweeping || ticksOfDoubt > 0 || orphans.isEmpty() || !directory.members().get(0).equals(id)) {
+    if (sweeping || orphans.isEmpty() || !directory.members().get(0).equals(id)) {
       return;
     }
     sweeping = true;
