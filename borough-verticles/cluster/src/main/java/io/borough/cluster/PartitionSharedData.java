@@ -3,9 +3,9 @@ package io.borough.cluster;
 import io.borough.Borough;
 import io.borough.cluster.impl.PartitionNames;
 import io.borough.cluster.impl.data.SharedValues;
-import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.lock.Locks;
 import io.borough.cluster.impl.lock.Singletons;
+import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -107,6 +107,6 @@ final class PartitionSharedData implements BoroughSharedData {
 
   @Override
   public Future<Void> close() {
-    return singletons.close().compose(undeployed -> locks.close());
+    return singletons.close().compose(undeployed -> locks.close()).eventually(values::close);
   }
 }
