@@ -1,0 +1,242 @@
+package io.borough.cluster;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failureCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.error.ErrorCode;
+import io.borough.options.BoroughOptions;
+import io.borough.options.Role;
+import io.borough.testing.Futures;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.LocalCluster;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Singletons on clients that have a Vert.x each. With the lease of an hour, only a release can move one. */
+@NodeTest
+class SingletonTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static LocalCluster cluster;
+
+  private final List<Site> sites = new ArrayList<>();
+  private final List<String> events = new CopyOnWriteArrayList<>();
+  private final List<Long> tokens = new CopyOnWriteArrayList<>();
+  private final List<Throwable> reported = new CopyOnWriteArrayList<>();
+  private volatile String running; // the deployment id of the last verticle that has started
+  private String name;
+
+  /** One process of the application. */
+  private final class Site {
+    private final Vertx vertx = Vertx.vertx().exceptionHandler(reported::add);
+    private final Borough borough = Borough.create(vertx, new BoroughOptions().setRole(Role.CLIENT)
+        .setBase(List.of(HolderProcess.addressOf(cluster.node(0)))).setRequestTimeoutMs(20_000));
+    private final BoroughSharedData shared;
+    private final String label;
+
+    Site(String label, Duration lease) {
+      this.label = label;
+      shared = BoroughSharedData.create(vertx, borough, new SharedDataOptions().setLease(lease));
+      sites.add(this);
+    }
+
+    Site started() {
+      await(borough.start());
+      return this;
+    }
+
+    Future<String> stand() {
+      return shared.singleton(name, token -> new Worker(label, token), new DeploymentOptions());
+    }
+  }
+
+  /** Stops slowly, so that a lock that is given back too soon shows in the order of the events. */
+  private class Worker extends VerticleBase {
+    private final String label;
+    private final long token;
+
+    Worker(String label, long token) {
+      this.label = label;
+      this.token = token;
+    }
+
+    @Override
+    public Future<?> start() {
+      running = context.deploymentID();
+      tokens.add(token);
+      events.add(label + " started");
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> stop() {
+      return vertx.timer(100).map(later -> events.add(label + " stopped"));
+    }
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    cluster = new LocalCluster(folder.resolve("nodes")).withShards(1).start(1);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void name(TestInfo test) {
+    name = test.getDisplayName();
+  }
+
+  @AfterEach
+  void close() {
+    sites.forEach(site -> await(site.shared.close().compose(closed -> site.vertx.close())));
+  }
+
+  private void awaitEvents(String... first) {
+    Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> assertThat(events).startsWith(first));
+  }
+
+  /** Lets b stand beside a, ends a, and expects b to start after a has stopped. */
+  private void assertMovesAfter(Runnable end) {
+    awaitEvents("a started");
+    await(new Site("b", HOUR).started().stand());
+    end.run();
+    awaitEvents("a started", "a stopped", "b started");
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void itMovesWhenItsSharedDataIsClosed() {
+    Site a = new Site("a", HOUR).started();
+    await(a.stand());
+    assertMovesAfter(() -> {
+      await(a.shared.close());
+      assertThat(events).contains("a stopped");
+    });
+    assertThat(failureCode(a.stand())).isEqualTo(ErrorCode.STOPPED);
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void itMovesWhenTheVertxOfItsNodeIsClosed() {
+    Site a = new Site("a", HOUR).started();
+    await(a.stand());
+    assertMovesAfter(() -> await(a.vertx.close()));
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void itMovesWhenTheEnclosingVerticleIsUndeployed() {
+    Site a = new Site("a", HOUR).started();
+    String enclosing = await(a.vertx.deployVerticle((Context own) -> a.stand()));
+    assertMovesAfter(() -> await(a.vertx.undeploy(enclosing)));
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void itMovesWhenItIsCancelledButNotToACancelledCandidate() {
+    Site a = new Site("a", HOUR).started();
+    String candidacy = await(a.stand());
+    awaitEvents("a started");
+    Site c = new Site("c", HOUR).started();
+    await(c.vertx.undeploy(await(c.stand())));
+    assertMovesAfter(() -> await(a.vertx.undeploy(candidacy)));
+  }
+
+  @Test
+  void aVerticleThatIsUndeployedByItselfGivesTheLockBackAndReturns() {
+    Site a = new Site("a", HOUR).started();
+    await(a.stand());
+    awaitEvents("a started");
+    await(a.vertx.undeploy(running));
+    awaitEvents("a started", "a stopped", "a started");
+  }
+
+  @Test
+  void aFailedStopIsReportedAndGivesTheLockBack() {
+    Site a = new Site("a", HOUR).started();
+    String candidacy = await(a.shared.singleton(name, () -> new Worker("a", 0) {
+      @Override
+      public Future<?> stop() {
+        events.add("a stopped");
+        throw new IllegalStateException("stuck");
+      }
+    }));
+    assertMovesAfter(() -> await(a.vertx.undeploy(candidacy)));
+    assertThat(reported).singleElement().satisfies(failure -> assertThat(failure).hasRootCauseMessage("stuck"));
+  }
+
+  @Test
+  void itWaitsForItsNodeToStartAndMovesALeaseAfterThatHasStopped() {
+    Site a = new Site("a", SECOND);
+    await(a.stand());
+    a.started();
+    awaitEvents("a started");
+    await(a.borough.stop());
+    await(new Site("b", HOUR).started().stand());
+    Awaitility.await().atMost(Futures.PATIENCE).until(() -> events.containsAll(List.of("a stopped", "b started")));
+  }
+
+  @Test
+  void itIsUndeployedWhenItsLockIsLostAndReturnsWithAHigherToken() {
+    await(new Site("a", SECOND).started().stand());
+    awaitEvents("a started");
+    await(cluster.node(0).partition(".shared/default/singleton/" + name).delete(Buffer.buffer("holder")));
+    awaitEvents("a started", "a stopped", "a started");
+    assertThat(tokens).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aFailedDeploymentIsReportedAndRetriedAfterGrowingPauses() {
+    AtomicInteger attempts = new AtomicInteger();
+    await(new Site("a", HOUR).started().shared.singleton(name, () -> switch (attempts.incrementAndGet()) {
+      case 1 -> throw new IllegalStateException("no verticle");
+      case 2 -> (Context own) -> Future.failedFuture("no start");
+      default -> new Worker("a", 0);
+    }));
+    awaitEvents("a started"); // which needs the lock again
+    assertThat(reported).hasSize(2);
+    assertThat(reported.get(0)).hasMessageContainingAll(name, "1000 ms").hasRootCauseMessage("no verticle");
+    assertThat(reported.get(1)).hasMessageContaining("2000 ms").hasRootCauseMessage("no start");
+  }
+
+  @Test
+  void allInstancesStopBeforeTheSuccessorStarts() {
+    Site a = new Site("a", HOUR).started();
+    await(a.shared.singleton(name, () -> new Worker("a", 0), new DeploymentOptions().setInstances(2)));
+    awaitEvents("a started", "a started");
+    await(new Site("b", HOUR).started().stand());
+    await(a.shared.close());
+    awaitEvents("a started", "a started", "a stopped", "a stopped", "b started");
+  }
+
+  @Test
+  void badArgumentsAreRefusedAtOnce() {
+    BoroughSharedData shared = new Site("a", HOUR).shared;
+    assertThat(List.of(shared.singleton(null, () -> new Worker("a", 0)), shared.singleton(name, null),
+        shared.singleton(name, () -> new Worker("a", 0), new DeploymentOptions().setInstances(0))))
+        .allSatisfy(refused -> assertThat(failureCode(refused)).isEqualTo(ErrorCode.INVALID_ARGUMENT));
+  }
+}
