@@ -1,0 +1,2 @@
+/** Prices that are imported under a fenced lock, or polled by a singleton. */
+package io.borough.examples.prices;
