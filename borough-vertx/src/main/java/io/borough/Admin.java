@@ -6,6 +6,7 @@ import io.borough.info.BackupStatus;
 import io.borough.info.ErasureInfo;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
+import io.borough.info.ScheduleInfo;
 import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
 import java.time.Instant;
@@ -186,5 +187,31 @@ public interface Admin {
    */
   default Future<Integer> split(int shard) {
     return Unimplemented.future(this, "split");
+  }
+
+  /**
+   * Lists the {@linkplain Borough#schedule schedules of the cluster} and {@linkplain Turn#setCron those of actors}, in
+   * the order of their partitions' hashes. Reads the cluster's timers with pauses until the list is full, and activates
+   * no actor.
+   *
+   * @param prefix of the partitions' names: empty for all schedules, {@code .schedule/} for those of the cluster
+   * @param after the {@link ScheduleInfo#cursor} behind which the list begins, or null
+   * @param limit 1 to 1,000; {@link Listing#isCut(List)} tells whether more follow
+   * @return the schedules. Fails with {@code INVALID_ARGUMENT}, with {@code UNSUPPORTED} below feature level 11, and as
+   *     a read does
+   */
+  default Future<List<ScheduleInfo>> schedules(String prefix, String after, int limit) {
+    return Unimplemented.future(this, "schedules");
+  }
+
+  /**
+   * Removes a {@linkplain Borough#schedule schedule of the cluster} that the code no longer has, and its open run.
+   *
+   * @param name of the schedule
+   * @return completes when it is removed. Fails with {@code INVALID_ARGUMENT} while a running node has the schedule,
+   *     with {@code NOT_FOUND}, and as a write does
+   */
+  default Future<Void> removeSchedule(String name) {
+    return Unimplemented.future(this, "removeSchedule");
   }
 }

@@ -437,6 +437,43 @@ public interface Borough {
   }
 
   /**
+   * Runs a function once for the whole cluster at each of some times. To be called on every data node, before or after
+   * it has started.
+   *
+   * <p>Each run is a {@link #task task}: the function is called <b>at least once</b> for it, always with the same
+   * {@link Task#id}, and again after a failure. {@link Task#key} is the run's time, as {@link java.time.Instant#parse}
+   * reads it. A time at which the former run is still open is skipped and counted. One late run makes up for all times
+   * at which the cluster was down.
+   *
+   * <p>The node stores the times in the background, once it has started and the cluster has feature level 11. When
+   * nodes differ, the times of the node that has started last count. The schedule stays until {@link
+   * Admin#removeSchedule}.
+   *
+   * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'; also the name of the task
+   * @param cron the times
+   * @param options the limits of a run, which are copied; by default an attempt has half a minute
+   * @param function called on an event loop of the node; must not block. Its result is ignored
+   * @return this
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when an argument is null or the name is
+   *     malformed or that of another schedule or task, {@code UNSUPPORTED} on a CLIENT
+   */
+  default Borough schedule(String name, Cron cron, TaskOptions options, Function<Task, ? extends Future<?>> function) {
+    throw Unimplemented.failure(this, "schedule");
+  }
+
+  /**
+   * Runs a function as {@link #schedule(String, Cron, TaskOptions, Function)} does, with the default options.
+   *
+   * @param name of the schedule
+   * @param cron the times
+   * @param function called for each run
+   * @return this
+   */
+  default Borough schedule(String name, Cron cron, Function<Task, ? extends Future<?>> function) {
+    return schedule(name, cron, new TaskOptions(), function);
+  }
+
+  /**
    * Deploys actors for partitions. {@link Vertx#undeploy(String)} undeploys them, with their memory.
    *
    * <p>Each partition has one actor for its turns, on the node that leads its shard; {@code options} say how many

@@ -9,6 +9,7 @@ import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.raft.RaftControl;
 import io.borough.verticles.raft.RaftVerticle;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -35,6 +36,11 @@ public final class ControlledNode {
 
   public AbstractNode borough() {
     return node;
+  }
+
+  /** Returns the names of the cluster's schedules whose times the node has yet to write. */
+  public List<String> undeclaredSchedules() {
+    return node.registry().schedules().undeclared();
   }
 
   public RaftControl raft() {

@@ -1,6 +1,7 @@
 package io.borough.verticles;
 
 import io.borough.Borough;
+import io.borough.Cron;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.PartitionActor;
@@ -288,10 +289,21 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
-    JsonObject settings = taskOptions == null ? null : JsonObject.of(
+    return registerOnce(name, function, settingsOf(taskOptions),
+        () -> registry.tasks().add(name, taskOptions, function));
+  }
+
+  @Override
+  public Borough schedule(String name, Cron cron, TaskOptions taskOptions,
+      Function<Task, ? extends Future<?>> function) {
+    JsonObject settings = JsonObject.of("cron", String.valueOf(cron), "task", settingsOf(taskOptions));
+    return registerOnce(name, function, settings, () -> registry.schedules().add(name, cron, taskOptions, function));
+  }
+
+  private static JsonObject settingsOf(TaskOptions taskOptions) {
+    return taskOptions == null ? null : JsonObject.of(
         "maxRunning", taskOptions.getMaxRunning(), "maxAttempts", taskOptions.getMaxAttempts(),
         "timeoutMs", taskOptions.getTimeoutMs(), "firstPauseMs", taskOptions.getFirstPauseMs());
-    return registerOnce(name, function, settings, () -> registry.tasks().add(name, taskOptions, function));
   }
 
   @Override

@@ -102,6 +102,9 @@ final class Backlog {
     if (hasMessages && allServe) {
       describeMessages(left);
     }
+    if (allServe) {
+      left.addAll(leaders.undeclaredSchedules());
+    }
     return left;
   }
 

@@ -124,4 +124,10 @@ final class Leaders {
     return versions.getOrDefault(leader.id().text(), Map.of()).entrySet().stream()
         .anyMatch(newest -> own.getOrDefault(newest.getKey(), 0) < newest.getValue());
   }
+
+  /** Describes the schedules whose times a reachable node has yet to write. */
+  List<String> undeclaredSchedules() {
+    return nodes.stream().filter(TestNode::isReachable).flatMap(node -> node.controlled().undeclaredSchedules().stream()
+        .map(name -> node + " has not set the times of the schedule " + name)).toList();
+  }
 }

@@ -46,7 +46,7 @@ final class StrictMode {
   }
 
   boolean checks(String partition) {
-    return NamePattern.longest(List.of(settings.lenient()), partition) == null;
+    return !NamePattern.isOfSchedule(partition) && NamePattern.longest(List.of(settings.lenient()), partition) == null;
   }
 
   synchronized void add(String finding) {

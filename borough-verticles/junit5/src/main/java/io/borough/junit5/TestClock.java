@@ -73,8 +73,13 @@ public final class TestClock {
   private void jump(Duration duration) {
     cluster.prepareJump();
     long fromMs = now().toEpochMilli();
-    skippedMs += duration.plusNanos(999_999).toMillis();
+    skip(duration);
     cluster.awaitDue(fromMs);
+  }
+
+  /** Skips time, and waits for nothing. */
+  void skip(Duration duration) {
+    skippedMs += duration.plusNanos(999_999).toMillis();
   }
 
   /** Returns the clock of the nodes. Both of its times jump, because a log follows the time of day only slowly. */

@@ -45,6 +45,7 @@ public final class DeploymentRegistry {
 
   private final TurnMetrics metrics;
   private final TaskRegistry tasks = new TaskRegistry();
+  private final ScheduleRegistry schedules = new ScheduleRegistry(tasks, this::put);
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
   private final ViewSourceCheck viewSources = new ViewSourceCheck(deployments);
   private final Functions missing = new Functions("", Missing::new, false);
@@ -109,9 +110,9 @@ public final class DeploymentRegistry {
     return deployments.get(deployment.pattern()) == deployment;
   }
 
-  /** Returns the sorted patterns of actors and of functions that take turns. */
+  /** Returns the sorted patterns of the application's actors and of its functions that take turns. */
   public List<String> turnPatterns() {
-    return patterns(false);
+    return patterns(false).stream().filter(pattern -> !NamePattern.isOfSchedule(pattern)).toList();
   }
 
   /** Reserves a pattern for request handlers, as {@link #addActors} does for actors. */
@@ -158,7 +159,15 @@ public final class DeploymentRegistry {
     if (!NamePattern.isValid(pattern)) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
           + "\" is neither a name nor the beginning of names with a * behind it"));
+    } else if (NamePattern.isOfSchedule(pattern)) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
+          + "\" names the partitions of the cluster's schedules"));
     }
+    return put(deployment);
+  }
+
+  private <D extends Deployment> D put(D deployment) {
+    String pattern = deployment.pattern();
     if (deployments.putIfAbsent(pattern, deployment) != null) {
       throw Failures.received(
           ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already"));
@@ -272,6 +281,11 @@ public final class DeploymentRegistry {
   /** Returns the functions of durable tasks. */
   public TaskRegistry tasks() {
     return tasks;
+  }
+
+  /** Returns the schedules of the cluster that this node has. */
+  public ScheduleRegistry schedules() {
+    return schedules;
   }
 
   /** Returns what the turns of actors with these options must keep to. */

@@ -13,6 +13,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.client.admin.PartitionSearch;
+import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
@@ -252,6 +253,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public SweepClient sweeps() {
     return cluster.sweeps();
+  }
+
+  @Override
+  public ScheduleClient schedules(long timeoutMs) {
+    return cluster.schedules(timeoutMs);
   }
 
   @Override

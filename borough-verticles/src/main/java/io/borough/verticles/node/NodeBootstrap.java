@@ -30,6 +30,7 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.EventBusBridgeVerticle;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
+import io.borough.verticles.handler.ScheduleRegistry;
 import io.borough.verticles.handler.TaskCaller;
 import io.borough.verticles.handler.TaskRegistry;
 import io.borough.verticles.metrics.ApplicationRegistry;
@@ -152,10 +153,20 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             .compose(check -> resources.open(() -> deployRing(front, check))))
         .compose(joining -> resources.whileOpen(joining.ring().admitted()).map(joining))
         .compose(placing -> place(placing)
-            .onSuccess(ready -> placing.front().dispatcher().started()));
+            .onSuccess(ready -> placing.front().dispatcher().started())
+            .compose(ready -> resources.open(() -> declareSchedules(placing.front().data()))));
     return client.ticker().environment().timeout(steps, options.getStartTimeoutMs())
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)))
         .onSuccess(started::complete);
+  }
+
+  /** Comes last, so that a node whose code is refused changes no schedule. The start does not wait for the writes. */
+  private Future<Void> declareSchedules(Data data) {
+    ScheduleRegistry schedules = application.registry().schedules();
+    resources.add(schedules::close);
+    schedules.open(new ScheduleRegistry.Host(client.cluster(), client.routes()::featureLevel,
+        () -> functionContext(data.network().vertx())));
+    return Future.succeededFuture();
   }
 
   private SchemaHost schemaHost(Data data) {

@@ -34,6 +34,7 @@ import io.borough.impl.message.RaftMessages.ReplicaRequest;
 import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
@@ -219,6 +220,7 @@ public final class ShardService implements MetricSource {
         .on(StoredErasuresRequest.class, reads::read)
         .on(LogErasureStep.class, writes::logErasureStep)
         .on(PendingRequest.class, reads::read)
+        .on(SchedulesRequest.class, reads::read)
         .on(OutboxesRequest.class, reads::read)
         .on(TasksRequest.class, request -> tasks.list(request, groups))
         .on(ConfirmTerms.class, reads::confirmTerms)

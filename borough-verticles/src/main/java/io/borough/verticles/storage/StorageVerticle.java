@@ -17,6 +17,7 @@ import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.PendingMessages.PendingRequest;
+import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -140,6 +141,7 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(OutboxesRequest.class, byScanner(requests::outboxes))
         .onForwarded(StoredErasuresRequest.class, byScanner(requests::erasures))
         .onForwarded(PendingRequest.class, byScanner(requests::pending))
+        .onForwarded(SchedulesRequest.class, byScanner(requests::schedules))
         .onForwarded(FeedSnapshotOpen.class, byScanner(requests::openFeedSnapshot))
         .onForwarded(FeedHeadRequest.class, requests::feedHead)
         .on(FeedPoll.class, this::poll)

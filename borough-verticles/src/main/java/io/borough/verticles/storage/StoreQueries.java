@@ -20,6 +20,7 @@ import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.PendingMessages.PendingRequest;
+import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -232,6 +233,10 @@ final class StoreQueries {
 
   void erasures(Inbound<StoredErasuresRequest> inbound) {
     answer(inbound, asked -> ErasureQuery.list(store(asked.request().shard()), asked.request()));
+  }
+
+  void schedules(Inbound<SchedulesRequest> inbound) {
+    answer(inbound, request -> ScheduleQuery.page(store(request.shard()), request, inbound.ticker()));
   }
 
   void pending(Inbound<PendingRequest> inbound) {

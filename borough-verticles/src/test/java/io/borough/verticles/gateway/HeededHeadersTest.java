@@ -65,6 +65,7 @@ class HeededHeadersTest {
       read("GET", "/views/{name}/rows"),
       read("GET", "/patterns/{pattern}/pending"), read("GET", "/patterns/{pattern}/versions"),
       write("POST", "/patterns/{pattern}/migrate", null, 200),
+      read("GET", "/schedules"), write("DELETE", "/schedules/{name}", null, 404),
       read("GET", "/erasures"), read("HEAD", "/erasures"), write("POST", "/partitions/{p}/erasures", null, 202),
       read("GET", "/partitions/{p}/erasures"), read("HEAD", "/partitions/{p}/erasures"),
       read("GET", "/outboxes"), read("HEAD", "/outboxes"),
@@ -141,7 +142,7 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/partitions.*|/changes|/views.*|/outboxes|/backups.*|/patterns.*|/erasures") ? 400
+          s -> s.pattern.matches("/(partitions|changes|views|outboxes|backups|patterns|erasures|schedules).*") ? 400
               : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),

@@ -89,6 +89,8 @@ class RolesHttpTest {
       "GET, /patterns/p*/pending, reader writer operator",
       "GET, /patterns/p*/versions, reader writer operator",
       "POST, /patterns/p*/migrate, operator",
+      "GET, /schedules, reader writer operator",
+      "DELETE, /schedules/s, operator",
       "GET, /erasures, reader writer operator",
       "GET, /partitions/p/erasures, reader writer operator",
       "GET, /outboxes, reader writer operator",
@@ -160,6 +162,8 @@ class RolesHttpTest {
     assertThat(status("GET", "/partitions?prefix=car", cartToken)).isEqualTo(403);
     assertThat(status("GET", "/outboxes?prefix=cart/", cartToken)).isNotEqualTo(403);
     assertThat(status("GET", "/changes?prefix=cart/", cartToken)).isNotEqualTo(403);
+    assertThat(status("GET", "/schedules?prefix=cart/", cartToken)).isNotEqualTo(403);
+    assertThat(status("GET", "/schedules", cartToken)).isEqualTo(403);
     assertThat(status("GET", "/changes", cartToken)).isEqualTo(403);
     assertThat(status("GET", "/outboxes", cartToken)).isEqualTo(403);
     assertThat(Stream.of("/ring", "/metrics").map(path -> status("GET", path, cartToken))).containsOnly(200);

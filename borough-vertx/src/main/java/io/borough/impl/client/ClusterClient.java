@@ -18,6 +18,7 @@ import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.client.admin.OutboxSearch;
 import io.borough.impl.client.admin.PartitionNames;
 import io.borough.impl.client.admin.PartitionSearch;
+import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SplitClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.call.ClientState;
@@ -207,7 +208,12 @@ public final class ClusterClient {
   /** Returns the calls for operators, with this deadline for each but a whole backup and the sweeps. */
   public Admin admin(long timeoutMs) {
     return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps(), erasures(timeoutMs),
-        new SplitClient(state, timeoutMs));
+        new SplitClient(state, timeoutMs), schedules(timeoutMs));
+  }
+
+  /** Returns the calls for schedules, with this deadline for each call to a shard. */
+  public ScheduleClient schedules(long timeoutMs) {
+    return new ScheduleClient(state, limits, timeoutMs);
   }
 
   /** Returns the calls for erasures, with this deadline for each. */

@@ -114,6 +114,8 @@ import io.borough.impl.message.RingMessages.ReplicaDeleted;
 import io.borough.impl.message.RingMessages.ReplicaLost;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.ScheduleMessages.SchedulesPage;
+import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.EndSplit;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
@@ -262,6 +264,8 @@ public enum MessageType {
   QUEUE_AGES(143, QueueAges.class, null, Sender.SELF),
   PENDING_REQUEST(144, PendingRequest.class, Service.RAFT, Sender.CLUSTER),
   PENDING_PAGE(145, PendingPage.class, null, Sender.NODE),
+  SCHEDULES_REQUEST(230, SchedulesRequest.class, Service.RAFT, Sender.CLUSTER),
+  SCHEDULES_PAGE(231, SchedulesPage.class, null, Sender.NODE),
 
   DELIVER(110, Deliver.class, Service.HANDLER, Sender.NODE),
   DELIVERED(111, Delivered.class, null, Sender.NODE),

@@ -1,6 +1,7 @@
 package io.borough.impl.node;
 
 import io.borough.Borough;
+import io.borough.Cron;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.PartitionActor;
@@ -302,6 +303,12 @@ public final class ClientNode extends AbstractNode {
   @Override
   public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
     throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it runs no tasks"));
+  }
+
+  @Override
+  public Borough schedule(String name, Cron cron, TaskOptions taskOptions,
+      Function<Task, ? extends Future<?>> function) {
+    throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it runs no schedules"));
   }
 
   @Override

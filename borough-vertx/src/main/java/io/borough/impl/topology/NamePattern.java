@@ -6,9 +6,17 @@ import java.util.Collection;
  * Patterns of partitions' names: a whole name, or the beginning of names with a {@code *} behind it. Thread: any.
  */
 public final class NamePattern {
+  /** What the names of the partitions of the cluster's schedules begin with. No shorter pattern matches them. */
+  public static final String SCHEDULE_PREFIX = ".schedule/";
+
   private static final String ANY = "*";
 
   private NamePattern() {}
+
+  /** Returns whether a name, a prefix or a pattern lies among the partitions of the cluster's schedules. */
+  public static boolean isOfSchedule(String name) {
+    return name.startsWith(SCHEDULE_PREFIX);
+  }
 
   /** Returns whether a text is a pattern: not empty, and with a {@code *} at its end at most. */
   public static boolean isValid(String pattern) {
@@ -29,7 +37,8 @@ public final class NamePattern {
         return pattern;
       }
       if (pattern.endsWith(ANY) && name.regionMatches(0, pattern, 0, pattern.length() - 1)
-          && (longest == null || pattern.length() > longest.length())) {
+          && (longest == null || pattern.length() > longest.length())
+          && (!isOfSchedule(name) || isOfSchedule(pattern))) {
         longest = pattern;
       }
     }

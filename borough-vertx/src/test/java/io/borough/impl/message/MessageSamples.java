@@ -23,7 +23,7 @@ public final class MessageSamples {
       MembershipMessages.class, PlacementMessages.class, RaftMessages.class, RingMessages.class, StorageMessages.class,
       PurgeMessages.class, ErasureMessages.class,
       StreamMessages.class, TaskMessages.class, OutboxListMessages.class, OutboxMessages.class, BackupMessages.class,
-      FeedMessages.class, StatusMessages.class, PendingMessages.class, SplitMessages.class);
+      FeedMessages.class, StatusMessages.class, PendingMessages.class, SplitMessages.class, ScheduleMessages.class);
 
   private int counter;
 

@@ -19,6 +19,7 @@ class ApiGrowthTest {
       "AddedParameter", "Cron", "MethodName", "Migration",
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
       "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
+      "info.ScheduleInfo", "info.ScheduleInfo$Runs",
       "info.ShardInfo$Arc", "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions");
 
   @Test

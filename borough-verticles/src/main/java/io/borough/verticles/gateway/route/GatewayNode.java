@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.client.admin.PartitionSearch;
+import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
@@ -277,6 +278,11 @@ public interface GatewayNode {
   /** Returns the walks that count pending work and migrate partitions. */
   default SweepClient sweeps() {
     throw ErrorCode.UNSUPPORTED.failure("this node runs no sweeps");
+  }
+
+  /** Returns the calls for schedules, with this deadline for each. */
+  default ScheduleClient schedules(long timeoutMs) {
+    throw ErrorCode.UNSUPPORTED.failure("this node lists no schedules");
   }
 
   /** Returns the calls for erasures, with this deadline for each. */

@@ -31,6 +31,10 @@ public final class ListRoutes {
     return new PatternRoutes(node);
   }
 
+  ScheduleRoutes schedules() {
+    return new ScheduleRoutes(node);
+  }
+
   ErasureRoutes erasures() {
     return new ErasureRoutes(node);
   }

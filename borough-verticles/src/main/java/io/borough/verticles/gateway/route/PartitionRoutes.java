@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.access.Permission;
@@ -84,6 +85,9 @@ public final class PartitionRoutes {
         .onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPartition)
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), lists.erasures()::start);
     routes.add("/erasures").onGet(Permission.INSPECT, Heeds.reading(), lists.erasures()::ofPrefix);
+    routes.add("/schedules").on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), lists.schedules()::list);
+    routes.add("/schedules/{name}")
+        .on(HttpMethod.DELETE, Permission.OPERATE, Heeds.writing(), lists.schedules()::remove);
   }
 
   /** Returns whether a path is one of these routes, or lies below the partitions, the views or the patterns. */
@@ -109,7 +113,8 @@ public final class PartitionRoutes {
     QueryParameters parameters = QueryParameters.parse(path.query());
     boolean ofPattern = path.is(0, "patterns");
     String name = path.is(0, "views") ? ViewRoutes.partitionOf(path, parameters)
-        : ofPattern ? path.text(PARTITION) : path.size() == PARTITION ? parameters.prefix() : nameOf(path);
+        : ofPattern ? path.text(PARTITION) : path.size() == PARTITION ? parameters.prefix()
+        : path.is(0, "schedules") ? ScheduleClient.partitionOf(path.text(1)) : nameOf(path);
     exchange.requirePermission(action.needed(), ofPattern ? SweepClient.prefixOf(name) : name);
     exchange.setTimeoutMs(parameters.timeoutMs());
     action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));

@@ -4,6 +4,7 @@ import { erasuresPage } from './cluster/erasures.js';
 import { nodesPage } from './cluster/nodes.js';
 import { outboxesPage } from './cluster/outboxes.js';
 import { overviewPage } from './cluster/overview.js';
+import { schedulesPage } from './cluster/schedules.js';
 import { shardsPage } from './cluster/shards.js';
 import { viewsPage } from './cluster/views.js';
 import { access, identify } from './gateway/access.js';
@@ -24,6 +25,7 @@ const PAGES = new Map([
   ['shards', { label: 'Shards', show: shardsPage }],
   ['partitions', { label: 'Partitions', show: page => (page.path[1] ? partitionPage(page) : searchPage(page)) }],
   ['outboxes', { label: 'Outboxes', show: outboxesPage }],
+  ['schedules', { label: 'Schedules', show: schedulesPage }],
   ['views', { label: 'Views', show: viewsPage }],
   ['backups', { label: 'Backups', show: backupsPage }],
   ['erasures', { label: 'Erasures', show: erasuresPage }],

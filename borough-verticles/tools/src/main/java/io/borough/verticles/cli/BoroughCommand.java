@@ -11,6 +11,7 @@ import io.borough.verticles.cli.data.OutboxCommand;
 import io.borough.verticles.cli.data.RequestCommand;
 import io.borough.verticles.cli.data.RewindCommand;
 import io.borough.verticles.cli.data.ScanCommand;
+import io.borough.verticles.cli.data.SchedulesCommand;
 import io.borough.verticles.cli.data.TasksCommand;
 import io.borough.verticles.cli.data.WatchCommand;
 import io.borough.verticles.cli.node.ArchiveCommand;
@@ -61,7 +62,8 @@ import picocli.CommandLine.ParseResult;
       "", "'borough COMMAND --help' describes a command.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
-      "But --retry, --drop, --backup, --at, --before, --since, --until and the --from of export have no variable."
+      "But --retry, --drop, --remove, --backup, --at, --before, --since, --until and the --from of export have no"
+          + " variable."
     })
 public final class BoroughCommand implements Supplier<Console> {
   private final Console console;
@@ -124,6 +126,7 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new RequestCommand())
         .addSubcommand(new ListCommands.Timers())
         .addSubcommand(new TasksCommand())
+        .addSubcommand(new SchedulesCommand())
         .addSubcommand(new PatternCommands.Pending())
         .addSubcommand(new PatternCommands.Migrate())
         .addSubcommand(new ListCommands.AllPartitions())

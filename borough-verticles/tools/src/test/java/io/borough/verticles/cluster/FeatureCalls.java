@@ -19,6 +19,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.BackupInfo;
 import io.borough.info.ErasureInfo;
 import io.borough.info.PendingWork;
+import io.borough.info.ScheduleInfo;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
@@ -194,6 +195,7 @@ final class FeatureCalls {
     try {
       await(partition.setCron("leap", cron, null));
       assertThat(await(partition.timers(null, 9))).map(Timer::cron).containsExactly(cron);
+      assertThat(await(client.admin().schedules(partition.name(), null, 9))).map(ScheduleInfo::name).contains("leap");
     } catch (RejectedException e) {
       assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
       assertThat(await(partition.timers(null, 9))).isEmpty();

@@ -466,7 +466,7 @@ class ConsoleTest {
     erase("desk/erased");
     Map<String, String> pages = new LinkedHashMap<>(Map.of("cluster", "", "entry", entry(partition, "order"),
         "hex", entry(partition, "raw"), "new", part(partition, "entries?new=true"), "unknown", "nowhere"));
-    List.of("nodes", "shards", "partitions", "outboxes", "views", "backups", "erasures")
+    List.of("nodes", "shards", "partitions", "outboxes", "schedules", "views", "backups", "erasures")
         .forEach(page -> pages.put(page, page));
     List.of("entries", "timers", "messages", "tasks", "feed", "call")
         .forEach(page -> pages.put(page, part(partition, page)));

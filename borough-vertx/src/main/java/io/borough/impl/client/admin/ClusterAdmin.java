@@ -7,6 +7,7 @@ import io.borough.info.BackupStatus;
 import io.borough.info.ErasureInfo;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
+import io.borough.info.ScheduleInfo;
 import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
 import java.time.Instant;
@@ -14,8 +15,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Passes each call of {@link Admin} to the client that sends it. Thread: any. */
-public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureClient ofErasures, SplitClient splits)
-    implements Admin {
+public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureClient ofErasures, SplitClient splits,
+    ScheduleClient ofSchedules) implements Admin {
 
   private static final long PAGE_TIMEOUT_MS = 60_000; // a long count outlasts elections
 
@@ -87,5 +88,15 @@ public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureCl
   @Override
   public Future<Integer> split(int shard) {
     return splits.split(shard);
+  }
+
+  @Override
+  public Future<List<ScheduleInfo>> schedules(String prefix, String after, int limit) {
+    return ofSchedules.list(prefix, after, limit, () -> true);
+  }
+
+  @Override
+  public Future<Void> removeSchedule(String name) {
+    return ofSchedules.remove(name).mapEmpty();
   }
 }

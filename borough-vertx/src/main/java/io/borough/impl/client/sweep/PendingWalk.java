@@ -22,9 +22,9 @@ import java.util.function.LongFunction;
 public final class PendingWalk {
 
   /** As long as a leader reads for a page, so that a walk takes at most half the time of one thread. */
-  private static final long PAUSE_MS = 10;
+  static final long PAUSE_MS = 10;
 
-  private static final long LAST_HASH = -1; // hashes are unsigned
+  static final long LAST_HASH = -1; // hashes are unsigned
 
   private static final int MAX_RECOUNTS = 8; // of one arc; an abandoned split causes two
 

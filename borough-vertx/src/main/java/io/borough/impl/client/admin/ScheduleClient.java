@@ -1,0 +1,151 @@
+package io.borough.impl.client.admin;
+
+import io.borough.Listing;
+import io.borough.Partition;
+import io.borough.TaskInfo;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.call.ClientState;
+import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.partition.PartitionClient;
+import io.borough.impl.client.request.ScheduleState;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.sweep.ScheduleWalk;
+import io.borough.impl.message.ScheduleMessages.CronTimer;
+import io.borough.impl.message.ScheduleMessages.SchedulesPage;
+import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
+import io.borough.impl.message.ScheduleMessages.TimerPlace;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.NamePattern;
+import io.borough.info.ScheduleInfo;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Lists schedules, and removes those of the cluster. Thread: any. */
+public final class ScheduleClient {
+  private final ClientState state;
+  private final SizeLimits limits;
+  private final long timeoutMs;
+
+  /** Creates a client whose calls to shards each have this deadline. */
+  public ScheduleClient(ClientState state, SizeLimits limits, long timeoutMs) {
+    this.state = state;
+    this.limits = limits;
+    this.timeoutMs = timeoutMs;
+  }
+
+  /**
+   * Returns the partition of a cluster's schedule.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for a malformed name
+   */
+  public static String partitionOf(String name) {
+    if (!TaskRules.isName(name)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure(
+          "the name \"" + name + "\" of a schedule is not 1 to 64 ASCII letters, digits, '_', '.' or '-'");
+    }
+    return NamePattern.SCHEDULE_PREFIX + name;
+  }
+
+  /**
+   * Lists schedules: see {@link io.borough.Admin#schedules}.
+   *
+   * @param wanted asked before each page; false ends the walk with {@code STOPPED}
+   */
+  public Future<List<ScheduleInfo>> list(String prefix, String after, int limit, BooleanSupplier wanted) {
+    try {
+      BoroughException bad =
+          prefix == null ? ErrorCode.INVALID_ARGUMENT.failure("the prefix is null") : SizeLimits.ofLimit(limit);
+      if (bad != null) {
+        throw bad;
+      }
+      TimerPlace place = after == null ? null : placeOf(after);
+      ScheduleWalk.Pages pages = (point, from, most) -> wanted.getAsBoolean() ? page(point, from, prefix, most)
+          : state.failed(ErrorCode.STOPPED.failure("nobody waits for the list"));
+      return new ScheduleWalk(pages, state::pause, limit + 1, CallerContext.promise(state.parts().vertx())).run(place)
+          .compose(timers -> Future.all(timers.stream().limit(limit).map(this::infoOf).toList())
+              .map(all -> new Listing<>(all.<ScheduleInfo>list(), timers.size() > limit)));
+    } catch (BoroughException e) {
+      return state.failed(e);
+    }
+  }
+
+  private static TimerPlace placeOf(String cursor) {
+    try {
+      int colon = cursor.indexOf(':');
+      return new TimerPlace(SizeLimits.name(cursor.substring(colon + 1)),
+          Buffer.buffer(HexFormat.of().parseHex(cursor, 0, colon)));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("after: this is not the cursor of a schedule");
+    }
+  }
+
+  private Future<SchedulesPage> page(long point, TimerPlace after, String prefix, int limit) {
+    ClientState.Parts parts = state.parts();
+    return parts.router().<SchedulesPage>callAt(point, (shard, busId) -> {
+      Feature.SCHEDULES.require(parts.routes().featureLevel());
+      return new SchedulesRequest(shard, point, after, prefix, limit);
+    }, RetryPolicy.LONG_READ, timeoutMs).map(answer -> {
+      SchedulesPage page = answer.reply();
+      return page.end() != null ? page : new SchedulesPage(page.shard(), page.timers(), page.last(),
+          PartitionNames.endOf(page.shard(), parts.routes().ring()));
+    });
+  }
+
+  private Future<ScheduleInfo> infoOf(CronTimer timer) {
+    if (!NamePattern.isOfSchedule(timer.place().partition())) {
+      return Future.succeededFuture(infoOf(timer, timer.lastFailure(), null));
+    }
+    Partition partition = partition(timer.place().partition());
+    // The task first: a run that ends between the two reads has left its failure in the entry.
+    return partition.tasks(null, 1).compose(tasks -> partition.get(ScheduleState.key())
+        .map(stored -> infoOfCluster(timer, tasks.isEmpty() ? null : tasks.get(0), stored)));
+  }
+
+  private static ScheduleInfo infoOfCluster(CronTimer timer, TaskInfo open, Buffer stored) {
+    ScheduleState now;
+    try {
+      now = ScheduleState.of(stored);
+    } catch (BoroughException e) { // one schedule must not break the list
+      now = ScheduleState.NONE.failed(e.getMessage());
+    }
+    String failure = Stream.of(timer.lastFailure(), now.failure(), open == null ? null : open.lastFailure())
+        .filter(each -> each != null).findFirst().orElse(null);
+    return infoOf(timer, failure, new ScheduleInfo.Runs(now.lastMs() == 0 ? null : Instant.ofEpochMilli(now.lastMs()),
+        open != null, now.skipped()));
+  }
+
+  private static ScheduleInfo infoOf(CronTimer timer, String failure, ScheduleInfo.Runs runs) {
+    return new ScheduleInfo(timer.place().partition(), timer.place().id().toString(), timer.expression(), timer.zone(),
+        Instant.ofEpochMilli(timer.dueMs()), failure, runs);
+  }
+
+  /** Removes a schedule of the cluster: see {@link io.borough.Admin#removeSchedule}. Returns the revision. */
+  public Future<Long> remove(String name) {
+    try {
+      String own = partitionOf(name);
+      if (state.parts().membership().turnsOf(own) != null) {
+        throw ErrorCode.INVALID_ARGUMENT.failure(
+            "a running node has the schedule \"" + name + "\"; first deploy code without it on every node");
+      }
+      Partition partition = partition(own);
+      return partition.timers(null, 1).compose(timers -> timers.isEmpty()
+          ? state.failed(ErrorCode.NOT_FOUND.failure("the cluster has no schedule \"" + name + "\""))
+          : partition.drop());
+    } catch (BoroughException e) {
+      return state.failed(e);
+    }
+  }
+
+  private Partition partition(String name) {
+    return new PartitionClient(new PartitionCalls(state, limits, name, null, timeoutMs));
+  }
+}
