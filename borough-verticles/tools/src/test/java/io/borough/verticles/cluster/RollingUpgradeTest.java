@@ -8,6 +8,7 @@ import io.borough.Borough;
 import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Cron;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
@@ -156,6 +157,30 @@ class RollingUpgradeTest {
         cluster.awaitSettled();
         assertServedWithoutDamage(load, nodes);
       }
+    }
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void aTimerByCronNeedsTheNewLevelAndAReleasedClientDoesNotLoseIt() throws IOException, URISyntaxException {
+    String release = withTestClasses(PreviousBuild.RELEASE);
+    Cron leapDay = Cron.parse("0 0 29 2 *", "UTC");
+    try (ForkedCluster cluster = new ForkedCluster(folder)) {
+      List<ForkedNode> nodes = start(cluster.onSockets(), node -> node.running(release));
+      Partition partition = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000)).partition("p");
+      for (ForkedNode node : nodes) {
+        assertThat(Futures.failureCode(partition.setCron("leap", leapDay, null))).isEqualTo(ErrorCode.UNSUPPORTED);
+        relaunch(node);
+        cluster.awaitSettled();
+      }
+      awaitNewestLevel(nodes);
+      await(partition.setCron("leap", leapDay, null));
+
+      Process client = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+          release, ReleasedTimerClient.class.getName(), nodes.get(0).address(), "p", backups.resolve("p").toString())
+          .redirectErrorStream(true).start();
+      assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+          .contains("leap at " + await(partition.timers(null, 1)).get(0).due() + " every null", "cannot export");
     }
   }
 

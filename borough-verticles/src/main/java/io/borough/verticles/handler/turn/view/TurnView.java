@@ -380,11 +380,15 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     return this;
   }
 
-  /** Uses a feature of {@link Feature#MESSAGES}. Its refusal fails the turn, and is what the turn's caller gets. */
   private <T> T use(Supplier<T> write) {
+    return use(Feature.MESSAGES, write);
+  }
+
+  /** Uses a feature. Its refusal fails the turn, and is what the turn's caller gets. */
+  private <T> T use(Feature feature, Supplier<T> write) {
     requireOpen();
     try {
-      Feature.MESSAGES.require(featureLevel.getAsInt());
+      feature.require(featureLevel.getAsInt());
       return write.get();
     } catch (BoroughException e) {
       refuse(e);
@@ -434,11 +438,9 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   public Turn setCron(String id, Cron cron, Payload given) {
     Timer running = timer(); // now() is an estimate, and may lie just before the time that is running
     Instant from = running != null && running.due().isAfter(now()) ? running.due() : now();
-    return use(() -> {
-      Feature.SCHEDULES.require(featureLevel.getAsInt());
-      check(() -> batch.setCron(id, cron, from, withPassedOn(ofTimer(given))));
-      return this;
-    });
+    use(Feature.SCHEDULES, () -> null);
+    check(() -> batch.setCron(id, cron, from, withPassedOn(ofTimer(given))));
+    return this;
   }
 
   @Override
