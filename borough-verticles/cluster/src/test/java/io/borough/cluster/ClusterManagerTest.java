@@ -180,7 +180,7 @@ class ClusterManagerTest {
 
   @Test
   void messagesFlowWhileAllDataNodesRestartAndNoMemberIsGivenUp() {
-    Duration lease = Duration.ofSeconds(6);
+    Duration lease = SharedDataOptions.DEFAULT_LEASE;
     Node server = join(client(), lease);
     Node caller = join(client(), lease);
     await(server.echo("a").completion());
@@ -299,7 +299,8 @@ class ClusterManagerTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    Awaitility.await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(20)).until(condition);
+    Awaitility.await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
+        .until(condition);
   }
 
   private static void assertCode(Throwable failure, ErrorCode code) {

@@ -25,6 +25,7 @@ final class Follower {
   private long revision;
   private long ticks;
   private int silentTicks;
+  private Throwable closed;
   private boolean reading;
   private Promise<Void> nextRead; // for those who came after the open read had begun
 
@@ -80,6 +81,7 @@ final class Follower {
     if (feed != null) {
       feed.close();
     }
+    closed = cause;
     failWaiters(cause);
   }
 
@@ -92,8 +94,8 @@ final class Follower {
     reading = true;
     partition.getEntry(MemberFormat.headKey()).onComplete(head -> {
       reading = false;
-      if (head.failed()) {
-        promise.fail(head.cause());
+      if (head.failed() || closed != null) {
+        promise.fail(closed != null ? closed : head.cause());
       } else {
         long wanted = head.result() == null ? 0 : head.result().revision();
         waiters.add(new Waiter(wanted, ticks + Member.TICKS_PER_LEASE, promise));
