@@ -16,13 +16,19 @@ import org.junit.runner.Description;
 import org.junit.runners.model.Statement;
 
 /**
- * Three nodes for all cases of a class, and cluster managers on them. As a class rule it starts and stops the nodes,
+ * Nodes for all cases of a class, and cluster managers on them. As a class rule it starts and stops the nodes,
  * and as a rule it gives each case a namespace.
  */
 public final class Managers implements TestRule {
   private final List<BoroughClusterManager> created = new CopyOnWriteArrayList<>();
+  private final int nodes;
   private LocalCluster cluster;
   private volatile int cases;
+
+  /** One node costs a fraction of the time of three. */
+  Managers(int nodes) {
+    this.nodes = nodes;
+  }
 
   @Override
   public Statement apply(Statement base, Description description) {
@@ -33,7 +39,7 @@ public final class Managers implements TestRule {
         created.clear();
         if (!description.isTest()) {
           cluster = new LocalCluster(Files.createTempDirectory("managers"));
-          cluster.withShards(1).withoutFailOver().withRequestTimeoutMs(30_000).start(3);
+          cluster.withShards(1).withoutFailOver().withRequestTimeoutMs(30_000).start(nodes);
         }
       }
 
@@ -48,7 +54,7 @@ public final class Managers implements TestRule {
 
   /** Returns a manager on the next node, which may store the classes of Vert.x's tests. */
   BoroughClusterManager create() {
-    Borough node = cluster.node(created.size() % cluster.nodes().size());
+    Borough node = cluster.node(created.size() % nodes);
     BoroughClusterManager manager =
         new BoroughClusterManager(node, namespace(), new SharedDataOptions().allowPackage("io.vertx.tests"));
     created.add(manager);

@@ -11,7 +11,7 @@ import org.junit.Rule;
 public class VertxAsyncMapTest extends ClusteredAsyncMapTest {
   @ClassRule
   @Rule
-  public static final Managers MANAGERS = new Managers();
+  public static final Managers MANAGERS = new Managers(1);
 
   @Override
   protected ClusterManager getClusterManager() {

@@ -11,7 +11,7 @@ import org.junit.Rule;
 public class VertxEventBusTest extends ClusteredEventBusTest {
   @ClassRule
   @Rule
-  public static final Managers MANAGERS = new Managers();
+  public static final Managers MANAGERS = new Managers(3);
 
   @Override
   protected ClusterManager getClusterManager() {

@@ -22,7 +22,7 @@ import org.junit.rules.TemporaryFolder;
 public class VertxFaultToleranceTest extends FaultToleranceTest {
   @ClassRule
   @Rule
-  public static final Managers MANAGERS = new Managers();
+  public static final Managers MANAGERS = new Managers(1);
 
   /** Has the forks' service file, which in the tests' resources would reach every Vert.x of this module. */
   @Rule

@@ -12,7 +12,7 @@ import org.junit.Test;
 public class VertxLockTest extends ClusteredAsynchronousLockTest {
   @ClassRule
   @Rule
-  public static final Managers MANAGERS = new Managers();
+  public static final Managers MANAGERS = new Managers(3);
 
   @Override
   protected ClusterManager getClusterManager() {
