@@ -45,7 +45,6 @@ class MapsAndCountersUnderFaultsTest {
     await(vertx.close());
   }
 
-  /** Each node adds without a pause, so one that always lost the race would never reach its count. */
   @Test
   void threeBusyNodesAllAddOnceThroughACrash(BoroughCluster cluster) {
     TestNode leader = cluster.leaderOf(".shared/default/counter/busy");
