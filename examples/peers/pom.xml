@@ -19,6 +19,7 @@
     <module>rheakv</module>
     <module>imap</module>
     <module>pekko</module>
+    <module>cluster</module>
     <module>runner</module>
   </modules>
 
