@@ -1,0 +1,90 @@
+package io.borough.examples.rates;
+
+import io.borough.Borough;
+import io.borough.Cron;
+import io.borough.cluster.BoroughSharedData;
+import io.borough.examples.OneNode;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Every node runs this. One of them polls the bank, one closes each day, and one at a time imports past days. */
+public final class RatesExample {
+  /** The bank's time zone. */
+  public static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
+
+  private final Borough borough;
+  private final BoroughSharedData shared;
+  private final Rates rates;
+
+  /** Creates the application of one node. */
+  public RatesExample(Borough borough, BoroughSharedData shared) {
+    this.borough = borough;
+    this.shared = shared;
+    this.rates = borough.service(Rates.class, "rates/USD");
+  }
+
+  /** Imports a day, lets the poller run for two seconds, and prints both rates. */
+  public static void main(String[] arguments) throws IOException {
+    Vertx vertx = Vertx.vertx();
+    LocalDate day = LocalDate.of(2024, 1, 2);
+    try {
+      OneNode.run(borough -> {
+        RatesExample example = new RatesExample(borough, BoroughSharedData.create(vertx, borough));
+        return example.deploy(() -> Future.succeededFuture(new BigDecimal("1.08")))
+            .compose(deployed -> example.importDays(Map.of(day, new BigDecimal("1.10"))))
+            .compose(imported -> vertx.timer(2_000))
+            .compose(waited -> Future.all(example.rates.closing(day), example.rates.present()))
+            .onSuccess(both -> System.out.println(day + ": " + both.resultAt(0) + ", now: " + both.resultAt(1)))
+            .eventually(example.shared::close);
+      });
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  /** Deploys the service, the nightly job and the singleton, which asks the bank for its rate. */
+  public Future<?> deploy(Supplier<Future<BigDecimal>> bank) {
+    borough.schedule("closing", Cron.parse("0 3 * * *", ZONE),
+        run -> rates.close(LocalDate.ofInstant(Instant.parse(run.key()), ZONE).minusDays(1)));
+    return borough.deployService("rates/*", Rates.class, RatesActor::new, new DeploymentOptions())
+        .compose(deployed -> shared.singleton("poller", token -> new Poller(bank, token), new DeploymentOptions()));
+  }
+
+  /** Stores the closing rates of past days. Imports do not mix: each waits for the one that runs. */
+  public Future<?> importDays(Map<LocalDate, BigDecimal> closings) {
+    return shared.fencedLock("import", Duration.ofMinutes(1)).compose(lock -> Future.join(closings.entrySet().stream()
+        .map(each -> rates.correct(lock.token(), each.getKey(), each.getValue())).toList()).eventually(lock::unlock));
+  }
+
+  /** Asks the bank twice a second. Its timer ends when it is undeployed. */
+  private final class Poller extends VerticleBase {
+    private final Supplier<Future<BigDecimal>> bank;
+    private final long token;
+    private Future<Void> poll = Future.succeededFuture();
+
+    Poller(Supplier<Future<BigDecimal>> bank, long token) {
+      this.bank = bank;
+      this.token = token;
+    }
+
+    @Override
+    public Future<?> start() {
+      vertx.setPeriodic(500, timer -> {
+        if (poll.isComplete()) { // the next poll makes up for one that has failed
+          poll = bank.get().compose(rate -> rates.quote(token, rate));
+        }
+      });
+      return Future.succeededFuture();
+    }
+  }
+}
