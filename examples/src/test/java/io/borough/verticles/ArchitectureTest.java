@@ -118,7 +118,7 @@ class ArchitectureTest {
   @Test
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
-        "Contexts", "LockLoop", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
+        "Contexts", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
         "WatchedFuture", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
@@ -196,7 +196,7 @@ class ArchitectureTest {
     Pattern avoided = Pattern.compile(members);
     noClasses().that().resideOutsideOfPackages(TOOLS)
         .and().resideOutsideOfPackages("..raft..", "..bus..", "..socket..", "..net..", "..gateway..", "..access..",
-            "..security..", "..s3..")
+            "..security..", "..s3..", "io.borough.cluster..")
         .and().haveNameNotMatching(".*\\.(" + real + ")(\\$.*)?")
         .should().accessTargetWhere(describe("what a seed cannot repeat: use ticker.environment()",
             access -> avoided.matcher(access.getTargetOwner().getName() + "." + access.getName()).matches()))
@@ -247,11 +247,20 @@ class ArchitectureTest {
   @Test
   void theClientSideNeedsVertxCoreAlone() {
     classes().that().resideInAPackage("io.borough..").and().resideOutsideOfPackage("io.borough.verticles..")
-        .and().resideOutsideOfPackage("io.borough.junit5")
+        .and().resideOutsideOfPackages("io.borough.junit5", "io.borough.cluster..")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
             "io.vertx..", "io.netty..", "com.fasterxml.jackson..")
         .check(classes);
+  }
+
+  @Test
+  void theClusterToolkitUsesOnlyThePublicApi() {
+    classes().that().resideInAPackage("io.borough.cluster..")
+        .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
+            "io.borough.info", "io.borough.cluster..", "java..", "io.vertx..", "com.fasterxml.jackson..")
+        .check(classes);
+    slices().matching("io.borough.cluster.impl.(**)").should().beFreeOfCycles().check(classes);
   }
 
   /** An application brings these libraries only if it uses the class that needs one. */
@@ -268,9 +277,10 @@ class ArchitectureTest {
   /** The records of releases and {@code ApiGrowthTest} would not see the types of a further package. */
   @Test
   void theApiHasNoOtherPackages() {
-    classes().that().resideOutsideOfPackages("io.borough.impl..", "io.borough.verticles..")
+    classes().that()
+        .resideOutsideOfPackages("io.borough.impl..", "io.borough.verticles..", "io.borough.cluster.impl..")
         .should().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
-            "io.borough.info", "io.borough.web", "io.borough.junit5")
+            "io.borough.info", "io.borough.web", "io.borough.junit5", "io.borough.cluster")
         .check(classes);
   }
 

@@ -17,6 +17,8 @@ class ApiGrowthTest {
   private static final List<String> INTENDED = List.of(
       "ActorCalls$DeclaredState", "ActorCalls$ServedMethod", // hidden; ActorCalls reads them from the API's package
       "AddedParameter", "Cron", "MethodName", "Migration",
+      "cluster.BoroughClusterManager", "cluster.BoroughSharedData", "cluster.FencedLock", "cluster.Fences",
+      "cluster.SharedDataOptions",
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
       "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
       "info.ScheduleInfo", "info.ScheduleInfo$Runs",

@@ -2,6 +2,7 @@ package io.borough.cluster.impl.data;
 
 import io.borough.Borough;
 import io.borough.Partition;
+import io.borough.cluster.impl.Contexts;
 import io.borough.cluster.impl.PartitionNames;
 import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.value.EntryFormat;
@@ -10,8 +11,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import java.util.HashMap;
@@ -38,7 +37,7 @@ public final class SharedValues {
     this.borough = borough;
     this.names = names;
     this.format = new EntryFormat(allowed);
-    this.context = ((VertxInternal) vertx).createEventLoopContext();
+    this.context = Contexts.detached(vertx);
   }
 
   /** Returns the map of a name. */
@@ -58,7 +57,7 @@ public final class SharedValues {
       return Future.succeededFuture();
     }
     closed = true;
-    Promise<Void> ended = callersPromise();
+    Promise<Void> ended = Contexts.callersPromise(vertx);
     context.runOnContext(ignored -> Future.join(writers.values().stream().map(CounterWriter::stop).toList())
         .onComplete(all -> ended.complete()));
     return ended.future();
@@ -66,7 +65,7 @@ public final class SharedValues {
 
   /** Runs a call of the API: its result, also what it throws, completes a future of the caller's context. */
   <T> Future<T> call(Supplier<Future<T>> work) {
-    Promise<T> result = callersPromise();
+    Promise<T> result = Contexts.callersPromise(vertx);
     try {
       (closed ? SharedValues.<T>refuseAsClosed() : work.get()).onComplete(result);
     } catch (RuntimeException e) {
@@ -89,10 +88,5 @@ public final class SharedValues {
 
   static <T> Future<T> refuseAsClosed() {
     return Future.failedFuture(ErrorCode.STOPPED.failure("the shared data is closed"));
-  }
-
-  private <T> Promise<T> callersPromise() {
-    Context current = Vertx.currentContext(); // also one of another Vert.x
-    return ((ContextInternal) (current != null ? current : vertx.getOrCreateContext())).promise();
   }
 }

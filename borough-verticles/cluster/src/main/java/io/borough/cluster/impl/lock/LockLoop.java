@@ -1,25 +1,22 @@
 package io.borough.cluster.impl.lock;
 
+import io.borough.cluster.impl.Contexts;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/**
- * The context on which locks are awaited and renewed. Vert.x's public API cannot make a context that belongs to no
- * verticle, and timers and feeds end with their verticle. Thread: any, unless a method says otherwise.
- */
+/** The context on which locks are awaited and renewed. Thread: any, unless a method says otherwise. */
 final class LockLoop {
   private final Vertx vertx;
   private final Context context;
 
   LockLoop(Vertx vertx) {
     this.vertx = vertx;
-    this.context = ((VertxInternal) vertx).createEventLoopContext();
+    this.context = Contexts.detached(vertx);
   }
 
   /** Calls work on the loop, and returns its result on the caller's context; {@code STOPPED} if Vert.x is closed. */
