@@ -69,6 +69,13 @@
                     <argument>-XX:+UseSerialGC</argument>
                     <argument>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argument>
                     <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=error</argument>
+                    <!-- Hazelcast is slower without these. -->
+                    <argument>--add-modules=java.se</argument>
+                    <argument>--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</argument>
+                    <argument>--add-opens=java.base/java.lang=ALL-UNNAMED</argument>
+                    <argument>--add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argument>
+                    <argument>--add-opens=java.management/sun.management=ALL-UNNAMED</argument>
+                    <argument>--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED</argument>
                     <argument>-cp</argument>
                     <classpath/>
                     <argument>io.borough.examples.peers.cluster.Managers</argument>
