@@ -15,6 +15,7 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Arrays;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -85,12 +86,16 @@ public final class ListCommands {
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       Pages timers =
           Pages.read(this, gateway, () -> partition().segment("timers".getBytes(US_ASCII)), "id", after, limit);
-      TextTable table = new TextTable("ID", "DUE", "EVERY MS", "FAILURES", "NEXT", "LAST FAILURE", "CRON");
+      String[] titles = {"ID", "DUE", "EVERY MS", "FAILURES", "NEXT", "LAST FAILURE", "CRON"};
+      boolean anyCron = TextTable.objects(timers.items()).stream().anyMatch(timer -> timer.containsKey("cron"));
+      int columns = anyCron ? titles.length : titles.length - 1; // scripts read the other columns
+      TextTable table = new TextTable(Arrays.copyOf(titles, columns));
       for (JsonObject timer : TextTable.objects(timers.items())) {
-        table.row(timer.getValue("id"), timer.getValue("due"), timer.getValue("everyMs"),
+        Object[] cells = {timer.getValue("id"), timer.getValue("due"), timer.getValue("everyMs"),
             timer.getInteger("failures", 0) + (timer.getBoolean("stuck", false) ? " (stuck)" : ""),
             timer.getValue("next"), timer.getValue("lastFailure"),
-            timer.containsKey("cron") ? timer.getValue("cron") + " (" + timer.getValue("zone") + ")" : null);
+            timer.containsKey("cron") ? timer.getValue("cron") + " (" + timer.getValue("zone") + ")" : null};
+        table.row(Arrays.copyOf(cells, columns));
       }
       print(timers.items(), table);
       if (timers.more()) {

@@ -72,4 +72,14 @@ class ListCommandsTest {
         "GET /partitions/p/timers?limit=1000", "GET /partitions/p/timers?after=a%20b&limit=999",
         "GET /partitions/p/timers?after=c&limit=998"));
   }
+
+  /** A script may take the rest of a line as the last failure. */
+  @Test
+  void timersWithoutCronHaveNoSuchColumn() {
+    answering("[{\"id\":\"a\",\"due\":\"2026-01-01T00:00:00Z\"}]", "[]");
+    assertThat(Run.of("timers", "p", "--url", gateway.url()).out()).isEqualTo("""
+        ID  DUE                   EVERY MS  FAILURES  NEXT  LAST FAILURE
+        a   2026-01-01T00:00:00Z  -         0         -     -
+        """);
+  }
 }
