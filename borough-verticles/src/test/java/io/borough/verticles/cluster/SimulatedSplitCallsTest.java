@@ -5,12 +5,14 @@ import static io.borough.verticles.cluster.BlobUploadsTest.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Cron;
 import io.borough.EntryIterator;
 import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.ScanOptions;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.WriteBatch;
 import io.borough.impl.membership.Membership;
@@ -20,6 +22,7 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ExportInfo;
+import io.borough.info.ScheduleInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.BufferSink;
@@ -37,6 +40,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -98,6 +104,11 @@ class SimulatedSplitCallsTest {
             turn.put(KEY, bytesOf(numberOf(stored) + 1));
             return Payload.of(Long.toString(numberOf(stored) + 1));
           });
+    }
+
+    @Override
+    public Future<Void> timer(Turn turn, Timer timer) {
+      return turn.get(KEY).map(stored -> turn.put(KEY, bytesOf(numberOf(stored) + 1))).mapEmpty();
     }
   }
 
@@ -277,6 +288,26 @@ class SimulatedSplitCallsTest {
             .map(found -> assertThat(found).containsExactlyInAnyOrderElementsOf(names))),
         repeat(1, number -> client.admin().pending("listed/*")
             .map(found -> assertThat(found.rows().get(0).count()).isEqualTo(names.size())))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void timersByCronAreListedOnceAndRunOnceForEachTime(boolean commits) {
+    List<String> names = IntStream.range(0, 12).mapToObj(i -> "count/" + i).toList();
+    Instant time = scenario.now().plusSeconds(70).truncatedTo(ChronoUnit.MINUTES);
+    Cron hourly = Cron.parse(time.atZone(ZoneOffset.UTC).getMinute() + " * * * *", "UTC");
+    scenario.await(Future.all(names.stream().map(name -> client.partition(name).setCron("t", hourly, null)).toList()));
+    cluster.runFor(Duration.between(scenario.now(), time).minusMillis(150)); // they become due during the split
+
+    splitUnder(commits, List.of(repeat(1, number -> client.admin().schedules("", null, 5)
+        .compose(first -> client.admin().schedules("", first.get(4).cursor(), 99)
+            .map(rest -> assertThat(Stream.concat(first.stream(), rest.stream()).map(ScheduleInfo::partition))
+                .containsExactlyInAnyOrderElementsOf(names))))));
+    cluster.runFor(Duration.ofSeconds(10));
+
+    assertThat(names).map(this::stored).containsOnly(1L);
+    assertThat(scenario.await(client.admin().schedules("", null, 99))).map(ScheduleInfo::next)
+        .containsOnly(time.plusSeconds(3_600));
   }
 
   @Test
