@@ -112,6 +112,9 @@ final class Leaders {
       }
     }
     waiter.result("the transfer of leaderships", Future.join(transfers).otherwiseEmpty()); // the next poll tries again
+    if (ring().shards().stream().allMatch(this::hasMajority)) {
+      obstacles.addAll(undeclaredSchedules());
+    }
     return obstacles;
   }
 

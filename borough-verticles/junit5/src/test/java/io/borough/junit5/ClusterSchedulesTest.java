@@ -21,6 +21,7 @@ import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.ScheduleRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -30,7 +31,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -78,13 +78,6 @@ class ClusterSchedulesTest {
     List<ScheduleInfo> all = borough.admin().schedules("", null, 10).await();
     assertThat(all).hasSize(1);
     return all.get(0);
-  }
-
-  private static void awaitJob(BoroughCluster cluster, Predicate<ScheduleInfo> condition) {
-    cluster.waiter().until("the schedule", () -> {
-      ScheduleInfo now = job(cluster.borough());
-      return condition.test(now) ? List.of() : List.of(now.toString());
-    });
   }
 
   private static void assertFails(ErrorCode code, String text, ThrowingCallable call) {
@@ -187,7 +180,7 @@ class ClusterSchedulesTest {
     Instant first = inHours(cluster, 12);
     Instant other = first.plus(Duration.ofHours(6));
     TestNode node = cluster.node(0).restart(withJob(first));
-    cluster.awaitDrained();
+    assertThat(cluster.node(0).controlled().undeclaredSchedules()).as("when a start has returned").isEmpty();
 
     node.stop();
     cluster.clock().advance(DAY.multipliedBy(3));
@@ -227,15 +220,15 @@ class ClusterSchedulesTest {
     cluster.node(0).restart(node -> Future.all(catchAll.apply(node), withJob(first).apply(node)));
     cluster.clock().advance(DAY);
 
-    assertFails(ErrorCode.FORBIDDEN, "takes no requests", () -> borough.request(PARTITION, Payload.of("")).await());
+    assertThatThrownBy(() -> borough.request(PARTITION, Payload.of("")).await()).hasMessageContaining("takes no");
     borough.request("sender", Payload.of("")).await();
     cluster.awaitDrained();
     assertThat(borough.partition("sender").deadLetters(0, 10).await()).hasSize(1);
-    assertThat(borough.partitions("").collect(Collectors.toList()).await()).doesNotContain(PARTITION);
     assertFails(ErrorCode.INVALID_ARGUMENT, "a running node has", () -> borough.admin().removeSchedule("job").await());
 
     cluster.node(0).restart(catchAll); // which the check of schemas accepts, although the timer is pending
-    assertFails(ErrorCode.FORBIDDEN, "takes no requests", () -> borough.request(PARTITION, Payload.of("")).await());
+    cluster.clock().advance(DAY);
+    assertThat(job(borough).failure()).contains("no node has the schedule");
     assertThat(job(borough).next()).isEqualTo(first.plus(DAY));
     borough.admin().removeSchedule("job").await();
 
@@ -246,17 +239,42 @@ class ClusterSchedulesTest {
   }
 
   @Test
-  @Tag("long")
-  void aScheduleThatNoNodeHasFailsAndReachesNoOtherPattern(Borough borough, BoroughCluster cluster) {
-    Instant first = inHours(cluster, 12);
-    cluster.node(0).restart(withJob(first));
-    cluster.awaitDrained();
-    cluster.node(0).restart(node -> Future.succeededFuture(node.turns("*", turn -> Future.succeededFuture())));
+  void anApplicationKeepsItsOwnPartitionsOfSuchNames(Borough borough, BoroughCluster cluster) {
+    Queue<String> caught = new ConcurrentLinkedQueue<>();
+    List<String> names = List.of(".schedule/mine", ".schedule/own/1");
+    List.of("*", ".schedule/own/*").forEach(pattern -> borough.turns(pattern, turn -> {
+      if (turn.timer() == null) {
+        turn.setTimer("mine", DAY, null).put(Buffer.buffer("key"), Buffer.buffer("value"));
+      } else {
+        caught.add(turn.partition());
+      }
+      return Future.succeededFuture();
+    }));
+    names.forEach(name -> borough.request(name, Payload.of("")).await());
 
-    skipTo(cluster, first);
+    assertFails(ErrorCode.NOT_FOUND, "\"mine\"", () -> borough.admin().removeSchedule("mine").await());
+    cluster.clock().advance(DAY.multipliedBy(2));
 
-    awaitJob(cluster, job -> job.failure() != null);
-    assertThat(job(borough).failure()).contains("lacks the turns or actors");
+    assertThat(caught).containsExactlyInAnyOrderElementsOf(names);
+    assertThat(borough.partitions("").collect(Collectors.toList()).await()).containsAll(names);
+  }
+
+  @Test
+  void theResultOfARunReachesNoOtherPattern(Borough borough, BoroughCluster cluster) {
+    Queue<String> caught = new ConcurrentLinkedQueue<>();
+    borough.task("job", new TaskOptions(), task -> Future.succeededFuture());
+    borough.turns("*", turn -> {
+      caught.add(turn.taskResult() == null ? "request" : "result");
+      turn.startTask("2027-01-01T02:30:00Z", "job", null); // as a node with the schedule does
+      return Future.succeededFuture();
+    });
+
+    borough.request(PARTITION, Payload.of("")).await();
+
+    cluster.waiter().until("the result's turn", () -> caught.size() > 1
+        || borough.partition(PARTITION).tasks(null, 1).await().get(0).failures() > 0 ? List.of() : List.of("none"));
+    assertThat(caught).containsExactly("request");
+    borough.partition(PARTITION).drop().await();
   }
 
   @Test
@@ -287,8 +305,9 @@ class ClusterSchedulesTest {
     assertFails(ErrorCode.INVALID_ARGUMENT, "\"a/b\" of a schedule", () -> node.schedule("a/b", cron, this::note));
     assertFails(ErrorCode.INVALID_ARGUMENT, "\"taken\" already", () -> node.schedule("taken", cron, this::note));
     assertFails(ErrorCode.INVALID_ARGUMENT, "are null", () -> node.schedule("job", null, this::note));
-    assertFails(ErrorCode.INVALID_ARGUMENT, "cluster's schedules",
-        () -> node.turns(".schedule/*", turn -> Future.succeededFuture()));
+    node.turns(".schedule/served", turn -> Future.succeededFuture());
+    assertFails(ErrorCode.INVALID_ARGUMENT, "has actors", () -> node.schedule("served", cron, this::note));
+    node.task("served", new TaskOptions(), task -> Future.succeededFuture());
     node.schedule("job", cron, this::note);
     assertFails(ErrorCode.INVALID_ARGUMENT, "\"job\" already", () -> node.schedule("job", cron, this::note));
 

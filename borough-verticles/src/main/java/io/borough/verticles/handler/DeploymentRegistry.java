@@ -45,7 +45,7 @@ public final class DeploymentRegistry {
 
   private final TurnMetrics metrics;
   private final TaskRegistry tasks = new TaskRegistry();
-  private final ScheduleRegistry schedules = new ScheduleRegistry(tasks, this::put);
+  private final ScheduleRegistry schedules = new ScheduleRegistry(tasks, this::add, this::remove);
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
   private final ViewSourceCheck viewSources = new ViewSourceCheck(deployments);
   private final Functions missing = new Functions("", Missing::new, false);
@@ -159,15 +159,7 @@ public final class DeploymentRegistry {
     if (!NamePattern.isValid(pattern)) {
       throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
           + "\" is neither a name nor the beginning of names with a * behind it"));
-    } else if (NamePattern.isOfSchedule(pattern)) {
-      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern
-          + "\" names the partitions of the cluster's schedules"));
     }
-    return put(deployment);
-  }
-
-  private <D extends Deployment> D put(D deployment) {
-    String pattern = deployment.pattern();
     if (deployments.putIfAbsent(pattern, deployment) != null) {
       throw Failures.received(
           ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already"));

@@ -20,7 +20,6 @@ import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -212,9 +211,6 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (bytes > maxBodyBytes) { // the caller may have other options
       inbound.fail(ErrorCode.PAYLOAD_TOO_LARGE.failure("a body of " + bytes + " bytes; node " + nodeId
           + " takes at most " + maxBodyBytes + " (maxBatchBytes): send more as a stream"));
-      return null;
-    } else if (NamePattern.isOfSchedule(request.partition())) {
-      inbound.fail(ErrorCode.FORBIDDEN.failure("the partition of a cluster's schedule takes no requests"));
       return null;
     }
     return admit(inbound, request.shard(), request.partition());

@@ -22,7 +22,7 @@ final class ScheduleActor extends PartitionActor {
   @Override
   public Future<Payload> turn(Turn turn) {
     return Future.failedFuture(
-        new HandlerException(403, ErrorCode.FORBIDDEN.name(), "the schedule " + name + " takes no messages"));
+        new HandlerException(403, ErrorCode.FORBIDDEN.name(), "the schedule " + name + " takes no calls"));
   }
 
   @Override

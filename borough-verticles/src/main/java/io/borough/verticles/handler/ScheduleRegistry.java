@@ -37,6 +37,7 @@ public final class ScheduleRegistry {
 
   private final TaskRegistry tasks;
   private final Consumer<Functions> deploy;
+  private final Consumer<Functions> undeploy;
   private final Map<String, Cron> schedules = new TreeMap<>(); // guarded by this, as all below
   private final Set<String> undeclared = new TreeSet<>();
   private Host host; // null unless the node has started
@@ -48,9 +49,10 @@ public final class ScheduleRegistry {
    */
   public record Host(ClusterClient cluster, IntSupplier featureLevel, Supplier<Context> context) {}
 
-  ScheduleRegistry(TaskRegistry tasks, Consumer<Functions> deploy) {
+  ScheduleRegistry(TaskRegistry tasks, Consumer<Functions> deploy, Consumer<Functions> undeploy) {
     this.tasks = tasks;
     this.deploy = deploy;
+    this.undeploy = undeploy;
   }
 
   /** Registers a schedule for good: see {@link io.borough.Borough#schedule}. */
@@ -68,9 +70,15 @@ public final class ScheduleRegistry {
     } catch (BoroughException e) {
       throw Failures.received(e);
     }
-    tasks.add(name, options,
-        task -> Objects.requireNonNull(function.apply(task), "the function returned a null future").mapEmpty());
-    deploy.accept(new Functions(partition, () -> new ScheduleActor(name), false));
+    Functions turns = new Functions(partition, () -> new ScheduleActor(name), false);
+    deploy.accept(turns);
+    try {
+      tasks.add(name, options,
+          task -> Objects.requireNonNull(function.apply(task), "the function returned a null future").mapEmpty());
+    } catch (BoroughException e) {
+      undeploy.accept(turns);
+      throw e;
+    }
     schedules.put(name, cron);
     if (host != null) {
       begin(name);

@@ -131,7 +131,8 @@ final class PendingQuery {
 
   private void add(Kind kind, String called, String name, String holder) {
     String asked = request.pattern();
-    if (NamePattern.longest(List.of(asked), called) != null) {
+    if (NamePattern.longest(List.of(asked), called) != null
+        && (!NamePattern.isOfSchedule(called) || NamePattern.isOfSchedule(asked))) {
       String deployed = NamePattern.longest(request.patterns(), called);
       PendingGroup group =
           new PendingGroup(deployed != null && NamePattern.isLonger(deployed, asked) ? deployed : asked, kind, name);

@@ -3,7 +3,6 @@ package io.borough.impl.message;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.Arc;
-import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -38,8 +37,7 @@ public sealed interface FeedMessages extends RecordMessage {
 
     /** Returns whether the feeds and lists of a prefix have a partition. */
     public static boolean isFoundBy(String prefix, String partition) {
-      return partition.equals(SCHEMA_PARTITION) ? prefix.equals(partition)
-          : partition.startsWith(prefix) && (!NamePattern.isOfSchedule(partition) || NamePattern.isOfSchedule(prefix));
+      return partition.equals(SCHEMA_PARTITION) ? prefix.equals(partition) : partition.startsWith(prefix);
     }
 
     /** Returns whether a partition is read. A shard that has split also has entries and history of the other half. */

@@ -6,7 +6,7 @@ import java.util.Collection;
  * Patterns of partitions' names: a whole name, or the beginning of names with a {@code *} behind it. Thread: any.
  */
 public final class NamePattern {
-  /** What the names of the partitions of the cluster's schedules begin with. No shorter pattern matches them. */
+  /** What the names of the partitions of the cluster's schedules begin with. An application may use it too. */
   public static final String SCHEDULE_PREFIX = ".schedule/";
 
   private static final String ANY = "*";
@@ -16,6 +16,11 @@ public final class NamePattern {
   /** Returns whether a name, a prefix or a pattern lies among the partitions of the cluster's schedules. */
   public static boolean isOfSchedule(String name) {
     return name.startsWith(SCHEDULE_PREFIX);
+  }
+
+  /** Returns whether a partition is the one in which the cluster keeps a schedule of this name, if it has one. */
+  public static boolean isOfSchedule(String partition, String schedule) {
+    return isOfSchedule(partition) && partition.substring(SCHEDULE_PREFIX.length()).equals(schedule);
   }
 
   /** Returns whether a text is a pattern: not empty, and with a {@code *} at its end at most. */
@@ -37,8 +42,7 @@ public final class NamePattern {
         return pattern;
       }
       if (pattern.endsWith(ANY) && name.regionMatches(0, pattern, 0, pattern.length() - 1)
-          && (longest == null || pattern.length() > longest.length())
-          && (!isOfSchedule(name) || isOfSchedule(pattern))) {
+          && (longest == null || pattern.length() > longest.length())) {
         longest = pattern;
       }
     }

@@ -34,7 +34,6 @@ class SchedulesTest {
   void bothSchedulesRunAtTheirListedTimes(Borough borough, BoroughCluster cluster) {
     Allowance ada = borough.service(Allowance.class, "allowance/ada");
     ada.begin("America/Santiago").await();
-    cluster.awaitDrained();
     List<ScheduleInfo> listed = borough.admin().schedules("", null, 10).await();
     assertThat(listed).map(ScheduleInfo::name).containsExactlyInAnyOrder("cleanup", "weekly");
     Instant last = listed.stream().map(ScheduleInfo::next).max(Instant::compareTo).orElseThrow();

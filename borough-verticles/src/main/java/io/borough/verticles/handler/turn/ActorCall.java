@@ -223,6 +223,11 @@ final class ActorCall {
     }
   }
 
+  /** Returns the pattern under which the actor is deployed. */
+  String pattern() {
+    return shared.pattern();
+  }
+
   /** Activates an actor, as {@link #run} calls one. */
   Future<Void> runActivation(ReadView state, Supplier<Future<Void>> call) {
     return observer.activate(request.message(), state, call, this::run);

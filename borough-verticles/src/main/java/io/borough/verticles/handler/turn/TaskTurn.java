@@ -15,6 +15,7 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskTurnEnded;
+import io.borough.impl.topology.NamePattern;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
@@ -57,6 +58,10 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
     return chain.storedTask(task.key(), call.request()).map(found -> {
       if (isCurrent(found.task())) {
         outcome = found.task().ended() ? found.outcome() : inbound.message().outcome();
+      }
+      if (outcome != null && NamePattern.isOfSchedule(task.partition(), task.name())
+          && task.key().endsWith(":00Z") && !NamePattern.isOfSchedule(call.pattern())) { // the key of a run is its time
+        throw TriggeredTurn.lacking(task.name());
       }
       return outcome != null;
     });

@@ -13,6 +13,7 @@ import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.topology.NamePattern;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.queue.TimerBatch;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
@@ -75,6 +76,9 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
         outcome = stored.failures() + 1;
         RandomGenerator random = call.request().inbound().ticker().environment().random();
         changes = Command.of(due.partition(), stored.failed(due.id(), due.atMs(), batched.failure(), random));
+      } else if (stored.cron() != null && NamePattern.isOfSchedule(due.partition(), due.id().toString())
+          && !call.pattern().equals(due.partition())) {
+        throw TriggeredTurn.lacking(due.id().toString());
       }
       return changes == null;
     });

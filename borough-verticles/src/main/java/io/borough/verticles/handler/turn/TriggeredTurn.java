@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -51,5 +52,10 @@ interface TriggeredTurn {
   /** Returns whether a failure is the fault of the application's code, so that it counts against the trigger. */
   static boolean isOfTurn(BoroughException failure) {
     return failure instanceof RejectedException || failure instanceof HandlerException;
+  }
+
+  /** Fails the work of a cluster's schedule before an actor of a shorter pattern could take or migrate it. */
+  static BoroughException lacking(String schedule) {
+    return ErrorCode.TURN_FAILED.failure("no node has the schedule " + schedule);
   }
 }

@@ -101,7 +101,7 @@ public final class ScheduleClient {
   }
 
   private Future<ScheduleInfo> infoOf(CronTimer timer) {
-    if (!NamePattern.isOfSchedule(timer.place().partition())) {
+    if (!NamePattern.isOfSchedule(timer.place().partition(), timer.place().id().toString())) {
       return Future.succeededFuture(infoOf(timer, timer.lastFailure(), null));
     }
     Partition partition = partition(timer.place().partition());
@@ -132,12 +132,13 @@ public final class ScheduleClient {
   public Future<Long> remove(String name) {
     try {
       String own = partitionOf(name);
-      if (state.parts().membership().turnsOf(own) != null) {
+      if (own.equals(state.parts().membership().turnsOf(own))) {
         throw ErrorCode.INVALID_ARGUMENT.failure(
             "a running node has the schedule \"" + name + "\"; first deploy code without it on every node");
       }
       Partition partition = partition(own);
-      return partition.timers(null, 1).compose(timers -> timers.isEmpty()
+      return partition.timers(null, SizeLimits.MAX_LISTED).compose(timers -> timers.stream()
+          .noneMatch(timer -> timer.id().equals(name) && timer.cron() != null) // it may be an application's partition
           ? state.failed(ErrorCode.NOT_FOUND.failure("the cluster has no schedule \"" + name + "\""))
           : partition.drop());
     } catch (BoroughException e) {

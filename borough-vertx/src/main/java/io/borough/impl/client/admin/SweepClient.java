@@ -181,6 +181,7 @@ public final class SweepClient {
     }
     List<String> deployed = membership.patterns();
     return names.stream().filter(name -> NamePattern.winner(List.of(pattern), deployed, name) != null)
+        .filter(name -> !NamePattern.isOfSchedule(name) || NamePattern.isOfSchedule(pattern))
         .filter(name -> !name.startsWith(FeedScope.VIEW_PREFIX)).toList();
   }
 
