@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.ChangeStream;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.Partition;
@@ -33,9 +34,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +50,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NodeTest
 class ClusterManagerTest {
   @RegisterExtension
-  static final LocalCluster CLUSTER = LocalCluster.ofThree().withShards(1);
+  static final LocalCluster CLUSTER = LocalCluster.ofThree().withShards(1).onRunningTime();
 
   private static final Duration SHORT = Duration.ofSeconds(2);
   private static final Duration LONG = Duration.ofMinutes(10);
@@ -137,6 +142,60 @@ class ClusterManagerTest {
 
     await(client.start());
     eventually(() -> survivor.reaches("a") && events.get(events.size() - 1).equals("added " + dying.id()));
+  }
+
+  @Test
+  void aLapseIsLoggedOnBothSidesAndAnOrderlyLeaveIsNot() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger("io.borough.cluster.impl.members.Member");
+    log.setFilter(line -> lines.add(line.getLevel() + " " + line.getMessage()));
+    try {
+      Node survivor = join(CLUSTER.node(0), LONG);
+      Node leaving = join(CLUSTER.node(1), LONG);
+      Borough client = client();
+      Node dying = join(client, SHORT);
+      await(leaving.vertx().close());
+      await(client.stop());
+      String where = "127.0.0.1:" + dying.manager().getNodeInfo().port();
+      eventually(() -> Stream.of("at " + where + " is given up", "has not renewed").allMatch(text -> lines.stream()
+          .anyMatch(line -> line.startsWith("WARNING") && line.contains(dying.id()) && line.contains(text))));
+      assertThat(survivor.manager().getNodes()).doesNotContain(leaving.id());
+      assertThat(lines).noneMatch(line -> line.contains(leaving.id()));
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  @Test
+  void aJoinOutlastsASnapshotThatTakesLongerThanItsLease() {
+    Borough slow = Slowed.of(CLUSTER.node(0), "changes", ChangeStream.class,
+        feed -> await(Future.fromCompletionStage(new CompletableFuture<ChangeStream>()
+            .completeOnTimeout(feed, 1_500, TimeUnit.MILLISECONDS))));
+    assertThat(join(slow, Duration.ofSeconds(1)).manager().isActive()).isTrue();
+  }
+
+  @Test
+  void aFeedThatHasFailedReturnsSoonWhateverTheLease() {
+    Node server = join(CLUSTER.node(1), LONG);
+    Borough client = client();
+    Node caller = join(client, Duration.ofHours(1));
+    await(client.stop());
+    await(server.echo("a").completion());
+    await(client.start());
+    eventually(() -> caller.reaches("a"));
+  }
+
+  /** With these leases only a release can move it in time. */
+  @Test
+  void aSingletonMovesWhenItsMemberCloses() {
+    List<Node> started = new CopyOnWriteArrayList<>();
+    for (Node node : List.of(join(CLUSTER.node(1), LONG), join(CLUSTER.node(2), LONG))) {
+      await(node.manager().sharedData().singleton("s", () -> own -> Future.succeededFuture(started.add(node))));
+    }
+    eventually(() -> started.size() == 1);
+    await(started.get(0).vertx().close());
+    eventually(() -> started.size() == 2);
+    assertThat(started).doesNotHaveDuplicates();
   }
 
   @Test

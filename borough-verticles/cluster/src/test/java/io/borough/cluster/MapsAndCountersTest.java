@@ -169,6 +169,25 @@ class MapsAndCountersTest {
     assertThat(await(partition.list(new ScanOptions()))).hasSize(1);
   }
 
+  /** Without tickets each value that the far node reads is outdated when it writes. */
+  @Test
+  void aFarNodeGetsItsTurnBesideABusyNearOne() {
+    Borough far = Slowed.of(borough, "list", Future.class,
+        reply -> ((Future<?>) reply).compose(entries -> vertx.timer(200).map(entries)));
+    Counter near = await(shared.getCounter("contended"));
+    await(near.incrementAndGet());
+    Future<Long> addition = BoroughSharedData.create(vertx, far).getCounter("contended")
+        .compose(counter -> counter.addAndGet(1_000_000));
+    addUntil(near, addition);
+    assertThat(await(addition)).isGreaterThan(1_000_000);
+  }
+
+  private static void addUntil(Counter counter, Future<?> end) {
+    if (!end.isComplete()) {
+      counter.incrementAndGet().onSuccess(added -> addUntil(counter, end));
+    }
+  }
+
   @Test
   void closingFailsWhatWaitsAndWhatFollows() {
     Counter counter = await(shared.getCounter("closed"));

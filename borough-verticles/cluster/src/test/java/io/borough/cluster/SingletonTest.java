@@ -49,8 +49,7 @@ class SingletonTest {
   /** One process of the application. */
   private final class Site {
     private final Vertx vertx = Vertx.vertx().exceptionHandler(reported::add);
-    private final Borough borough = Borough.create(vertx, new BoroughOptions().setRole(Role.CLIENT)
-        .setBase(List.of(HolderProcess.addressOf(cluster.node(0)))).setRequestTimeoutMs(20_000));
+    private final Borough borough = Borough.create(vertx, clientOptions());
     private final BoroughSharedData shared;
     private final String label;
 
@@ -114,6 +113,11 @@ class SingletonTest {
     sites.forEach(site -> await(site.shared.close().compose(closed -> site.vertx.close())));
   }
 
+  private static BoroughOptions clientOptions() {
+    return new BoroughOptions().setRole(Role.CLIENT).setBase(List.of(HolderProcess.addressOf(cluster.node(0))))
+        .setRequestTimeoutMs(20_000);
+  }
+
   private void awaitEvents(String... first) {
     Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> assertThat(events).startsWith(first));
   }
@@ -145,6 +149,22 @@ class SingletonTest {
     await(a.stand());
     assertMovesAfter(() -> await(a.vertx.close()));
     assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void itMovesWhenTheVertxOfAMainVerticleWithTheSharedNodeIsClosed() {
+    Vertx vertx = Vertx.vertx();
+    BoroughOptions options = clientOptions();
+    try {
+      await(vertx.deployVerticle((Context own) -> {
+        Borough borough = Borough.shared(vertx, options);
+        BoroughSharedData shared = BoroughSharedData.create(vertx, borough, new SharedDataOptions().setLease(HOUR));
+        return borough.start(() -> shared.singleton(name, () -> new Worker("a", 0)));
+      }));
+      assertMovesAfter(() -> await(vertx.close()));
+    } finally {
+      await(vertx.close());
+    }
   }
 
   @Test

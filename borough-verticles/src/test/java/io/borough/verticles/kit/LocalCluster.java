@@ -49,6 +49,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
   private int shards = BoroughOptions.DEFAULT_SHARDS;
   private long requestTimeoutMs = BoroughOptions.DEFAULT_REQUEST_TIMEOUT_MS;
   private boolean failsOver = true;
+  private NodeClock clock = NodeClock.SYSTEM;
 
   static {
     LogWorkers.pollEvery(100);
@@ -88,6 +89,12 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
    */
   public LocalCluster withoutFailOver() {
     failsOver = false;
+    return this;
+  }
+
+  /** Lets the time of the logs be the {@link RunningTime}, so that nothing expires during a stall. */
+  public LocalCluster onRunningTime() {
+    clock = RunningTime.CLOCK;
     return this;
   }
 
@@ -135,7 +142,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     }
     List<Future<?>> joins = new ArrayList<>();
     while (nodes.size() < count) {
-      Borough node = create(null, options(nodes.size()), NodeClock.SYSTEM);
+      Borough node = create(null, options(nodes.size()), clock);
       nodes.add(node);
       joins.add(node.start());
     }
@@ -146,7 +153,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
 
   /** Starts one more node. */
   public Borough add(BoroughOptions options) {
-    Borough node = create(null, options, NodeClock.SYSTEM);
+    Borough node = create(null, options, clock);
     await(node.start());
     nodes.add(node);
     return node;

@@ -58,8 +58,10 @@ final class Directory {
    * Decides which members are believed.
    *
    * @param doubting whether an entry may have lapsed because of an outage, and not because its member has died
+   * @return the members that are given up without having left, with their last values
    */
-  void settle(boolean doubting) {
+  Map<String, Buffer> settle(boolean doubting) {
+    Map<String, Buffer> lapsed = new HashMap<>();
     entries.forEach((node, value) -> {
       if (believed.put(node, value) == null) {
         changedAllOf(node);
@@ -67,11 +69,13 @@ final class Directory {
     });
     for (String node : List.copyOf(believed.keySet())) {
       if (!entries.containsKey(node) && !node.equals(self) && (!doubting || departed.contains(node))) {
-        believed.remove(node);
+        lapsed.put(node, believed.remove(node));
         changedAllOf(node);
       }
     }
+    lapsed.keySet().removeAll(departed);
     departed.clear();
+    return lapsed;
   }
 
   void register(String address, RegistrationInfo registration) {

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,12 +15,18 @@ import java.util.List;
  * it reads the head's revision from the leader, and waits until the feed has come so far.
  */
 final class Follower {
+  private static final long REOPEN_MS = 500;
+  /** A large snapshot may take longer than a short lease. */
+  private static final Duration MIN_PATIENCE = Duration.ofSeconds(30);
+
   private final Context context;
   private final Partition partition;
   private final Directory directory;
   private final Runnable applied;
+  private final Duration patience;
+  private final long patienceTicks;
   private final List<Waiter> waiters = new ArrayList<>();
-  private Feed feed; // null after a failure, until the next tick
+  private Feed feed; // null after a failure, until it is opened again
   private boolean whole; // false within a snapshot or a write
   private boolean inSnapshot;
   private long revision;
@@ -32,17 +39,23 @@ final class Follower {
   private record Waiter(long revision, long lastTick, Promise<Void> promise) {}
 
   /** Creates a follower that calls {@code applied} after each whole write or snapshot. */
-  Follower(Context context, Partition partition, Directory directory, Runnable applied) {
+  Follower(Context context, Partition partition, Directory directory, Duration lease, Runnable applied) {
     this.context = context;
     this.partition = partition;
     this.directory = directory;
     this.applied = applied;
+    patience = lease.compareTo(MIN_PATIENCE) > 0 ? lease : MIN_PATIENCE;
+    patienceTicks = patience.multipliedBy(Member.TICKS_PER_LEASE).dividedBy(lease);
   }
 
   void open() {
+    if (closed != null) {
+      return;
+    }
     silentTicks = 0;
     feed = new Feed(context, partition, this::apply, failure -> {
       feed = null;
+      context.owner().setTimer(REOPEN_MS, fired -> open());
       failWaiters(failure);
     });
   }
@@ -64,9 +77,7 @@ final class Follower {
 
   void tick() {
     ticks++;
-    if (feed == null) {
-      open();
-    } else if (++silentTicks > 2 * Member.TICKS_PER_LEASE) {
+    if (feed != null && ++silentTicks > 2 * Member.TICKS_PER_LEASE) {
       // the member's own renewals are missing: a feed ends without a word when the Vert.x of its node closes
       feed.close();
       open();
@@ -74,7 +85,7 @@ final class Follower {
     List<Waiter> late = waiters.stream().filter(waiter -> waiter.lastTick() < ticks).toList();
     waiters.removeAll(late);
     late.forEach(waiter -> waiter.promise().fail(
-        ErrorCode.READ_TIMEOUT.failure("the feed of " + partition.name() + " lags by more than a lease")));
+        ErrorCode.READ_TIMEOUT.failure("the feed of " + partition.name() + " lags by " + patience.toSeconds() + " s")));
   }
 
   void close(Throwable cause) {
@@ -98,7 +109,7 @@ final class Follower {
         promise.fail(closed != null ? closed : head.cause());
       } else {
         long wanted = head.result() == null ? 0 : head.result().revision();
-        waiters.add(new Waiter(wanted, ticks + Member.TICKS_PER_LEASE, promise));
+        waiters.add(new Waiter(wanted, ticks + patienceTicks, promise));
         wake();
       }
       read();

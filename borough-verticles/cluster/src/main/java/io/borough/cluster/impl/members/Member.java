@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ public final class Member {
   static final int MAX_WAITING = 500_000;
   static final int MAX_ADDRESS_CHARS = 16_384;
 
+  private static final System.Logger LOG = System.getLogger(Member.class.getName());
   private static final int RENEWAL_TICKS = 3;
   /** Less than the shortest outage by which an entry lapses, which is a lease less the time between renewals. */
   private static final int OUT_OF_TOUCH_TICKS = 6;
@@ -57,7 +59,7 @@ public final class Member {
     this.lease = lease;
     this.membersHandler = membersHandler;
     directory = new Directory(id);
-    follower = new Follower(context, partition, directory, this::settle);
+    follower = new Follower(context, partition, directory, lease, this::settle);
     own = new OwnEntries(partition, directory, id, lease, () -> ticksSinceRenewal = 0);
     routes = new Routes(directory, follower, listener);
   }
@@ -141,6 +143,10 @@ public final class Member {
     ticks++;
     ticksSinceRenewal++;
     ticksOfDoubt = ticksSinceRenewal >= OUT_OF_TOUCH_TICKS ? TICKS_PER_LEASE : Math.max(0, ticksOfDoubt - 1);
+    if (ticksSinceRenewal == TICKS_PER_LEASE) {
+      LOG.log(Level.WARNING, "This member " + id + " of " + partition.name() + " has not renewed its lease for "
+          + lease.toMillis() + " ms. The others may give it up until it reaches Borough again");
+    }
     if (ticksSinceRenewal >= RENEWAL_TICKS) {
       own.renew(); // after a failure the next tick tries again
     }
@@ -157,7 +163,8 @@ public final class Member {
     if (!directory.hasOwnEntry()) {
       ticksOfDoubt = TICKS_PER_LEASE;
     }
-    directory.settle(ticksOfDoubt > 0);
+    directory.settle(ticksOfDoubt > 0).forEach((node, value) -> LOG.log(Level.WARNING, "The member "
+        + MemberFormat.describe(node, value) + " is given up: its lease in " + partition.name() + " has ended"));
     routes.reportChanges();
     membersHandler.accept(directory.members());
   }

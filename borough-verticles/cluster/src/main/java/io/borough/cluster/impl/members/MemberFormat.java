@@ -87,6 +87,17 @@ final class MemberFormat {
     return new NodeInfo(json.getString("host"), json.getInteger("port"), json.getJsonObject("metadata"));
   }
 
+  /** Returns a member's id and address for the log, in printable ASCII: anybody may have written them. */
+  static String describe(String node, Buffer value) {
+    NodeInfo info;
+    try {
+      info = nodeInfo(value);
+    } catch (RuntimeException e) {
+      info = null;
+    }
+    return (info == null ? node : node + " at " + info.host() + ":" + info.port()).replaceAll("\\P{Print}", "?");
+  }
+
   private static Buffer registrationPrefix(String node) {
     return Buffer.buffer(node.length() + 2 + Long.BYTES).appendByte(REGISTRATION).appendString(node + "/");
   }

@@ -62,6 +62,11 @@ class DirectoryTest {
   }
 
   @Test
+  void storedTextForgesNoLineOfTheLog() {
+    assertThat(MemberFormat.describe("b\nWARN", Buffer.buffer("\1{"))).isEqualTo("b?WARN");
+  }
+
+  @Test
   void anOrderlyLeaveIsBelievedAtOnce() {
     member(Kind.PUT, true);
     member(Kind.DELETE, true);
