@@ -21,6 +21,7 @@ public final class RatesActor extends ServiceActor implements Rates {
     });
   }
 
+  // snippet: fenced-actor
   @Override
   public Future<Void> correct(long token, LocalDate day, BigDecimal rate) {
     return Fences.check(turn(), "import", token).map(checked -> {
@@ -28,6 +29,7 @@ public final class RatesActor extends ServiceActor implements Rates {
       return null;
     });
   }
+  // end
 
   @Override
   public Future<Void> close(LocalDate day) {

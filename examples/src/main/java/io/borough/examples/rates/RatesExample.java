@@ -57,13 +57,25 @@ public final class RatesExample {
     borough.schedule("closing", Cron.parse("0 3 * * *", ZONE),
         run -> rates.close(LocalDate.ofInstant(Instant.parse(run.key()), ZONE).minusDays(1)));
     return borough.deployService("rates/*", Rates.class, RatesActor::new, new DeploymentOptions())
-        .compose(deployed -> shared.singleton("poller", token -> new Poller(bank, token), new DeploymentOptions()));
+        .compose(deployed -> poll(bank));
+  }
+
+  private Future<String> poll(Supplier<Future<BigDecimal>> bank) {
+    // snippet: singleton
+    return shared.singleton("poller", token -> new Poller(bank, token), new DeploymentOptions());
+    // end
   }
 
   /** Stores the closing rates of past days. Imports do not mix: each waits for the one that runs. */
   public Future<?> importDays(Map<LocalDate, BigDecimal> closings) {
-    return shared.fencedLock("import", Duration.ofMinutes(1)).compose(lock -> Future.join(closings.entrySet().stream()
-        .map(each -> rates.correct(lock.token(), each.getKey(), each.getValue())).toList()).eventually(lock::unlock));
+    // snippet: fenced-lock
+    return shared.fencedLock("import", Duration.ofMinutes(1))
+        .compose(lock -> store(lock.token(), closings).eventually(lock::unlock));
+    // end
+  }
+
+  private Future<?> store(long token, Map<LocalDate, BigDecimal> closings) {
+    return Future.join(closings.keySet().stream().map(day -> rates.correct(token, day, closings.get(day))).toList());
   }
 
   /** Asks the bank twice a second. Its timer ends when it is undeployed. */
@@ -77,6 +89,7 @@ public final class RatesExample {
       this.token = token;
     }
 
+    // snippet: singleton-verticle
     @Override
     public Future<?> start() {
       vertx.setPeriodic(500, timer -> {
@@ -86,5 +99,6 @@ public final class RatesExample {
       });
       return Future.succeededFuture();
     }
+    // end
   }
 }

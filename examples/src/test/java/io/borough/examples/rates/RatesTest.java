@@ -81,5 +81,6 @@ class RatesTest {
 
     Rates rates = borough.service(Rates.class, "rates/USD");
     assertThat(days.stream().map(day -> rates.closing(day).await()).distinct()).hasSize(1).doesNotContainNull();
+    assertThatThrownBy(() -> rates.correct(1, first, BigDecimal.TEN).await()).isInstanceOf(HandlerException.class);
   }
 }
