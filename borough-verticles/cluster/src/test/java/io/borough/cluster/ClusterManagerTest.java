@@ -13,8 +13,6 @@ import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.options.BoroughOptions;
-import io.borough.options.Role;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
@@ -329,9 +327,7 @@ class ClusterManagerTest {
   }
 
   private Borough client() {
-    BoroughOptions node = CLUSTER.options(0);
-    Borough client = Borough.create(
-        new BoroughOptions().setRole(Role.CLIENT).setTransport(node.getTransport()).setBase(node.getBase()));
+    Borough client = CLUSTER.client();
     clients.add(client);
     await(client.start());
     return client;

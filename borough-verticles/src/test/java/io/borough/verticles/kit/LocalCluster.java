@@ -159,6 +159,12 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
     return node;
   }
 
+  /** Creates a client of the nodes, which the caller starts and stops. */
+  public Borough client() {
+    return create(null, new BoroughOptions().setRole(Role.CLIENT).setTransport(transport)
+        .setBase(options(0).getBase()).setRequestTimeoutMs(requestTimeoutMs), clock);
+  }
+
   /**
    * Creates a node whose ticker is the running time; a client on the event bus has the machine's.
    *
