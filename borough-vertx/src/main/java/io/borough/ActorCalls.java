@@ -103,17 +103,18 @@ public final class ActorCalls {
   public record ServedMethod(String name, List<Type> arguments, Type result, Method declaration) {}
 
   /**
-   * Returns the methods of a service.
+   * Returns the methods of a service that requests may call: all but the {@link Internal} ones.
    *
    * @param service an interface that can be served
    * @return the methods in the order of their names and numbers of arguments
    */
   public static List<ServedMethod> methodsOf(Class<?> service) {
-    return ServiceInterface.of(service).servedMethods();
+    ServiceInterface served = ServiceInterface.of(service);
+    return served.servedMethods().stream().filter(method -> !served.isInternal(method.name())).toList();
   }
 
   /**
-   * Returns the methods of an actor's service.
+   * Returns the methods of an actor's service, with the {@link Internal} ones.
    *
    * @param actor any actor
    * @return the methods in the order of their names and numbers of arguments; empty when the actor serves no interface

@@ -178,7 +178,8 @@ public abstract class ServiceActor extends PartitionActor {
   /** Calls the method that the request names. */
   @Override
   public final Future<Payload> turn(Turn turn) {
-    return ServiceCallContext.call(this, turn, () -> served().call(this, turn.payload(), false));
+    boolean stored = turn.sender() != null || turn.timer() != null || turn.taskResult() != null; // no header sets them
+    return ServiceCallContext.call(this, turn, () -> served().call(this, turn.payload(), false, stored));
   }
 
   /** Calls {@link #undelivered(DeadLetter)}. */
@@ -191,12 +192,12 @@ public abstract class ServiceActor extends PartitionActor {
   @Override
   public final Future<Void> timer(Turn turn, Timer timer) {
     return ServiceCallContext.call(this, turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
-        ? served().call(this, timer.payload(), false).mapEmpty() : timer(timer));
+        ? served().call(this, timer.payload(), false, true).mapEmpty() : timer(timer));
   }
 
   /** Calls the {@link Shared} method that the request names. */
   @Override
   public final Future<Payload> read(ReadTurn read) {
-    return ServiceCallContext.call(this, read, () -> served().call(this, read.payload(), true));
+    return ServiceCallContext.call(this, read, () -> served().call(this, read.payload(), true, false));
   }
 }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,7 @@ final class ServiceInterface {
   private final Class<?> type;
   // By stored name and number of arguments. A method with added parameters has several numbers.
   private final Map<String, Map<Integer, Operation>> operations = new TreeMap<>();
+  private final Set<String> internal = new HashSet<>(); // the stored names that no request may call
   private final Map<Method, Operation> byMethod = new HashMap<>();
   private final Set<Method> readable = ConcurrentHashMap.newKeySet(); // whose results this process can read
   private final Set<Method> readBack = ConcurrentHashMap.newKeySet(); // whose results only their values can prove
@@ -109,10 +111,36 @@ final class ServiceInterface {
         throw refused("has @MethodName or @AddedParameter on a method that runs at its caller: " + method.getName());
       }
     }
+    findInternal(type, declared);
     if (operations.isEmpty()) {
       throw refused("has no methods");
     }
     ALL_METHODS.addAll(operations.keySet());
+  }
+
+  /** Notes the marks of an interface and of its parents, because a method that is declared again loses its marks. */
+  private void findInternal(Class<?> declaring, List<Operation> declared) {
+    for (Method marked : declaring.getDeclaredMethods()) {
+      if (marked.isSynthetic() || !marked.isAnnotationPresent(Internal.class)) {
+        continue;
+      }
+      List<String> names = declared.stream().filter(each -> declares(each, marked))
+          .map(each -> each.stored().name()).toList();
+      if (names.isEmpty() || !Modifier.isAbstract(marked.getModifiers())) {
+        throw refused("has @Internal on a method that runs at its caller: " + marked.getName());
+      } else if (declared.stream().anyMatch(each -> each.shared() && names.contains(each.stored().name()))) {
+        throw refused("has a method that is @Internal and @Shared, which nothing could call: " + marked.getName());
+      }
+      internal.addAll(names);
+    }
+    List.of(declaring.getInterfaces()).forEach(parent -> findInternal(parent, declared));
+  }
+
+  private boolean declares(Operation operation, Method method) {
+    ServiceTypes types = new ServiceTypes(type);
+    return operation.method().getName().equals(method.getName())
+        && Arrays.equals(Arrays.stream(operation.arguments()).map(ServiceTypes::raw).toArray(),
+            Arrays.stream(method.getGenericParameterTypes()).map(types::resolve).map(ServiceTypes::raw).toArray());
   }
 
   /**
@@ -160,6 +188,10 @@ final class ServiceInterface {
         .map(each -> new ActorCalls.ServedMethod(named.getKey(),
             List.of(each.getValue().arguments()).subList(0, each.getKey()), each.getValue().result(),
             each.getValue().method()))).toList();
+  }
+
+  boolean isInternal(String name) {
+    return internal.contains(name);
   }
 
   boolean hasMethod(String name) {
@@ -333,13 +365,15 @@ final class ServiceInterface {
    * Calls the method that a request names. Throws nothing.
    *
    * @param read whether the method must not write
+   * @param stored whether a message, a timer or a task makes the call, so that the method may be {@link Internal}
    */
-  Future<Payload> call(Object service, Payload request, boolean read) {
+  Future<Payload> call(Object service, Payload request, boolean read, boolean stored) {
     String name = request.headers().get(ServiceActor.METHOD);
-    Map<Integer, Operation> overloads = name == null ? null : operations.get(name);
+    Map<Integer, Operation> overloads = name == null || !stored && isInternal(name) ? null : operations.get(name);
     if (overloads == null) {
       return Future.failedFuture(new HandlerException(501, "UNKNOWN_METHOD", type.getSimpleName() + " has no method "
-          + name + "; the header " + ServiceActor.METHOD + " names one of " + operations.keySet()));
+          + name + "; the header " + ServiceActor.METHOD + " names one of "
+          + operations.keySet().stream().filter(each -> !isInternal(each)).toList()));
     }
     Object body = request.rawBody();
     Operation first = overloads.values().iterator().next();
