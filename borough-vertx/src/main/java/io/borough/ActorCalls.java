@@ -79,7 +79,27 @@ public final class ActorCalls {
    * @param values the codec of the value, or of the rows
    * @hidden
    */
-  public record DeclaredState(String name, Codec<?> keys, Codec<?> values) {}
+  public record DeclaredState(String name, Codec<?> keys, Codec<?> values) {
+    /** {@return the key of a value, or the prefix of a table's keys} */
+    public Buffer storedKey() {
+      return keys == null ? Declarations.keyOf("value", name, "") : Declarations.keyOf("table", name, "/");
+    }
+
+    @Override
+    public String toString() {
+      return Declarations.describe(keys == null ? "value" : "table", name);
+    }
+  }
+
+  /**
+   * Returns the name and the codecs of a declaration.
+   *
+   * @param declaration not null
+   * @return what an actor with that declaration has
+   */
+  public static DeclaredState stateOf(StateDeclaration<?, ?> declaration) {
+    return new DeclaredState(declaration.name(), declaration.keys, declaration.values);
+  }
 
   /**
    * Ends an actor's declarations, and returns them.

@@ -266,6 +266,22 @@ public interface Borough {
   }
 
   /**
+   * Follows one value or table in all partitions whose names have a prefix. For a single partition use {@link
+   * Partition#changes(StateDeclaration, ChangeOptions)}, which also says what is delivered: the prefix {@code event/1}
+   * includes {@code event/10}.
+   *
+   * @param prefix the beginning of the names, not a pattern; empty for all
+   * @param state the declaration that the actors of those partitions have
+   * @param options where to begin and what to deliver, without a range; copied
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return a feed that has begun, to be closed
+   */
+  default <K, V> TypedChangeStream<K, V> changes(String prefix, StateDeclaration<K, V> state, ChangeOptions options) {
+    throw Unimplemented.failure(this, "changes");
+  }
+
+  /**
    * Returns the outboxes that hold a message or a dead letter, also those of dropped partitions, in the order of their
    * names' hashes. Each shard is read linearizably, one after the other. Fails also with {@code UNSUPPORTED} while a
    * node of an earlier version is in the cluster.

@@ -31,30 +31,28 @@ final class Declarations {
     this.actor = actor;
   }
 
-  <T> Value<T> value(String name, Codec<T> codec, T initial) {
-    Declaration declared = declare("value", name, "");
-    requireCodec(name, codec);
-    state.add(new ActorCalls.DeclaredState(name, null, codec));
+  <T> Value<T> value(ValueDeclaration<T> value) {
+    Declaration declared = declare(value);
     valueKeys.add(declared.key());
-    return new Value<>(declared, codec, initial == null ? null : declared.encode(codec, initial, "value").copy());
+    return new Value<>(declared, value.values, value.initial);
   }
 
-  <K, V> Table<K, V> table(String name, Codec<K> keys, Codec<V> values) {
-    Declaration declared = declare("table", name, "/");
-    requireCodec(name, keys);
-    requireCodec(name, values);
-    state.add(new ActorCalls.DeclaredState(name, keys, values));
-    return new Table<>(declared, keys, values);
+  <K, V> Table<K, V> table(TableDeclaration<K, V> table) {
+    return new Table<>(declare(table), table.keys, table.values);
   }
 
-  private Declaration declare(String kind, String name, String separator) {
-    if (closed) {
-      throw new IllegalStateException("the " + kind + " " + name + " is declared after its actor's activation has"
+  private Declaration declare(StateDeclaration<?, ?> declaration) {
+    if (declaration == null) {
+      throw Declaration.invalid("the declaration is null", null);
+    } else if (closed) {
+      throw new IllegalStateException(declaration + " is declared after its actor's activation has"
           + " begun: declare it in a field's initializer or in the constructor");
-    } else if (state.stream().anyMatch(each -> each.name().equals(name))) {
-      throw Declaration.invalid(actor.getClass().getName() + " declares the name " + name + " twice", null);
+    } else if (state.stream().anyMatch(each -> each.name().equals(declaration.name()))) {
+      throw Declaration.invalid(
+          actor.getClass().getName() + " declares the name " + declaration.name() + " twice", null);
     }
-    return new Declaration(actor, describe(kind, name), keyOf(kind, name, separator), null);
+    state.add(ActorCalls.stateOf(declaration));
+    return declaration.in(actor);
   }
 
   static String describe(String kind, String name) {
@@ -105,7 +103,7 @@ final class Declarations {
   }
 
   List<String> descriptions() {
-    return state.stream().map(each -> describe(each.keys() == null ? "value" : "table", each.name())).toList();
+    return state.stream().map(ActorCalls.DeclaredState::toString).toList();
   }
 
   List<ActorCalls.DeclaredState> stateByName() {

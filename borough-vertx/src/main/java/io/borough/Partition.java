@@ -521,6 +521,21 @@ public interface Partition {
   }
 
   /**
+   * Follows one value or table of the partition, with decoded keys and values, and no other entry. A drop of the
+   * partition is delivered too. A value's changes have no key, and a clear that removes the value is a {@link
+   * Change.Kind#DELETE}. For a table's clear, {@link TableDeclaration#isCleared} tells the keys.
+   *
+   * @param state the declaration that the partition's actor has
+   * @param options where to begin and what to deliver, without a range; copied
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return a feed that has begun, to be closed
+   */
+  default <K, V> TypedChangeStream<K, V> changes(StateDeclaration<K, V> state, ChangeOptions options) {
+    throw Unimplemented.failure(this, "changes");
+  }
+
+  /**
    * Writes the partition's entries, blobs and timers as lines of JSON, all as they were at one moment; linearizable.
    * Every later release imports the lines. Revisions, stored replies, messages and tasks are left out; the first line
    * and the result count the omitted messages and tasks.

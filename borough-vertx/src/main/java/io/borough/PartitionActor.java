@@ -39,7 +39,7 @@ public abstract class PartitionActor {
    * @throws IllegalStateException when the actor's activation has begun
    */
   protected final <T> Value<T> declareValue(String name, Class<T> type, T initial) {
-    return declarations().value(name, Declarations.valuesOf(name, type), initial);
+    return declareValue(ValueDeclaration.of(name, type, initial));
   }
 
   /**
@@ -52,7 +52,18 @@ public abstract class PartitionActor {
    * @return the value, for a final field
    */
   protected final <T> Value<T> declareValue(String name, Codec<T> codec, T initial) {
-    return declarations().value(name, codec, initial);
+    return declareValue(ValueDeclaration.of(name, codec, initial));
+  }
+
+  /**
+   * Declares a value that views or feeds read too; otherwise as {@link #declareValue(String, Class, Object)}.
+   *
+   * @param declaration the constant that they share
+   * @param <T> the value's type
+   * @return the value, for a final field
+   */
+  protected final <T> Value<T> declareValue(ValueDeclaration<T> declaration) {
+    return declarations().value(declaration);
   }
 
   /**
@@ -66,7 +77,7 @@ public abstract class PartitionActor {
    * @return the table, for a final field
    */
   protected final <K, V> Table<K, V> declareTable(String name, Class<K> keys, Class<V> values) {
-    return declarations().table(name, Declarations.keysOf(name, keys), Declarations.valuesOf(name, values));
+    return declareTable(TableDeclaration.of(name, keys, values));
   }
 
   /**
@@ -80,7 +91,7 @@ public abstract class PartitionActor {
    * @return the table, for a final field
    */
   protected final <K, V> Table<K, V> declareTable(String name, Class<K> keys, Codec<V> values) {
-    return declarations().table(name, Declarations.keysOf(name, keys), values);
+    return declareTable(TableDeclaration.of(name, keys, values));
   }
 
   /**
@@ -94,7 +105,7 @@ public abstract class PartitionActor {
    * @return the table, for a final field
    */
   protected final <K, V> Table<K, V> declareTable(String name, Codec<K> keys, Class<V> values) {
-    return declarations().table(name, keys, Declarations.valuesOf(name, values));
+    return declareTable(TableDeclaration.of(name, keys, values));
   }
 
   /**
@@ -108,7 +119,19 @@ public abstract class PartitionActor {
    * @return the table, for a final field
    */
   protected final <K, V> Table<K, V> declareTable(String name, Codec<K> keys, Codec<V> values) {
-    return declarations().table(name, keys, values);
+    return declareTable(TableDeclaration.of(name, keys, values));
+  }
+
+  /**
+   * Declares a table that views or feeds read too; otherwise as {@link #declareTable(String, Class, Class)}.
+   *
+   * @param declaration the constant that they share
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return the table, for a final field
+   */
+  protected final <K, V> Table<K, V> declareTable(TableDeclaration<K, V> declaration) {
+    return declarations().table(declaration);
   }
 
   private Declarations declarations() {

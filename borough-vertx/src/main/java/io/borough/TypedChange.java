@@ -14,4 +14,9 @@ public record TypedChange<K, V>(K key, V value, Change change) {
   public Change.Kind kind() {
     return change.kind();
   }
+
+  /** {@return the partition of the change; null in a mark} */
+  public String partition() {
+    return change.partition();
+  }
 }

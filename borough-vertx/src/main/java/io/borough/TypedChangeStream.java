@@ -7,7 +7,8 @@ import io.vertx.core.streams.ReadStream;
 /**
  * A {@link ChangeStream} whose keys and values are decoded by codecs.
  *
- * <p>Made by {@link TypedPartition#changes}. It behaves as a {@link ChangeStream} does. When a codec cannot decode a
+ * <p>Made by {@link Partition#changes(StateDeclaration, ChangeOptions)}, by its counterpart in {@link Borough}, and by
+ * {@link TypedPartition#changes}. It behaves as a {@link ChangeStream} does. When a codec cannot decode a
  * change, the stream fails with {@code INVALID_ARGUMENT}, and its cursor stays before that change's write.
  *
  * @param <K> the type of keys

@@ -81,6 +81,32 @@ public interface ViewFunction {
   }
 
   /**
+   * Makes a function of a {@link Value} from the declaration that its actors have.
+   *
+   * @param value the declaration
+   * @param rows is given the partition and the stored value
+   * @param <T> the value's type
+   * @return a function of that value alone
+   */
+  static <T> ViewFunction ofValue(ValueDeclaration<T> value, BiFunction<String, T, List<ViewRow>> rows) {
+    return ofValue(value.name(), value.values, rows);
+  }
+
+  /**
+   * Makes a function of each row of a {@link Table} from the declaration that its actors have.
+   *
+   * @param table the declaration
+   * @param rows is given the partition and the table's row
+   * @param <K> the keys' type
+   * @param <V> the values' type
+   * @return a function of that table alone
+   */
+  static <K, V> ViewFunction ofTable(TableDeclaration<K, V> table,
+      BiFunction<String, Page.Row<K, V>, List<ViewRow>> rows) {
+    return ofTable(table.name(), table.keys, table.values, rows);
+  }
+
+  /**
    * Makes a function of each row of a {@link Table} that actors declare.
    *
    * @param name the table's name

@@ -1,12 +1,17 @@
 package io.borough.web;
 
+import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Partition;
+import io.borough.StateDeclaration;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.client.feed.DeclaredFeed;
+import io.borough.impl.http.ChangeFormat;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.FeedResponse;
 import io.borough.impl.text.EscapingLog;
@@ -23,8 +28,8 @@ import java.util.function.Function;
  * vertx-core alone.
  *
  * <pre>{@code
- * router.get("/orders/live").handler(routing ->
- *     FeedResponses.pipe(routing.request(), options, borough.partition("orders")::changes));
+ * router.get("/seats").handler(routing ->
+ *     FeedResponses.pipe(routing.request(), borough.partition("event/1"), SEATS, options));
  * }</pre>
  */
 public final class FeedResponses {
@@ -33,6 +38,44 @@ public final class FeedResponses {
   private static final long INTERNAL_ERROR = 2;
 
   private FeedResponses() {}
+
+  /**
+   * Answers a request with the feed of one value or table of a partition, and no other entry; otherwise as {@link
+   * #pipe(HttpServerRequest, ChangeOptions, Function)}.
+   *
+   * <p>Keys and values are the JSON that a service's results have: {@code "key":7,"value":"HELD"}. A row also has a
+   * {@code sortKey}, a text that identifies it and sorts as the table does, and a clear's bounds are such texts. A row
+   * that cannot be decoded comes as a change of the kind {@code unreadable}. Needs jackson-databind.
+   *
+   * @param request a request whose response has not begun
+   * @param partition what to follow
+   * @param state the declaration that the partition's actor has
+   * @param options where the feed begins and what it has, without a range; is copied
+   * @return completes on the caller's context when the feed is closed
+   * @throws IllegalStateException when the response has begun, or the calling thread has no context
+   */
+  public static Future<Void> pipe(HttpServerRequest request, Partition partition, StateDeclaration<?, ?> state,
+      ChangeOptions options) {
+    return pipe(request, options, partition::changes, formatOf(state));
+  }
+
+  /**
+   * Answers a request with the feed of one value or table in all partitions with a prefix; otherwise as {@link
+   * #pipe(HttpServerRequest, Partition, StateDeclaration, ChangeOptions)}.
+   *
+   * @param request a request whose response has not begun
+   * @param borough any node or client
+   * @param prefix the beginning of the partitions' names, not a pattern
+   * @param state the declaration that their actors have
+   * @param options where the feed begins and what it has, without a range; is copied
+   * @return completes on the caller's context when the feed is closed
+   * @throws IllegalStateException when the response has begun, or the calling thread has no context
+   */
+  public static Future<Void> pipe(HttpServerRequest request, Borough borough, String prefix,
+      StateDeclaration<?, ?> state, ChangeOptions options) {
+    Objects.requireNonNull(borough, "borough");
+    return pipe(request, options, narrowed -> borough.changes(prefix, narrowed), formatOf(state));
+  }
 
   /**
    * Answers a request with a feed, for as long as the client stays and as fast as it reads.
@@ -64,32 +107,32 @@ public final class FeedResponses {
    */
   public static Future<Void> pipe(HttpServerRequest request, ChangeOptions options,
       Function<ChangeOptions, ChangeStream> feed) {
-    return pipe(request, options, feed, false);
+    return pipe(request, options, feed, ChangeFormat.stored(false, null));
   }
 
   /**
-   * Does what {@link #pipe} does, with every key and value in base64.
+   * Does what {@link #pipe(HttpServerRequest, ChangeOptions, Function)} does, with keys and values in base64.
    *
    * @param request a request whose response has not begun
    * @param options where the feed begins and what it has; is copied
    * @param feed opens a new feed with the options that it is given
-   * @return completes as that of {@link #pipe} does
+   * @return completes as that of {@link #pipe(HttpServerRequest, ChangeOptions, Function)} does
    * @throws IllegalStateException when the response has begun, or the calling thread has no context
    */
   public static Future<Void> pipeBase64(HttpServerRequest request, ChangeOptions options,
       Function<ChangeOptions, ChangeStream> feed) {
-    return pipe(request, options, feed, true);
+    return pipe(request, options, feed, ChangeFormat.stored(true, null));
   }
 
   private static Future<Void> pipe(HttpServerRequest request, ChangeOptions options,
-      Function<ChangeOptions, ChangeStream> feed, boolean base64) {
+      Function<ChangeOptions, ChangeStream> feed, ChangeFormat format) {
     ChangeOptions own = new ChangeOptions(Objects.requireNonNull(options, "options"));
     Objects.requireNonNull(feed, "feed");
     Context context = Vertx.currentContext();
     if (context == null || request.response().headWritten()) {
       throw new IllegalStateException(context == null ? "the thread has no Vert.x context" : "the response has begun");
     }
-    FeedResponse response = new FeedResponse(context, request, base64, null, new ApplicationHost(request));
+    FeedResponse response = new FeedResponse(context, request, format, new ApplicationHost(request));
     CallerContext.run(context, () -> {
       try {
         request.response().closeHandler(closed -> CallerContext.run(context, response::clientLeft));
@@ -114,6 +157,10 @@ public final class FeedResponses {
         LOG.warn("A feed's response failed with an unexpected exception", cause);
       }
     });
+  }
+
+  private static ChangeFormat formatOf(StateDeclaration<?, ?> state) {
+    return ChangeFormat.declared(DeclaredFeed.of(Objects.requireNonNull(state, "state")));
   }
 
   private record ApplicationHost(HttpServerRequest request) implements FeedResponse.Host {

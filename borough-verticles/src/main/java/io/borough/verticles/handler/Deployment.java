@@ -1,5 +1,7 @@
 package io.borough.verticles.handler;
 
+import io.borough.ActorCalls;
+import io.borough.ActorCalls.DeclaredState;
 import io.borough.PartitionActor;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.topology.PartitionHash;
@@ -41,6 +43,7 @@ public sealed interface Deployment {
     private final int instances;
     private final List<TurnRunner> runners = new CopyOnWriteArrayList<>();
     private volatile List<String> declarations;
+    private volatile List<DeclaredState> state;
     private volatile int version; // 0 until a runner has started
     private volatile Context context;
     private volatile boolean held;
@@ -69,6 +72,16 @@ public sealed interface Deployment {
 
     void setDeclarations(List<String> declared) {
       declarations = declared;
+    }
+
+    /** Returns the values and tables with their codecs, or null before {@link #learnState}. */
+    List<DeclaredState> state() {
+      return state;
+    }
+
+    /** Ends the declarations of an actor that the supplier has made, and takes them for those of all. */
+    public void learnState(PartitionActor sample) {
+      state = ActorCalls.stateOf(sample);
     }
 
     /** Returns what the check has found the actors to store and take, or null when they are not checked. */

@@ -270,6 +270,11 @@ public final class DeploymentRegistry {
     return viewSources;
   }
 
+  /** Returns the values and tables of this node's actors. */
+  public DeclaredStates declaredStates() {
+    return new DeclaredStates(deployments);
+  }
+
   /** Returns the functions of durable tasks. */
   public TaskRegistry tasks() {
     return tasks;

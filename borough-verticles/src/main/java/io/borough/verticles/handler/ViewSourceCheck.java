@@ -50,6 +50,7 @@ public final class ViewSourceCheck {
     return () -> {
       PartitionActor actor = actors.actor().get();
       if (actor != null && actors.declarations() == null) {
+        actors.learnState(actor);
         actors.setDeclarations(ActorCalls.declarations(actor));
         checkAll();
       }

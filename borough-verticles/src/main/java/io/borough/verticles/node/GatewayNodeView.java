@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.ActorCalls.DeclaredState;
 import io.borough.Admin;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
@@ -129,6 +130,11 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public ChangeStream changes(String prefix, ChangeOptions options) {
     return cluster.changes(prefix, options);
+  }
+
+  @Override
+  public DeclaredState declaredState(String partitions, boolean byPrefix, String name, boolean isTable) {
+    return deployments.declaredStates().find(partitions, byPrefix, name, isTable);
   }
 
   @Override

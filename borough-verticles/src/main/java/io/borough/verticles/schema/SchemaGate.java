@@ -114,7 +114,10 @@ public final class SchemaGate {
     Context context = actors.context();
     return CallerContext.later(context, Future.succeededFuture())
         .<PartitionActor>map(now -> actors.actor().get())
-        .compose(actor -> context.executeBlocking(() -> ActorSchemas.of(actor, settings), false))
+        .compose(actor -> context.executeBlocking(() -> {
+          actors.learnState(actor);
+          return ActorSchemas.of(actor, settings);
+        }, false))
         .otherwise(cause -> { // a supplier may need what the application sets up later
           LOG.warn("The schema of {} is not checked, because no actor could be created and described: {}",
               actors.pattern(), Failures.messageOf(cause));

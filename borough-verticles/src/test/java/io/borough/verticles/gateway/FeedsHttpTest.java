@@ -18,6 +18,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.http.ChangeFormat;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.FeedResponse;
 import io.borough.impl.topology.PartitionHash;
@@ -563,7 +564,7 @@ class FeedsHttpTest {
       port = application(received -> {
         request = received;
         context = Vertx.currentContext();
-        response = new FeedResponse(context, request, false, null, this);
+        response = new FeedResponse(context, request, ChangeFormat.stored(false, null), this);
         response.begin(options, node.partition(partition)::changes);
       }).actualPort();
     }

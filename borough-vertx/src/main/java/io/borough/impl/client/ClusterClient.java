@@ -7,6 +7,8 @@ import io.borough.Invocation.Kind;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.StateDeclaration;
+import io.borough.TypedChangeStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -24,6 +26,7 @@ import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.export.PartitionImport;
+import io.borough.impl.client.feed.DeclaredFeed;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.partition.PartitionClient;
 import io.borough.impl.client.request.CallOrigin;
@@ -106,6 +109,11 @@ public final class ClusterClient {
   /** Opens the feed of a prefix: see {@link io.borough.Borough#changes}. */
   public ChangeStream changes(String prefix, ChangeOptions options) {
     return FeedStream.of(state.feed(prefix, true, options, limits));
+  }
+
+  /** Opens the feed of one value or table in all partitions with a prefix. */
+  public <K, V> TypedChangeStream<K, V> changes(String prefix, StateDeclaration<K, V> declared, ChangeOptions options) {
+    return DeclaredFeed.open(declared, state.feed(prefix, true, options, limits));
   }
 
   /**

@@ -51,6 +51,7 @@ public final class FeedResponse {
   private final HttpServerResponse response;
   private final Host host;
   private final FeedFraming framing;
+  private final ChangeFormat format;
   private final FeedText text;
   private final Promise<Void> outcome;
   private ChangeStream feed; // null until it is open
@@ -85,19 +86,15 @@ public final class FeedResponse {
     }
   }
 
-  /**
-   * Creates a response, whose owner then calls {@link #begin}, {@link #tick} and {@link #clientLeft}.
-   *
-   * @param base64 whether keys and values are base64, and not text
-   * @param valueBytes the most bytes that are sent of a value, together with its size; null for whole values
-   */
-  public FeedResponse(Context context, HttpServerRequest request, boolean base64, Long valueBytes, Host host) {
+  /** Creates a response, whose owner then calls {@link #begin}, {@link #tick} and {@link #clientLeft}. */
+  public FeedResponse(Context context, HttpServerRequest request, ChangeFormat format, Host host) {
     this.context = context;
     this.request = request;
     this.response = request.response();
     this.host = host;
     this.framing = FeedFraming.of(request.headers().getAll(HttpHeaders.ACCEPT));
-    this.text = new FeedText(framing, base64, valueBytes);
+    this.format = format;
+    this.text = new FeedText(framing, format);
     this.outcome = Contexts.promise(context);
   }
 
@@ -140,7 +137,7 @@ public final class FeedResponse {
 
   private ChangeOptions resumed(ChangeOptions options) {
     ChangeCursor last = lastEventId();
-    ChangeOptions own = new ChangeOptions(options);
+    ChangeOptions own = new ChangeOptions(format.narrow(options));
     return last == null ? own : own.setAfter(last);
   }
 

@@ -5,7 +5,6 @@ import io.borough.ChangeCursor;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.vertx.core.buffer.Buffer;
-import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -14,18 +13,16 @@ import java.util.Objects;
  */
 final class FeedText {
   private final FeedFraming framing;
-  private final boolean base64;
-  private final Long valueBytes; // the most bytes that are sent of a value; null for whole values
+  private final ChangeFormat format;
   private String partition; // of the event that has begun; null between events
   private JsonField value; // the value of which a rest is to be appended, or null
   private int heldBytes; // the length of that value, all of which stays in memory while a part of it is sent
   private ChangeCursor closing; // the cursor that ends the event after the present change, or null
   private ChangeCursor sent; // the last cursor that an event has had, or null
 
-  FeedText(FeedFraming framing, boolean base64, Long valueBytes) {
+  FeedText(FeedFraming framing, ChangeFormat format) {
     this.framing = framing;
-    this.base64 = base64;
-    this.valueBytes = valueBytes;
+    this.format = format;
   }
 
   /**
@@ -52,22 +49,12 @@ final class FeedText {
       out.appendByte((byte) ',');
     }
     closing = cursor;
-    appendFields(out, change);
-    if (change.value() == null) {
+    value = format.begin(out, change);
+    if (value == null) {
       endChange(out);
     } else {
-      beginValue(out, change.value());
+      heldBytes = Math.max(change.value().length(), value.length());
     }
-  }
-
-  private void beginValue(Buffer out, Buffer whole) {
-    heldBytes = whole.length();
-    Buffer shown = whole;
-    if (valueBytes != null) {
-      out.appendString(",\"size\":" + whole.length());
-      shown = whole.slice(0, (int) Math.min(valueBytes, whole.length()));
-    }
-    value = JsonField.begin(out, "value", shown, base64);
   }
 
   /** Returns whether {@link #appendRest} must be called before the next item. */
@@ -130,24 +117,6 @@ final class FeedText {
       JsonField.appendString(out, change.requestId());
     }
     out.appendString(",\"changes\":[");
-  }
-
-  /** Appends the object of a change up to its value. */
-  private void appendFields(Buffer out, Change change) {
-    out.appendString("{\"kind\":\"" + change.kind().name().toLowerCase(Locale.ROOT) + "\"");
-    if (change.key() != null) {
-      JsonField.append(out, "key", change.key(), base64);
-    }
-    if (change.range() != null) {
-      JsonField.append(out, "gte", change.range().startInclusive(), base64);
-      Buffer end = change.range().endExclusive();
-      if (end != null) {
-        JsonField.append(out, "lt", end, base64);
-      }
-    }
-    if (change.expiresAt() != null) {
-      out.appendString(",\"expires\":\"" + change.expiresAt() + "\"");
-    }
   }
 
   private void endChange(Buffer out) {

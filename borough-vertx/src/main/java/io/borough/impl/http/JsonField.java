@@ -16,12 +16,14 @@ final class JsonField {
   private static final int SLICE_BYTES = 12 * 1_024;
 
   private final Buffer bytes;
-  private final boolean isText;
+  private final Form form;
   private int written;
 
-  private JsonField(Buffer bytes, boolean isText) {
+  private enum Form { BASE64, TEXT, JSON }
+
+  private JsonField(Buffer bytes, Form form) {
     this.bytes = bytes;
-    this.isText = isText;
+    this.form = form;
   }
 
   /**
@@ -33,31 +35,45 @@ final class JsonField {
   static JsonField begin(Buffer json, String name, Buffer bytes, boolean base64) {
     boolean isText = !base64 && isUtf8(bytes);
     json.appendString(",\"" + name + (base64 || isText ? "" : "Base64") + "\":\"");
-    return new JsonField(bytes, isText);
+    return new JsonField(bytes, isText ? Form.TEXT : Form.BASE64);
+  }
+
+  /** Appends a comma and a field up to its value, which is valid JSON. */
+  static JsonField beginJson(Buffer json, String name, Buffer value) {
+    json.appendString(",\"" + name + "\":");
+    return new JsonField(value, Form.JSON);
   }
 
   /** Appends a comma and a whole field; see {@link #begin}. */
   static void append(Buffer json, String name, Buffer bytes, boolean base64) {
-    JsonField field = begin(json, name, bytes, base64);
+    begin(json, name, bytes, base64).appendAll(json);
+  }
+
+  int length() {
+    return bytes.length();
+  }
+
+  /** Appends all remaining slices. */
+  void appendAll(Buffer json) {
     boolean complete = false;
     while (!complete) {
-      complete = field.appendSlice(json);
+      complete = appendSlice(json);
     }
   }
 
   /** Appends a text as a JSON string. */
   static void appendString(Buffer json, String text) {
     json.appendByte((byte) '"');
-    appendEscaped(json, text.getBytes(StandardCharsets.UTF_8));
+    appendEscaped(json, text.getBytes(StandardCharsets.UTF_8), false);
     json.appendByte((byte) '"');
   }
 
   /** Appends the next slice, and returns whether it was the last, which the closing quote follows. */
   boolean appendSlice(Buffer json) {
-    int end = sliceEnd(bytes, written, isText);
+    int end = sliceEnd(bytes, written, form != Form.BASE64);
     byte[] slice = bytes.getBytes(written, end);
-    if (isText) {
-      appendEscaped(json, slice);
+    if (form != Form.BASE64) {
+      appendEscaped(json, slice, form == Form.JSON);
     } else {
       json.appendBytes(Base64.getEncoder().encode(slice));
     }
@@ -65,7 +81,9 @@ final class JsonField {
     if (end < bytes.length()) {
       return false;
     }
-    json.appendByte((byte) '"');
+    if (form != Form.JSON) {
+      json.appendByte((byte) '"');
+    }
     return true;
   }
 
@@ -93,14 +111,18 @@ final class JsonField {
     return true;
   }
 
-  /** Escapes what JSON demands, and U+0085, U+2028 and U+2029, at which some libraries split lines. */
-  private static void appendEscaped(Buffer json, byte[] utf8) {
+  /**
+   * Escapes what JSON demands, and U+0085, U+2028 and U+2029, at which some libraries split lines.
+   *
+   * @param isJson whether the bytes are JSON already, whose control characters are white space, and are left out
+   */
+  private static void appendEscaped(Buffer json, byte[] utf8, boolean isJson) {
     int copied = 0;
     for (int at = 0; at < utf8.length; at++) {
       int first = utf8[at] & 0xff;
       int length = 1;
       int character;
-      if (first < ' ' || first == '"' || first == '\\') {
+      if (first < ' ' || !isJson && (first == '"' || first == '\\')) {
         character = first;
       } else if (first == 0xc2 && utf8[at + 1] == (byte) 0x85) {
         length = 2;
@@ -111,7 +133,7 @@ final class JsonField {
       } else {
         continue;
       }
-      json.appendBytes(utf8, copied, at - copied).appendString(escape((char) character));
+      json.appendBytes(utf8, copied, at - copied).appendString(isJson && first < ' ' ? "" : escape((char) character));
       copied = at + length;
     }
     json.appendBytes(utf8, copied, utf8.length - copied);

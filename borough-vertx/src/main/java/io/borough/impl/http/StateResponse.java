@@ -104,7 +104,7 @@ public final class StateResponse {
       host.reset();
     } else if (response.headWritten() || framing == FeedFraming.EVENTS && FeedResponse.mayPass(failure)) {
       Buffer chunk = begin();
-      new FeedText(framing, false, null).appendFailure(chunk, failure, null);
+      new FeedText(framing, ChangeFormat.stored(false, null)).appendFailure(chunk, failure, null);
       FeedResponse.end(request, chunk);
     } else {
       host.refuse(failure);

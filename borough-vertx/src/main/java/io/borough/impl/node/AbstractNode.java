@@ -9,8 +9,10 @@ import io.borough.Invocation;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.StateDeclaration;
 import io.borough.Subscription;
 import io.borough.Turn;
+import io.borough.TypedChangeStream;
 import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.impl.async.CallerContext;
@@ -75,6 +77,12 @@ public abstract class AbstractNode implements Borough {
   @Override
   public final ChangeStream changes(String prefix, ChangeOptions options) {
     return client.cluster().changes(prefix, options);
+  }
+
+  @Override
+  public final <K, V> TypedChangeStream<K, V> changes(String prefix, StateDeclaration<K, V> state,
+      ChangeOptions options) {
+    return client.cluster().changes(prefix, state, options);
   }
 
   @Override

@@ -1,11 +1,15 @@
 package io.borough.examples.shop;
 
 import io.borough.Shared;
+import io.borough.ValueDeclaration;
 import io.vertx.core.Future;
 import java.time.Duration;
 
 /** An order in the partition {@code order/ID}. */
 public interface Order {
+  /** The value that the order's actor writes, and that the shop's view and feed read. */
+  ValueDeclaration<Summary> SUMMARY = ValueDeclaration.of("summary", Summary.class, null);
+
   /** Places the order. It then reserves its pieces, and charges the card. */
   Future<Void> place(Purchase purchase);
 
@@ -31,7 +35,7 @@ public interface Order {
     }
   }
 
-  /** What the shop's page shows of an order. The view and the feed read it from the value {@code summary}. */
+  /** What the shop's page shows of an order. */
   record Summary(String product, int count, long cents, Status status) {}
 
   /** The steps of an order. A lapsed one is refunded if its payment succeeds late. */

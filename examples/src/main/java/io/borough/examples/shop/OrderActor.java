@@ -12,7 +12,7 @@ import io.vertx.core.json.JsonObject;
 public final class OrderActor extends ServiceActor implements Order {
   private final Value<Purchase> purchase = declareValue("purchase", Purchase.class, null);
   private final Value<Status> status = declareValue("status", Status.class, null);
-  private final Value<Summary> summary = declareValue("summary", Summary.class, null);
+  private final Value<Summary> summary = declareValue(SUMMARY);
 
   // snippet: shop-place
   @Override

@@ -29,7 +29,7 @@ public final class OrderSearch {
   // snippet: shop-view
   /** Declares the view. Every node of the shop does so, and one of them keeps it. */
   public OrderSearch(Borough borough) {
-    view = borough.view("orders-by-status", 1, "order/*", ViewFunction.ofValue("summary", Summary.class,
+    view = borough.view("orders-by-status", 1, "order/*", ViewFunction.ofValue(Order.SUMMARY,
         (partition, order) -> List.of(ViewRow.of(groupOf(order.status()) + "/" + partition, order))));
   }
 

@@ -2,7 +2,6 @@ package io.borough.examples.shop;
 
 import io.borough.Borough;
 import io.borough.ChangeOptions;
-import io.borough.KeyRange;
 import io.borough.error.HandlerException;
 import io.borough.examples.OneNode;
 import io.borough.examples.shop.Order.Purchase;
@@ -13,7 +12,6 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -64,18 +62,13 @@ public final class ShopServer {
     router.post("/orders").handler(BodyHandler.create(false).setBodyLimit(1_024)).respond(shop::place);
     router.get("/orders").respond(web ->
         shop.search.find(field(web.queryParams(), "status", GROUPS), web.queryParams().get("cursor")));
-    router.get("/changes").handler(shop::sendChanges);
+    // snippet: shop-feed
+    router.get("/changes").handler(web ->
+        FeedResponses.pipe(web.request(), borough, "order/", Order.SUMMARY, new ChangeOptions()));
+    // end
     router.route().failureHandler(BoroughWeb.failureHandler());
     return vertx.createHttpServer().requestHandler(router).listen(port, "127.0.0.1");
   }
-
-  // snippet: shop-feed
-  private void sendChanges(RoutingContext web) {
-    Buffer summary = Buffer.buffer(":summary"); // only this value: an order's purchase has its card
-    FeedResponses.pipe(web.request(), new ChangeOptions().setRange(KeyRange.all().gte(summary).lte(summary)),
-        options -> borough.changes("order/", options));
-  }
-  // end
 
   private Future<Void> place(RoutingContext web) {
     MultiMap form = web.request().formAttributes();

@@ -51,7 +51,7 @@ class ShopPageTest {
   /** Lists the changes of orders as the shop's page does, from the gateway's own route. */
   private static final String WATCH_GATEWAY = """
       document.body.innerHTML = '<p id="connection"></p><table id="changes"></table>'
-      const feed = new EventSource('/changes?prefix=order/&keyPrefix=:summary&encoding=utf8')
+      const feed = new EventSource('/changes?prefix=order/&value=summary')
       feed.onopen = () => connection.textContent = 'Live'
       feed.onerror = () => connection.textContent = feed.readyState === EventSource.CLOSED ? 'Closed' : 'Reconnecting'
       feed.onmessage = event => {
@@ -59,7 +59,7 @@ class ShopPageTest {
         for (const change of write.changes) {
           const row = changes.insertRow(0)
           row.insertCell().textContent = write.partition.slice('order/'.length)
-          row.insertCell().textContent = JSON.parse(change.value).status.toLowerCase()
+          row.insertCell().textContent = change.value.status.toLowerCase()
         }
       }""";
 

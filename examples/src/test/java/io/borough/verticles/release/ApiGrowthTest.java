@@ -17,6 +17,7 @@ class ApiGrowthTest {
   private static final List<String> INTENDED = List.of(
       "ActorCalls$DeclaredState", "ActorCalls$ServedMethod", // hidden; ActorCalls reads them from the API's package
       "AddedParameter", "Cron", "MethodName", "Migration",
+      "StateDeclaration", "TableDeclaration", "ValueDeclaration",
       "cluster.BoroughClusterManager", "cluster.BoroughSharedData", "cluster.FencedLock", "cluster.Fences",
       "cluster.SharedDataOptions",
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",

@@ -4,6 +4,8 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.feed.DeclaredFeed;
+import io.borough.impl.http.ChangeFormat;
 import io.borough.impl.http.FeedResponse;
 import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.access.Permission;
@@ -48,30 +50,42 @@ public final class FeedRoutes {
   }
 
   void ofPartition(HttpExchange exchange, PartitionRoutes.Target target) {
-    serve(exchange, target.parameters(), "prefix", 1,
+    serve(exchange, target, false, 1,
         options -> node.partition(target.partition(), exchange.remainingMs()).changes(options));
   }
 
   void ofPrefix(HttpExchange exchange, PartitionRoutes.Target target) {
-    serve(exchange, target.parameters(), "keyPrefix", Math.min(MAX_PAGES, node.shards()),
+    serve(exchange, target, true, Math.min(MAX_PAGES, node.shards()),
         options -> node.changes(target.partition(), options));
   }
 
   /** Answers without a feed. An {@code EventSource} gets a failure that may pass as an event. */
   void refuse(HttpExchange exchange, BoroughException failure) {
-    new OpenFeed(exchange, ByteEncoding.BASE64, null, 0).response.fail(failure);
+    new OpenFeed(exchange, ChangeFormat.stored(true, null), 0).response.fail(failure);
   }
 
-  private void serve(HttpExchange exchange, QueryParameters parameters, String keyPrefix, int pages,
+  private void serve(HttpExchange exchange, PartitionRoutes.Target target, boolean byPrefix, int pages,
       Function<ChangeOptions, ChangeStream> opener) {
-    ByteEncoding encoding = parameters.encoding();
-    ChangeOptions options = parameters.changes(encoding, keyPrefix);
-    Long valueBytes = parameters.valueBytes(encoding, options.isValues());
+    QueryParameters parameters = target.parameters();
+    String table = parameters.text("table");
+    String value = parameters.text("value");
+    boolean stored = table == null && value == null;
+    ByteEncoding encoding = stored ? parameters.encoding() : ByteEncoding.BASE64;
+    ChangeOptions options = parameters.changes(encoding, byPrefix ? "keyPrefix" : "prefix");
+    Long valueBytes = stored ? parameters.valueBytes(encoding, options.isValues()) : null;
     parameters.end();
+    ChangeFormat format;
+    try {
+      format = stored ? ChangeFormat.stored(encoding == ByteEncoding.BASE64, valueBytes)
+          : declared(target.partition(), byPrefix, table, value);
+    } catch (BoroughException e) {
+      refuse(exchange, e);
+      return;
+    }
     if (parameters.text("timeoutMs") == null) {
       exchange.setTimeoutMs(FeedResponse.START_TIMEOUT_MS);
     }
-    OpenFeed feed = new OpenFeed(exchange, encoding, valueBytes, pages * PAGE_BYTES);
+    OpenFeed feed = new OpenFeed(exchange, format, pages * PAGE_BYTES);
     if (stopped) {
       feed.response.fail(stopping());
     } else if (open.size() >= maxFeeds) {
@@ -84,6 +98,14 @@ public final class FeedRoutes {
       exchange.onStall(feed.response::fail); // the deadline is for the head
       feed.response.begin(options, opener);
     }
+  }
+
+  private ChangeFormat declared(String partitions, boolean byPrefix, String table, String value) {
+    if (table != null && value != null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("table: contradicts value; a feed follows one of them");
+    }
+    return ChangeFormat.declared(
+        DeclaredFeed.of(node.declaredState(partitions, byPrefix, table != null ? table : value, table != null)));
   }
 
   /** Checks the credentials of each feed, and sends its heartbeat. Called every {@link FeedResponse#TICK_MS}. */
@@ -110,10 +132,9 @@ public final class FeedRoutes {
   private final class OpenFeed extends LastingStream {
     private final FeedResponse response;
 
-    OpenFeed(HttpExchange exchange, ByteEncoding encoding, Long valueBytes, long readAheadBytes) {
+    OpenFeed(HttpExchange exchange, ChangeFormat format, long readAheadBytes) {
       super(exchange, rooms, grants.apply(exchange.request()), readAheadBytes);
-      this.response =
-          new FeedResponse(exchange.context(), exchange.request(), encoding == ByteEncoding.BASE64, valueBytes, this);
+      this.response = new FeedResponse(exchange.context(), exchange.request(), format, this);
     }
 
     void tick() {

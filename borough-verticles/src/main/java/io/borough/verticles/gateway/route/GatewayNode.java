@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.ActorCalls.DeclaredState;
 import io.borough.Admin;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
@@ -92,6 +93,16 @@ public interface GatewayNode {
    */
   default ChangeStream changes(String prefix, ChangeOptions options) {
     throw ErrorCode.UNSUPPORTED.failure("this node has no feeds");
+  }
+
+  /**
+   * Returns a table or a value as this node's actors declare it.
+   *
+   * @param partitions the name of a partition, or the beginning of names
+   * @throws io.borough.error.BoroughException when the node does not know exactly one such declaration
+   */
+  default DeclaredState declaredState(String partitions, boolean byPrefix, String name, boolean isTable) {
+    throw ErrorCode.UNSUPPORTED.failure("this node has no actors");
   }
 
   /** Returns the number of shards with partitions; 1 when it is not known. */

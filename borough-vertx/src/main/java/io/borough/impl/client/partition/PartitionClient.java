@@ -13,9 +13,11 @@ import io.borough.OutboxMessage;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.StateDeclaration;
 import io.borough.TaskInfo;
 import io.borough.Timer;
 import io.borough.Transaction;
+import io.borough.TypedChangeStream;
 import io.borough.TypedPartition;
 import io.borough.WriteBatch;
 import io.borough.codec.Codec;
@@ -26,6 +28,7 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.export.PartitionExport;
 import io.borough.impl.client.export.PartitionImport;
+import io.borough.impl.client.feed.DeclaredFeed;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.scan.FailedScan;
@@ -284,6 +287,11 @@ public final class PartitionClient implements Partition {
   @Override
   public ChangeStream changes(ChangeOptions options) {
     return FeedStream.of(calls.feed(options));
+  }
+
+  @Override
+  public <K, V> TypedChangeStream<K, V> changes(StateDeclaration<K, V> state, ChangeOptions options) {
+    return DeclaredFeed.open(state, calls.feed(options));
   }
 
   @Override
