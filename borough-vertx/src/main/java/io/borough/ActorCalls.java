@@ -235,6 +235,26 @@ public final class ActorCalls {
   }
 
   /**
+   * Tells whether a method can have a name.
+   *
+   * @param name any text
+   * @return whether it is a Java identifier
+   */
+  public static boolean isMethodName(String name) {
+    return StoredMethod.NAME.matcher(name).matches();
+  }
+
+  /**
+   * Tells whether a call that was sent as a read has to be sent as a turn.
+   *
+   * @param cause the failure of the read
+   * @return whether the method has not run, because it is not {@link Shared} on the partition's leader
+   */
+  public static boolean answersNoRead(Throwable cause) {
+    return ServiceInterface.answersNoRead(cause);
+  }
+
+  /**
    * Tells whether a name is that of a method.
    *
    * @param method a name that a caller has sent

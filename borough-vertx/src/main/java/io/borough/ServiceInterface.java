@@ -506,7 +506,7 @@ final class ServiceInterface {
   }
 
   /** Returns whether the method has not been called, because it is not shared in the version that the node has. */
-  private static boolean answersNoRead(Throwable cause) {
+  static boolean answersNoRead(Throwable cause) {
     return cause instanceof HandlerException refusal
         && (refusal.reason().equals(METHOD_WRITES) || refusal.reason().equals(ErrorCode.UNSUPPORTED.name()));
   }

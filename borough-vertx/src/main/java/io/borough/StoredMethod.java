@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param required how many arguments every call has
  */
 record StoredMethod(String name, int required) {
-  private static final Pattern NAME =
+  static final Pattern NAME =
       Pattern.compile("\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}&&\\P{javaIdentifierIgnorable}]*");
   private static final List<Object> EMPTY =
       List.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());

@@ -306,10 +306,15 @@ public final class DeploymentRegistry {
   public Future<JsonObject> describe(Vertx vertx, String partition) {
     Deployment found = find(partition);
     JsonObject json = new JsonObject().put("pattern", found == null ? null : found.pattern());
-    Class<?> service = found instanceof Actors actors && actors.actor() instanceof DescribedActors described
-        ? described.service() : null;
+    Class<?> service = serviceOf(partition);
     return service != null ? ServiceDescription.of(vertx, service).map(json::mergeIn)
         : Future.succeededFuture(json.putNull("service").put("methods", new JsonArray()));
+  }
+
+  /** Returns the interface of a partition's typed service, or null when this node does not know of one. */
+  public Class<?> serviceOf(String partition) {
+    return find(partition) instanceof Actors actors && actors.actor() instanceof DescribedActors described
+        ? described.service() : null;
   }
 
   /** Returns the methods of a partition's typed service, or null when this node does not know of one. */

@@ -17,6 +17,7 @@ import io.borough.impl.client.admin.PartitionSearch;
 import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.client.service.ServiceDescription;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.RingMessages.LeaveRequest;
@@ -125,6 +126,19 @@ final class GatewayNodeView implements GatewayNode {
   @Override
   public Future<JsonObject> service(String partition) {
     return deployments.describe(network.vertx(), partition);
+  }
+
+  @Override
+  public Future<Buffer> openApi(String partition) {
+    Class<?> service = deployments.serviceOf(partition);
+    return service != null ? ServiceDescription.openApi(network.vertx(), service) : Future.failedFuture(
+        ErrorCode.NO_SUCH_ROUTE.failure("this node has deployed no typed service for partition " + partition));
+  }
+
+  @Override
+  public boolean isShared(String partition, String method) {
+    Class<?> service = deployments.serviceOf(partition);
+    return service != null && ServiceDescription.isShared(service, method);
   }
 
   @Override

@@ -89,11 +89,25 @@ final class JsonShapes {
   private final DeserializationContext reading =
       ((DefaultDeserializationContext) mapper.getDeserializationContext()).createDummyInstance(config);
   private final Map<Usage, Ref> known = new HashMap<>();
+  private final Map<String, Source> sources = new HashMap<>();
   private final Map<String, Shape> types;
   private int depth;
 
   /** A type, with what the annotations of the field that holds it have made of it. */
   private record Usage(JavaType type, String variant) {}
+
+  /**
+   * What Jackson knows of a named shape. It is no part of a schema, in which the names of classes do not count.
+   *
+   * @param parts the fields or components by their names
+   * @param content what a value is read as, if it has one part without a name; or null
+   * @param marks null unless values name their subtype
+   */
+  record Source(JavaType type, Map<String, SettableBeanProperty> parts, JavaType content, TypeDeserializer marks) {
+    Source(JavaType type) {
+      this(type, new LinkedHashMap<>(), null, null);
+    }
+  }
 
   /** Creates a walk that adds what its references stand for to a map. */
   JsonShapes(Map<String, Shape> types) {
@@ -103,6 +117,21 @@ final class JsonShapes {
   /** Returns the shape of a type, and names the types that are new after a place. */
   Shape of(Type type, String place) {
     return visit(mapper.constructType(type), null, place);
+  }
+
+  /** Returns the shape of a type within a field, which may be null. */
+  Shape within(JavaType type, BeanProperty field) {
+    JsonDeserializer<?> reader = field instanceof SettableBeanProperty read && read.getType() == type
+        ? read.getValueDeserializer() : type.getValueHandler();
+    return visit(type, reader, field, type.toCanonical());
+  }
+
+  Source sourceOf(Ref ref) {
+    return sources.get(ref.name());
+  }
+
+  ObjectMapper mapper() {
+    return mapper;
   }
 
   private Shape visit(JavaType type, BeanProperty field, String place) {
@@ -165,7 +194,7 @@ final class JsonShapes {
     }
   }
 
-  private static boolean isOfLibrary(Class<?> type) {
+  static boolean isOfLibrary(Class<?> type) {
     return type.isPrimitive() || LIBRARIES.stream().anyMatch(type.getName()::startsWith);
   }
 
@@ -184,13 +213,15 @@ final class JsonShapes {
         ? unmarked(type, null, null, place + " key") : Shape.CUSTOM;
   }
 
-  private Ref named(Usage usage, String place, Function<String, Shape> describe) {
+  private Ref named(Source source, String variant, String place, Function<String, Shape> describe) {
+    Usage usage = new Usage(source.type(), variant);
     if (!known.containsKey(usage)) {
       String name = place;
       while (types.putIfAbsent(name, Shape.CUSTOM) != null) {
         name += "'";
       }
       known.put(usage, new Ref(name));
+      sources.put(name, source);
       types.put(name, describe.apply(name));
     }
     return known.get(usage);
@@ -204,7 +235,7 @@ final class JsonShapes {
     }
     boolean byIndex = onlyValueOf(type) == null && (format.isNumeric()
         || format != JsonFormat.Shape.STRING && mapper.isEnabled(SerializationFeature.WRITE_ENUMS_USING_INDEX));
-    return named(new Usage(type, "by index " + byIndex), place, name -> {
+    return named(new Source(type), "by index " + byIndex, place, name -> {
       Set<String> names = new TreeSet<>();
       for (Enum<?> constant : constants) {
         names.add(byIndex ? constant.name() + " as " + constant.ordinal()
@@ -239,7 +270,7 @@ final class JsonShapes {
         : creators.canCreateUsingArrayDelegate() ? creators.getArrayDelegateType(config)
         : only == null ? null : only.getType();
     if (content != null) {
-      return named(new Usage(type, "content"), place, name -> {
+      return named(new Source(type, Map.of(), content, null), "content", place, name -> {
         Shape shape = visit(content, null, name);
         return shape instanceof Ref ref ? types.get(ref.name()) : shape;
       });
@@ -251,14 +282,16 @@ final class JsonShapes {
     List<SettableBeanProperty> properties =
         propertiesOf(bean, field).stream().sorted(Comparator.comparing(each -> order.indexOf(each.getName()))).toList();
     List<String> names = properties.stream().map(SettableBeanProperty::getName).toList();
+    Source source = new Source(type);
     if (formatOf(type, field).getShape() == JsonFormat.Shape.ARRAY) {
-      return named(new Usage(type, "array " + names), place, name -> new Tuple(names, properties.stream()
+      properties.forEach(each -> source.parts().put(each.getName(), each));
+      return named(source, "array " + names, place, name -> new Tuple(names, properties.stream()
           .map(each -> visit(each.getType(), each.getValueDeserializer(), each, name + "." + each.getName()))
           .toList()));
     }
-    return named(new Usage(type, new TreeSet<>(names) + " without " + ignoredOf(type, field)), place, name -> {
+    return named(source, new TreeSet<>(names) + " without " + ignoredOf(type, field), place, name -> {
       Fields fields = new Fields(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
-      addFields(fields, bean, field, NameTransformer.NOP, name);
+      addFields(fields, source, bean, field, NameTransformer.NOP, name);
       return fields;
     });
   }
@@ -285,12 +318,13 @@ final class JsonShapes {
     return member == null ? null : annotations.findUnwrappingNameTransformer(member);
   }
 
-  private void addFields(Fields into, BeanDeserializerBase bean, BeanProperty field, NameTransformer names,
-      String place) {
+  private void addFields(Fields into, Source source, BeanDeserializerBase bean, BeanProperty field,
+      NameTransformer names, String place) {
     ignoredOf(bean.getValueType(), field).forEach(each -> into.ignored().add(names.transform(each)));
     propertiesOf(bean, field).stream().sorted(Comparator.comparing(SettableBeanProperty::getName)).forEach(each -> {
       String name = names.transform(each.getName());
       into.fields().put(name, visit(each.getType(), each.getValueDeserializer(), each, place + "." + name));
+      source.parts().put(name, each);
       each.findAliases(config).forEach(alias -> into.aliases().put(alias.getSimpleName(), name));
       if (each instanceof CreatorProperty
           && (each.isRequired() || config.isEnabled(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES))) {
@@ -304,7 +338,7 @@ final class JsonShapes {
           if (unwrapper != null && depth < MAX_DEPTH
               && readerOf(each.getPrimaryType(), null) instanceof BeanDeserializerBase inner) {
             depth += MAX_DEPTH / 10; // a class may unwrap itself more than once
-            addFields(into, inner, null, NameTransformer.chainedTransformer(names, unwrapper), place);
+            addFields(into, source, inner, null, NameTransformer.chainedTransformer(names, unwrapper), place);
             depth -= MAX_DEPTH / 10;
           }
         });
@@ -320,7 +354,7 @@ final class JsonShapes {
       default -> marks.getTypeInclusion().name();
     };
     Map<String, Class<?>> subtypes = subtypesOf(type, marks, field);
-    return named(new Usage(type, mark + subtypes), place, name -> {
+    return named(new Source(type, Map.of(), null, marks), mark + subtypes, place, name -> {
       Map<String, Shape> cases = new TreeMap<>();
       subtypes.forEach((id, subtype) -> {
         try {

@@ -88,13 +88,13 @@ public final class HeldResponses {
    *
    * @param body null for none
    */
-  public void sendReply(HttpExchange exchange, String contentType, Buffer body) {
+  public void sendReply(HttpExchange exchange, int status, String contentType, Buffer body) {
     int bytes = body == null ? 0 : body.length();
     for (Map.Entry<String, String> header : exchange.response().headers()) {
       bytes += header.getKey().length() + header.getValue().length();
     }
-    hold(exchange, bytes, () -> body == null ? HttpResponses.empty(exchange.request(), 200)
-        : HttpResponses.send(exchange.request(), 200, contentType, body), ByteBudget::dropped);
+    hold(exchange, bytes, () -> body == null ? HttpResponses.empty(exchange.request(), status)
+        : HttpResponses.send(exchange.request(), status, contentType, body), ByteBudget::dropped);
   }
 
   /** Sends the failure of a request as {@link #sendReply} sends a reply: a handler may give its failure a body. */

@@ -87,6 +87,20 @@ public interface GatewayNode {
   }
 
   /**
+   * Returns the OpenAPI document of the service that this node has deployed for a partition.
+   *
+   * @return JSON; {@code NO_SUCH_ROUTE} when there is no such service, and {@code UNSUPPORTED} by default
+   */
+  default Future<Buffer> openApi(String partition) {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this node does not describe services"));
+  }
+
+  /** Returns whether this node has deployed a service for a partition, all of whose methods of a name only read. */
+  default boolean isShared(String partition, String method) {
+    return false;
+  }
+
+  /**
    * Opens the feed of all partitions with a prefix, like {@link io.borough.Borough#changes} does.
    *
    * @throws io.borough.error.RejectedException {@code UNSUPPORTED} by default

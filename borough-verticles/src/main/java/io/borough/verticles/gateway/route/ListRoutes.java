@@ -72,6 +72,11 @@ public final class ListRoutes {
     exchange.respond(200, node.service(target.partition()).map(JsonObject::toBuffer));
   }
 
+  void openApi(HttpExchange exchange, PartitionRoutes.Target target) {
+    target.parameters().end();
+    exchange.respond(200, node.openApi(target.partition()));
+  }
+
   void timers(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     page(exchange, target, limit -> node.partition(target.partition(), exchange.remainingMs()).timers(after, limit),

@@ -56,6 +56,9 @@ public final class PartitionRoutes {
     routes.add("/partitions/{p}/service").onGet(Permission.CALL, Heeds.reading(), lists::service);
     routes.add("/partitions/{p}/requests").on(HttpMethod.POST, Permission.CALL,
         Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::request);
+    routes.add("/partitions/{p}/requests/{method}").on(HttpMethod.POST, Permission.CALL,
+        Heeds.writing(Part.BODY, Part.REQUEST_ID, Part.HANDLER_HEADERS), handlers::call);
+    routes.add("/partitions/{p}/openapi").onGet(Permission.CALL, Heeds.reading(), lists::openApi);
     routes.add("/outboxes").onGet(Permission.INSPECT, Heeds.reading(), messages::outboxes);
     routes.add("/partitions/{p}/outbox").onGet(Permission.INSPECT, Heeds.reading(), messages::outbox);
     routes.add("/partitions/{p}/dead-letters").onGet(Permission.INSPECT, Heeds.reading(), messages::deadLetters);
@@ -160,7 +163,7 @@ public final class PartitionRoutes {
    * The partition, key and parameters of a request.
    *
    * @param partition the partition's name, checked; of a list of partitions, the beginning of their names; or a pattern
-   * @param key the key, or null on routes without one; its length is not checked
+   * @param key the key or the method, or null on routes without one; its length is not checked
    * @param parameters the query parameters; the route reads its own and then calls {@link QueryParameters#end()}
    */
   public record Target(String partition, Buffer key, QueryParameters parameters) {}

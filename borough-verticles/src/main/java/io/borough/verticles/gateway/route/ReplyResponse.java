@@ -29,14 +29,16 @@ final class ReplyResponse {
   private final HttpServerResponse response;
   private final RequestBodyStream requestBody;
   private final HeldResponses responses;
+  private final int emptyStatus; // of a reply without a body
 
-  ReplyResponse(Context context, HttpExchange exchange, RequestBodyStream requestBody,
-      HeldResponses responses) {
+  ReplyResponse(Context context, HttpExchange exchange, RequestBodyStream requestBody, HeldResponses responses,
+      int emptyStatus) {
     this.context = context;
     this.exchange = exchange;
     this.response = exchange.response();
     this.requestBody = requestBody;
     this.responses = responses;
+    this.emptyStatus = emptyStatus;
   }
 
   void begin(Payload reply) {
@@ -63,7 +65,8 @@ final class ReplyResponse {
   }
 
   private void whole(Object body) {
-    responses.sendReply(exchange, contentType(), body == null ? null : BodyCodec.encode(body).bytes());
+    responses.sendReply(exchange, body == null ? emptyStatus : 200, contentType(),
+        body == null ? null : BodyCodec.encode(body).bytes());
   }
 
   private void stream(ReadStream<Buffer> body) {

@@ -1,6 +1,8 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.ActorCalls;
 import io.borough.Payload;
+import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
@@ -65,16 +67,36 @@ public final class RequestRoute {
     this.maxBodyBytes = Math.min(MAX_WHOLE_BYTES, maxBatchBytes);
   }
 
+  /** Passes on a call of the service's method that the path names. */
+  void call(HttpExchange exchange, PartitionRoutes.Target target) {
+    String method = methodOf(target);
+    String header = exchange.request().getHeader(ServiceActor.METHOD);
+    if (!ActorCalls.isMethodName(method)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the path does not end in the name of a method");
+    } else if (header != null && !header.equals(method)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("Borough-Method: names another method than the path");
+    }
+    request(exchange, target);
+  }
+
+  /** Returns the method that the path names, or null. */
+  private static String methodOf(PartitionRoutes.Target target) {
+    return target.key() == null ? null : target.key().toString();
+  }
+
   void request(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
     HttpServerRequest request = exchange.request();
-    String contentType = ContentKind.contentType(request);
+    String method = methodOf(target);
+    String contentType = ContentKind.contentType(request, method != null);
     ContentKind kind = ContentKind.of(contentType);
     if (request.headers().contains(REQUEST_ID) && requestId(request).isEmpty()) {
       throw ErrorCode.INVALID_ARGUMENT.failure(REQUEST_ID + ": is empty");
     }
     if (isRead(request.getHeader(READ))) {
       read(exchange, target, kind, contentType);
+    } else if (method != null && !request.headers().contains(READ) && node.isShared(target.partition(), method)) {
+      readOrWrite(exchange, target, kind, contentType);
     } else if (isStreamed(exchange, target, kind)) {
       RequestBodyStream body = bodies.stream(context(), exchange, Buffer.buffer());
       BodyReader.sendContinue(request);
@@ -116,14 +138,26 @@ public final class RequestRoute {
 
   /** Passes on a request that only reads: its body is no stream, because it may be read again. */
   private void read(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind, String contentType) {
-    bodies
-        .read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE, bytes -> decoding(kind, bytes, () -> {
-          Object body = bytes.length() == 0 ? null : kind == ContentKind.BYTES ? bytes : kind.body(bytes, contentType);
-          RequestBodyStream read =
-              new RequestBodyStream(context(), exchange.request(), Buffer.buffer(), exchange.ticker());
-          return send(exchange, target, Payload.of(body), read, true);
-        }))
+    bodies.read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE,
+        bytes -> sendRead(exchange, target, kind, contentType, bytes))
         .onFailure(cause -> responses.sendFailure(exchange, cause));
+  }
+
+  /** Sends a read, and then a turn if the method is not shared in the version that the partition's leader has. */
+  private void readOrWrite(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind, String contentType) {
+    bodies.read(exchange, maxBodyBytes, ErrorCode.PAYLOAD_TOO_LARGE,
+        bytes -> sendRead(exchange, target, kind, contentType, bytes).recover(cause -> ActorCalls.answersNoRead(cause)
+            ? sendBegun(exchange, target, new BodyReader.Start(bytes, true), contentType) : Future.failedFuture(cause)))
+        .onFailure(cause -> responses.sendFailure(exchange, cause));
+  }
+
+  private Future<Void> sendRead(HttpExchange exchange, PartitionRoutes.Target target, ContentKind kind,
+      String contentType, Buffer bytes) {
+    return decoding(kind, bytes, () -> {
+      Object body = bytes.length() == 0 ? null : kind == ContentKind.BYTES ? bytes : kind.body(bytes, contentType);
+      RequestBodyStream read = new RequestBodyStream(context(), exchange.request(), Buffer.buffer(), exchange.ticker());
+      return send(exchange, target, Payload.of(body), read, true);
+    });
   }
 
   private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
@@ -134,6 +168,10 @@ public final class RequestRoute {
   private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
       RequestBodyStream body, boolean read) {
     copyHeaders(exchange.request().headers(), payload.headers());
+    String method = methodOf(target);
+    if (method != null) {
+      payload.headers().set(ServiceActor.METHOD, method);
+    }
     TraceHeaders.forward(exchange.request().headers(), payload.headers()); // also when this node has no tracer
     exchange.mayWrite();
     exchange.onEnd(body::abandon);
@@ -144,7 +182,7 @@ public final class RequestRoute {
     // A body that has waited for memory goes on in the context of another request, which has another span.
     return Contexts.call(exchange.context(), () -> node.request(target.partition(), payload, options))
         .map(reply -> {
-          new ReplyResponse(context, exchange, body, responses).begin(reply);
+          new ReplyResponse(context, exchange, body, responses, method == null ? 200 : 204).begin(reply);
           return null;
         });
   }

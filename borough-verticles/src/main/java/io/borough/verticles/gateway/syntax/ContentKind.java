@@ -29,10 +29,13 @@ public enum ContentKind {
   /**
    * Returns the content type by which the body of a request to a handler is read, or null. A call of a service has JSON
    * also under the type of a form, which {@code curl -d} sends: no web page's form can set the method's header.
+   *
+   * @param methodInPath whether the path names a method. A form can do that, so it counts only for programs
    */
-  public static String contentType(HttpServerRequest request) {
+  public static String contentType(HttpServerRequest request, boolean methodInPath) {
     String given = request.getHeader(HttpHeaders.CONTENT_TYPE);
-    return given != null && mediaType(given).equals(FORM) && request.headers().contains(ServiceActor.METHOD)
+    return given != null && mediaType(given).equals(FORM)
+        && (request.headers().contains(ServiceActor.METHOD) || methodInPath && !RequestHeaders.isFromBrowser(request))
         ? JSON_TYPE : given;
   }
 

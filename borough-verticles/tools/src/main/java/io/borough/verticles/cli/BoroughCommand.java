@@ -17,6 +17,7 @@ import io.borough.verticles.cli.data.WatchCommand;
 import io.borough.verticles.cli.node.ArchiveCommand;
 import io.borough.verticles.cli.node.CaCommand;
 import io.borough.verticles.cli.node.NodeCommand;
+import io.borough.verticles.cli.node.OpenApiCommand;
 import io.borough.verticles.cli.node.TokenCommand;
 import io.borough.verticles.cli.offline.AdoptCommand;
 import io.borough.verticles.cli.offline.BackupVerifyCommand;
@@ -124,6 +125,7 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new EntryCommands.Batch())
         .addSubcommand(new ClusterCommands.Info())
         .addSubcommand(new RequestCommand())
+        .addSubcommand(new OpenApiCommand(console))
         .addSubcommand(new ListCommands.Timers())
         .addSubcommand(new TasksCommand())
         .addSubcommand(new SchedulesCommand())

@@ -6,13 +6,17 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.borough.ActorCalls;
 import io.borough.ActorCalls.ServedMethod;
 import io.borough.Shared;
+import io.borough.impl.schema.OpenApiDocument;
+import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +30,39 @@ public final class ServiceDescription {
     }
   };
 
+  private static final ClassValue<Buffer> DOCUMENTS = new ClassValue<>() {
+    @Override
+    protected Buffer computeValue(Class<?> service) {
+      return openApi(service).toBuffer();
+    }
+  };
+
+  private static final ClassValue<Map<String, Boolean>> SHARED = new ClassValue<>() {
+    @Override
+    protected Map<String, Boolean> computeValue(Class<?> service) {
+      return ActorCalls.methodsOf(service).stream().collect(Collectors.toMap(ServedMethod::name,
+          each -> each.declaration().isAnnotationPresent(Shared.class), Boolean::logicalAnd));
+    }
+  };
+
+  private static final EscapingLog LOG = new EscapingLog(ServiceDescription.class);
+
   private ServiceDescription() {}
+
+  /** Returns a new OpenAPI document of a service, and logs its warnings. Thread: one that may block. */
+  public static JsonObject openApi(Class<?> service) {
+    return OpenApiDocument.of(service, warning -> LOG.warn("OpenAPI of " + service.getName() + ": " + warning));
+  }
+
+  /** Returns the OpenAPI document of a deployed service, which callers share and must not change. */
+  public static Future<Buffer> openApi(Vertx vertx, Class<?> service) {
+    return vertx.executeBlocking(() -> DOCUMENTS.get(service), false);
+  }
+
+  /** Returns whether requests may call a method of a deployed service, and all of its overloads only read. */
+  public static boolean isShared(Class<?> service, String method) {
+    return SHARED.get(service).getOrDefault(method, false);
+  }
 
   /**
    * Returns the fields {@code service} and {@code methods}, which callers share and must not change.
