@@ -39,6 +39,16 @@ public interface Call {
     return null;
   }
 
+  /**
+   * Returns on whose behalf the call is made. No HTTP client can forge it. The turn of a message, a refusal, a timer or
+   * a task's result has the principal of the turn that has caused it, without claims.
+   *
+   * @return null when nobody is known, as in an activation or a migration
+   */
+  default Principal principal() {
+    return null;
+  }
+
   /** {@return until when the caller waits for the reply, by this machine's clock; null without a caller} */
   Instant deadline();
 

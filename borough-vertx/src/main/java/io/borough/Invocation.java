@@ -53,6 +53,11 @@ public interface Invocation {
    */
   MultiMap headers();
 
+  /** {@return on whose behalf the call is made, as {@link Call#principal} says; null when nobody is known} */
+  default Principal principal() {
+    return null;
+  }
+
   /** A call on the node that runs it. */
   interface Incoming extends Invocation {
     /** {@return the partition that has sent the message, as {@link Call#sender()} does; otherwise null} */

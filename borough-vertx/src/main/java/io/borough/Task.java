@@ -12,5 +12,21 @@ package io.borough;
  * @param payload the input; never null
  * @param attempt 1, plus the failures that are stored. An attempt that ends with its node's leadership is not counted,
  *     so a first attempt may have been made before
+ * @param principal that of the turn which has started the task, without claims; null when nobody is known
  */
-public record Task(String id, String partition, String key, String name, Payload payload, int attempt) {}
+public record Task(String id, String partition, String key, String name, Payload payload, int attempt,
+    Principal principal) {
+  /**
+   * Makes an attempt without a principal.
+   *
+   * @param id the idempotency key
+   * @param partition the partition whose turn has started the task
+   * @param key of the task within its partition
+   * @param name the name of the function
+   * @param payload the input
+   * @param attempt from 1 on
+   */
+  public Task(String id, String partition, String key, String name, Payload payload, int attempt) {
+    this(id, partition, key, name, payload, attempt, null);
+  }
+}

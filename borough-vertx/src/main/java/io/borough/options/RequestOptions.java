@@ -1,5 +1,6 @@
 package io.borough.options;
 
+import io.borough.Principal;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
@@ -28,6 +29,8 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   private static final Option<Boolean> READ = SCHEMA.flag("read", DEFAULT_READ);
   private static final Option<MultiMap> HEADERS = SCHEMA.headers("headers");
 
+  private Principal principal; // no row of the schema: JSON may come from a caller, and goes into logs
+
   /** Makes the default options. */
   public RequestOptions() {
     super(SCHEMA);
@@ -40,6 +43,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    */
   public RequestOptions(RequestOptions other) {
     super(other);
+    principal = other.principal;
   }
 
   /**
@@ -94,15 +98,32 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   /**
    * Names the request, for an application that may send it again itself, for example after its own restart. A {@link
    * io.borough.PartitionActor} runs a turn with writes once for each id: for ten minutes the same request gets the
-   * stored reply, with the header {@code borough-replayed}, and another body fails with {@code REQUEST_ID_REUSED}.
-   * Handlers of other kinds are only told the id: {@link io.borough.Call#id}.
+   * stored reply, with the header {@code borough-replayed}, and another body or another principal fails with {@code
+   * REQUEST_ID_REUSED}. Handlers of other kinds are only told the id: {@link io.borough.Call#id}.
    *
-   * @param requestId at most 64 bytes of UTF-8 without control characters, unique within the partition; empty to have
-   *     the node choose one
+   * @param requestId at most 64 bytes of UTF-8 without control characters, unique within the partition; empty or null
+   *     to have the node choose one
    * @return this
    */
   public RequestOptions setRequestId(String requestId) {
-    return set(REQUEST_ID, requestId);
+    return set(REQUEST_ID, requestId == null ? DEFAULT_REQUEST_ID : requestId);
+  }
+
+  /** {@return on whose behalf the request is made; null by default} */
+  public Principal getPrincipal() {
+    return principal;
+  }
+
+  /**
+   * Sets on whose behalf the request is made: see {@link io.borough.Call#principal}. The options' JSON neither has nor
+   * sets it. The request fails with {@code UNSUPPORTED} below feature level 11.
+   *
+   * @param principal null for that of the turn or the route that makes the request, if there is one
+   * @return this
+   */
+  public RequestOptions setPrincipal(Principal principal) {
+    this.principal = principal;
+    return this;
   }
 
   /** {@return whether the request only reads; false by default} */

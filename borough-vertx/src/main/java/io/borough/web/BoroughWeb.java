@@ -1,18 +1,26 @@
 package io.borough.web;
 
+import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.http.ErrorResponse;
+import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.options.RequestOptions;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /** Handlers for the router of an application. Needs vertx-web. */
 public final class BoroughWeb {
   private static final EscapingLog LOG = new EscapingLog(BoroughWeb.class);
+  private static final String REQUEST_ID = "Idempotency-Key";
 
   private BoroughWeb() {}
 
@@ -32,6 +40,59 @@ public final class BoroughWeb {
    */
   public static Handler<RoutingContext> failureHandler() {
     return BoroughWeb::answer;
+  }
+
+  /**
+   * Names the user of an HTTP request, after the application has authenticated it. All requests to partitions that are
+   * made on the request's context have this {@link io.borough.Call#principal principal}: those of later handlers, of
+   * their futures and timers, and of blocking code. Other HTTP requests do not, also on the same connection.
+   *
+   * <pre>{@code
+   * router.route().handler(authentication).handler(routing -> {
+   *   BoroughWeb.setPrincipal(routing, routing.user().subject());
+   *   routing.next();
+   * });
+   * }</pre>
+   *
+   * <p>That holds until the response has ended, and for as long as a WebSocket lasts. Use {@link #requestOptions} for a
+   * later call, and for one after a future that requests share: it continues on the context that has made it.
+   *
+   * @param routing the request
+   * @param principal null for nobody
+   * @throws IllegalStateException when the current context is not the request's
+   */
+  public static void setPrincipal(RoutingContext routing, Principal principal) {
+    ContextPrincipal.set(routing.request(), principal);
+  }
+
+  /**
+   * Names the user of an HTTP request, without claims; otherwise as {@link #setPrincipal(RoutingContext, Principal)}.
+   *
+   * @param routing the request
+   * @param name as {@link Principal#of(String)} takes it; null for nobody
+   */
+  public static void setPrincipal(RoutingContext routing, String name) {
+    setPrincipal(routing, name == null ? null : Principal.of(name));
+  }
+
+  /**
+   * Returns the options for the call that an HTTP request asks for. They have the request's principal, and its {@code
+   * Idempotency-Key}, if it has one, as their {@link RequestOptions#setRequestId id}: so they are for one call of each
+   * partition. The key is read as the gateway reads it.
+   *
+   * @param routing the request
+   * @return new options, which any thread may use
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the key is empty, or there are two
+   */
+  public static RequestOptions requestOptions(RoutingContext routing) {
+    List<String> ids = routing.request().headers().getAll(REQUEST_ID).stream().distinct()
+        .map(key -> RequestIds.ofKey(key, FeatureLevel.NEWEST)).toList();
+    if (ids.size() > 1 || ids.contains("")) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
+          REQUEST_ID + (ids.size() > 1 ? ": is given twice, with different values" : ": is empty")));
+    }
+    return new RequestOptions().setRequestId(ids.isEmpty() ? null : ids.get(0))
+        .setPrincipal(ContextPrincipal.of(routing.request()));
   }
 
   private static void answer(RoutingContext routing) {

@@ -165,6 +165,7 @@ class OptionsTest {
   private static List<Method> getters(Class<?> type) {
     return Arrays.stream(type.getDeclaredMethods())
         .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
+        .filter(method -> !method.getName().equals("getPrincipal")) // which JSON must not set
         .filter(method -> method.getParameterCount() == 0 && method.getName().matches("(get|is)[A-Z].*"))
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.Principal;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -122,6 +123,26 @@ public final class BoroughCluster {
    */
   public Borough borough() {
     return borough;
+  }
+
+  /**
+   * Returns the cluster as a user calls it: {@code cluster.as("ada").service(Cart.class, "cart/ada")}.
+   *
+   * @param name as {@link Principal#of(String)} takes it
+   * @return a {@link #borough()} whose requests and services have this principal
+   */
+  public Borough as(String name) {
+    return as(Principal.of(name));
+  }
+
+  /**
+   * Returns the cluster as a user with claims calls it.
+   *
+   * @param principal the user
+   * @return a {@link #borough()} whose requests and services have this principal
+   */
+  public Borough as(Principal principal) {
+    return facade.asBorough(principal);
   }
 
   /** {@return the clock of all nodes} */

@@ -2,6 +2,7 @@ package io.borough.junit5;
 
 import io.borough.Borough;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.options.RequestOptions;
@@ -51,6 +52,21 @@ final class ClusterFacade implements InvocationHandler {
 
   Borough asBorough() {
     return (Borough) Proxy.newProxyInstance(Borough.class.getClassLoader(), new Class<?>[] {Borough.class}, this);
+  }
+
+  /** Returns a facade whose requests have a principal, unless their options name one. */
+  Borough asBorough(Principal principal) {
+    InvocationHandler onBehalf = (facade, method, arguments) -> {
+      boolean calls = method.getName().equals("request") || method.getName().equals("service");
+      if (!calls || arguments.length == 3 && arguments[2] == null) {
+        return invoke(facade, method, arguments);
+      }
+      RequestOptions options = new RequestOptions(arguments.length == 3 ? (RequestOptions) arguments[2] : requests);
+      options.setPrincipal(options.getPrincipal() == null ? principal : options.getPrincipal());
+      return method.getName().equals("request") ? client.request((String) arguments[0], (Payload) arguments[1], options)
+          : client.service((Class<?>) arguments[0], (String) arguments[1], options);
+    };
+    return (Borough) Proxy.newProxyInstance(Borough.class.getClassLoader(), new Class<?>[] {Borough.class}, onBehalf);
   }
 
   /** Repeats all deployments on a node that starts. */

@@ -26,7 +26,7 @@ public final class AccessControl {
   public static final long RELOAD_MS = 1_000;
 
   private static final String BEARER = "Bearer ";
-  private static final Grant EVERYBODY = Grant.ofEverything("anybody");
+  private static final Grant EVERYBODY = Grant.ofEverything("anybody").actingFor(null, new JsonObject());
 
   private final boolean open;
   private final FollowedFile file; // null for none

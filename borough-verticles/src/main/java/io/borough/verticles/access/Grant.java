@@ -1,5 +1,7 @@
 package io.borough.verticles.access;
 
+import io.borough.Principal;
+import io.borough.error.RejectedException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -13,8 +15,9 @@ import java.util.Set;
  * @param name the client's name, for the audit log
  * @param roles the client's roles; without any it may do nothing
  * @param prefixes the beginnings of the names of those partitions that the client may use; empty for all partitions
+ * @param principal whom the client's requests are made for; null for nobody
  */
-public record Grant(String name, Set<AccessRole> roles, List<String> prefixes) {
+public record Grant(String name, Set<AccessRole> roles, List<String> prefixes, Principal principal) {
   private static final Set<String> FIELDS = Set.of("roles", "prefixes");
 
   /**
@@ -30,6 +33,24 @@ public record Grant(String name, Set<AccessRole> roles, List<String> prefixes) {
         "the role operator is for the whole cluster and cannot have prefixes");
     roles = Set.copyOf(roles);
     prefixes = List.copyOf(prefixes);
+  }
+
+  /** Makes the grant of a client whose name is that of its principal. */
+  public Grant(String name, Set<AccessRole> roles, List<String> prefixes) {
+    this(name, roles, prefixes, principalOf(name, new JsonObject()));
+  }
+
+  /** Returns this grant with the principal of a name, which may be null, and of claims. */
+  Grant actingFor(String subject, JsonObject claims) {
+    return new Grant(name, roles, prefixes, principalOf(subject, claims));
+  }
+
+  private static Principal principalOf(String name, JsonObject claims) {
+    try {
+      return Principal.of(name, claims);
+    } catch (RejectedException e) { // such credentials keep their roles, and a shortened name might be another's
+      return null;
+    }
   }
 
   /** Returns a grant of everything. */

@@ -146,12 +146,16 @@ final class WebTokens {
   /** Returns a test of whether a token, whose signature was checked, has expired. */
   static BooleanSupplier expiryOf(String token) {
     try {
-      JsonObject claims = new JsonObject(Buffer.buffer(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
-      long untilSeconds = claims.getLong("exp", 0L) + LEEWAY_S;
+      long untilSeconds = claimsOf(token).getLong("exp", 0L) + LEEWAY_S;
       return () -> untilSeconds <= System.currentTimeMillis() / 1_000;
     } catch (IllegalArgumentException | DecodeException | ClassCastException e) {
       return () -> true; // a token whose expiry cannot be read must not last for ever
     }
+  }
+
+  /** Returns what a token says. Vert.x's user has the token itself among its claims, which must not be passed on. */
+  private static JsonObject claimsOf(String token) {
+    return new JsonObject(Buffer.buffer(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
   }
 
   boolean hasKeys() {
@@ -225,7 +229,8 @@ final class WebTokens {
       Long until = checked.result().attributes().getLong("exp");
       JsonObject grant = claims.getJsonObject(CLAIM);
       return until == null || grant == null ? null // a token for ever could never be taken back
-          : new Known(Grant.read(claims.getString("sub", "?"), grant), until + LEEWAY_S, keys);
+          : new Known(Grant.read(claims.getString("sub", "?"), grant)
+              .actingFor(claims.getString("sub"), claimsOf(token)), until + LEEWAY_S, keys);
     } catch (IllegalArgumentException | ClassCastException e) {
       LOG.debug("The claim {} of a JSON web token cannot be used: {}", CLAIM, e.getMessage());
       return null;

@@ -172,8 +172,8 @@ final class HandlerRunner {
     MultiMap headers = local.payload().headers();
     CallTarget target =
         CallTarget.of(Kind.REQUEST, request.partition(), cluster.patternOf(request.partition()), headers);
-    ServedCall served =
-        new ServedCall(handler.context(), cluster.interceptors(), target, headers, ServedCall.Origin.CALLER);
+    ServedCall served = new ServedCall(handler.context(), cluster.interceptors(), target, headers,
+        ServedCall.Origin.ofCaller(local.principal()));
     request.observe(served);
     return served.run(() -> handler.call(local), request::isEnded, unused -> {
       if (unused != null) {

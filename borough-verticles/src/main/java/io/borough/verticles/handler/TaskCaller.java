@@ -92,7 +92,7 @@ public final class TaskCaller {
     Future<Payload> result;
     try {
       Task task = new Task(TaskRules.idOf(stored), stored.partition(), stored.key(), registry.nameOf(stored.name()),
-          TaskRules.decodeInput(due.input()), stored.failures() + 1);
+          TaskRules.decodeInput(due.input()), stored.failures() + 1, TaskRules.principalOf(due.input()));
       result = ServedCall.isObserved(Vertx.currentContext(), cluster.interceptors())
           ? callObserved(task, ended.future(), leads) : callFunction(task);
     } catch (Throwable thrown) { // the codec of the input's type is user code
@@ -121,7 +121,7 @@ public final class TaskCaller {
     CallTarget target = new CallTarget(Kind.TASK, task.partition(), cluster.patternOf(task.partition()),
         registry.storedNameOf(task.name()), true);
     ServedCall served = new ServedCall(Vertx.currentContext(), cluster.interceptors(), target,
-        task.payload().headers(), ServedCall.Origin.CALLER);
+        task.payload().headers(), ServedCall.Origin.ofCaller(task.principal()));
     ended.onFailure(cause -> served.end(ErrorCode.TIMEOUT.failure(Failures.messageOf(cause)))); // unless it has ended
     return served.run(() -> callFunction(task), () -> ended.isComplete() || !leads.getAsBoolean(), unused -> { })
         .andThen(done -> served.end(done.succeeded() ? null

@@ -8,9 +8,11 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.spi.tracing.VertxTracer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -125,6 +127,17 @@ public final class Contexts {
   /** Returns the values that belong to a context alone, and not to its duplicates. */
   public static Map<Object, Object> locals(Context context) {
     return ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new);
+  }
+
+  /** Returns one of a context's {@link #locals}, and allocates nothing; null when it or the context is absent. */
+  public static Object local(Context context, Object key) {
+    Map<Object, Object> locals = context == null ? null : ContextInternal.LOCAL_MAP.get(context);
+    return locals == null ? null : locals.get(key);
+  }
+
+  /** Returns the duplicate context that the server has made for a request. */
+  public static Context of(HttpServerRequest request) {
+    return ((HttpServerRequestInternal) request).context();
   }
 
   /** Calls code at once with the context as the current one, and lets pass what it throws. Thread: the context's. */

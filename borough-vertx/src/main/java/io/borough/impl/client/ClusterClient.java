@@ -7,6 +7,7 @@ import io.borough.Invocation.Kind;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.StateDeclaration;
 import io.borough.TypedChangeStream;
 import io.borough.error.BoroughException;
@@ -32,6 +33,7 @@ import io.borough.impl.client.partition.PartitionClient;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.SentRequest;
@@ -172,11 +174,19 @@ public final class ClusterClient {
       return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
-      return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, requestOptions, chain, origin)
-          : state.parts().requests().request(partition, payload, requestOptions, chain, origin);
+      RequestOptions options = withPrincipal(requestOptions, origin);
+      return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, chain, origin)
+          : state.parts().requests().request(partition, payload, options, chain, origin);
     } catch (Throwable e) {
       return state.failed(Failures.of(e));
     }
+  }
+
+  /** Returns the options with the principal of the calling turn or route, unless they name one. */
+  private static RequestOptions withPrincipal(RequestOptions given, CallOrigin origin) {
+    Principal caller = given.getPrincipal() != null ? null
+        : origin != null ? origin.principal() : ContextPrincipal.current();
+    return caller == null ? given : new RequestOptions(given).setPrincipal(caller);
   }
 
   /** Sends a request within a span, and through the interceptors. */
@@ -189,7 +199,7 @@ public final class ClusterClient {
     CallTarget target =
         CallTarget.of(options.isRead() ? Kind.READ : Kind.REQUEST, partition, patternOf(partition), own.headers());
     Deadline deadline = Deadline.after(state.ticker(), options.getTimeoutMs());
-    return new SentRequest(parts.vertx(), target, own).send(interceptors, deadline, timeoutMs -> {
+    return new SentRequest(parts.vertx(), target, own, given.getPrincipal()).send(interceptors, deadline, timeoutMs -> {
       try {
         return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), chain, origin);
       } catch (Throwable e) {

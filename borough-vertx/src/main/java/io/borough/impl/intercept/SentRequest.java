@@ -3,6 +3,7 @@ package io.borough.impl.intercept;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -39,8 +40,8 @@ public final class SentRequest extends InterceptedCall {
    *
    * @param payload a copy, whose headers are changed
    */
-  public SentRequest(Vertx vertx, CallTarget target, Payload payload) {
-    super(target, payload.headers());
+  public SentRequest(Vertx vertx, CallTarget target, Payload payload, Principal principal) {
+    super(target, payload.headers(), principal);
     this.context = CallerContext.of(vertx);
   }
 

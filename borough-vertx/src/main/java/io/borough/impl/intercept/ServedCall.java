@@ -3,6 +3,7 @@ package io.borough.impl.intercept;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -53,10 +54,13 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
    * @param sender the partition that has sent the message, or null
    * @param continuesTrace false for a call that begins a trace whatever its headers say
    * @param replay whether the call gets a stored reply
+   * @param principal null for nobody
    */
-  public record Origin(String sender, boolean continuesTrace, boolean replay) {
-    /** A request, or an attempt of a task. */
-    public static final Origin CALLER = new Origin(null, true, false);
+  public record Origin(String sender, boolean continuesTrace, boolean replay, Principal principal) {
+    /** Returns the origin of a request, or of an attempt of a task. */
+    public static Origin ofCaller(Principal principal) {
+      return new Origin(null, true, false, principal);
+    }
   }
 
   /**
@@ -66,7 +70,7 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
    * @param headers those that the actor or handler will see
    */
   public ServedCall(Context shared, Interceptors all, CallTarget target, MultiMap headers, Origin origin) {
-    super(target, headers);
+    super(target, headers, origin.principal());
     this.context = Contexts.duplicate(shared);
     this.interceptors = all.incoming();
     this.origin = origin;

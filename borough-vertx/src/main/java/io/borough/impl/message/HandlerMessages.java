@@ -1,5 +1,6 @@
 package io.borough.impl.message;
 
+import io.borough.Principal;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
@@ -10,6 +11,7 @@ import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
+import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -35,13 +37,20 @@ public sealed interface HandlerMessages extends RecordMessage {
    *     earlier build
    * @param firstOpen of a request that is numbered in a session of its sender: the lowest number that the sender may
    *     send again. 0 for other requests, and from an earlier build
+   * @param principal null for nobody
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-      boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen)
-      implements HandlerMessages {
+      boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen,
+      @Nullable Principal principal) implements HandlerMessages {
     public HandlerRequest {
       chain = List.copyOf(chain);
       digests = List.copyOf(digests);
+    }
+
+    /** A request without a principal. */
+    public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
+        boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen) {
+      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen, null);
     }
 
     /** A request without a session. */
@@ -65,7 +74,7 @@ public sealed interface HandlerMessages extends RecordMessage {
     @Override
     public void writeTo(WireWriter wire) {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
-      boolean followsTerm = !digests.isEmpty() || firstOpen != 0;
+      boolean followsTerm = !digests.isEmpty() || firstOpen != 0 || principal != null;
       if (!chain.isEmpty() || term != 0 || followsTerm) {
         wire.list(chain, WireWriter::text);
       }
@@ -75,8 +84,11 @@ public sealed interface HandlerMessages extends RecordMessage {
       if (followsTerm) {
         wire.list(digests, WireWriter::message);
       }
-      if (firstOpen != 0) {
+      if (firstOpen != 0 || principal != null) {
         wire.int64(firstOpen);
+      }
+      if (principal != null) {
+        wire.text(principal.name()).text(principal.encodedClaims());
       }
     }
 
@@ -87,7 +99,8 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     @Override
     public int heldBytes() {
-      long bytes = (long) payload.heldBytes() + partition.length() + requestId.length();
+      long bytes = (long) payload.heldBytes() + partition.length() + requestId.length()
+          + (principal == null ? 0 : principal.name().length() + principal.encodedClaims().length());
       for (StreamDigest digest : digests) {
         bytes += StorageMessages.ITEM_BYTES + digest.name().length() + digest.sha256().length();
       }
@@ -105,7 +118,8 @@ public sealed interface HandlerMessages extends RecordMessage {
       UUID id = ids.get();
       Buffer made = Buffer.buffer(17).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
           .appendLong(id.getLeastSignificantBits());
-      return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, chain, term);
+      return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, chain, term, List.of(), 0,
+          principal);
     }
 
     static HandlerRequest readFrom(WireReader wire) {
@@ -119,8 +133,18 @@ public sealed interface HandlerMessages extends RecordMessage {
       long term = wire.remaining() == 0 ? 0 : wire.int64();
       List<StreamDigest> digests = wire.remaining() == 0 ? List.of() : wire.list(StreamDigest::readFrom);
       long firstOpen = wire.remaining() == 0 ? 0 : wire.int64();
+      Principal principal = wire.remaining() == 0 ? null : principalOf(wire.text(), wire.text());
       return new HandlerRequest(
-          shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen);
+          shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen, principal);
+    }
+
+    /** Returns a principal that was read, or throws a {@link WireFormatException}. */
+    public static Principal principalOf(String name, String claims) {
+      try {
+        return Principal.received(name, claims);
+      } catch (RejectedException e) {
+        throw new WireFormatException(e.getMessage());
+      }
     }
   }
 

@@ -26,6 +26,7 @@ public enum Feature {
   SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work"),
   SPLITS(FeatureLevel.MESSAGE_SALTS, "a split of a shard"),
+  PRINCIPALS(FeatureLevel.MESSAGE_SALTS, "a request with a principal"),
   SCHEDULES(FeatureLevel.MESSAGE_SALTS, "a timer by a cron expression");
 
   private final int firstLevel;

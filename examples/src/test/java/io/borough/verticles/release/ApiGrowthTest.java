@@ -16,6 +16,7 @@ class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
   private static final List<String> INTENDED = List.of(
       "ActorCalls$DeclaredState", "ActorCalls$ServedMethod", // hidden; ActorCalls reads them from the API's package
+      "Internal", "Principal",
       "AddedParameter", "Cron", "MethodName", "Migration",
       "StateDeclaration", "TableDeclaration", "ValueDeclaration",
       "cluster.BoroughClusterManager", "cluster.BoroughSharedData", "cluster.FencedLock", "cluster.Fences",

@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.intercept.TraceHeaders;
+import io.borough.impl.topology.Feature;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -178,6 +179,7 @@ public final class RequestRoute {
     Context context = context();
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
         .setRequestId(requestId(exchange.request()))
+        .setPrincipal(Feature.PRINCIPALS.isAvailable(node.featureLevel()) ? exchange.client().principal() : null)
         .setRead(read);
     // A body that has waited for memory goes on in the context of another request, which has another span.
     return Contexts.call(exchange.context(), () -> node.request(target.partition(), payload, options))

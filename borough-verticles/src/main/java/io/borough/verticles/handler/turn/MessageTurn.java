@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -259,6 +260,11 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public String id() {
     return stored.id(message.sender(), message.number());
+  }
+
+  @Override
+  public Principal principal() {
+    return stored.principal();
   }
 
   @Override

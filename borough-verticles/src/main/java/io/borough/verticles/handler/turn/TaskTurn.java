@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
@@ -40,6 +41,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   private Buffer outcome; // null when the task has changed since it was read
   private TaskResult result; // null until the actor is called
   private TurnView view; // likewise
+  private Principal principal; // likewise, and for nobody
   private Command changes; // null before the actor has succeeded
 
   TaskTurn(ActorCall call, Inbound<EndTask> inbound) {
@@ -76,7 +78,9 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
     try {
-      result = TaskOutcome.of(outcome).toResult(task, call.rules().taskNames().apply(task.name()));
+      TaskOutcome ended = TaskOutcome.of(outcome);
+      principal = ended.principal();
+      result = ended.toResult(task, call.rules().taskNames().apply(task.name()));
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the task's result cannot be read: " + Failures.messageOf(e), e);
     }
@@ -136,6 +140,11 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public String id() {
     return result.id();
+  }
+
+  @Override
+  public Principal principal() {
+    return principal;
   }
 
   @Override

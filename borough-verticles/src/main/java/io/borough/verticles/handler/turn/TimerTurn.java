@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -108,6 +109,11 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public Timer timer() {
     return timer;
+  }
+
+  @Override
+  public Principal principal() {
+    return stored.principal();
   }
 
   @Override

@@ -55,7 +55,7 @@ final class TurnObserver {
       return code;
     }
     ServedCall call = new ServedCall(shared.context(), shared.interceptors(), measured, payload.headers(),
-        new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false));
+        new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false, view.principal()));
     served = call;
     ActorCalls.shareLocals(call.context(), view);
     view.observe(call);
@@ -83,7 +83,7 @@ final class TurnObserver {
     MultiMap headers = headersOf(request);
     ServedCall call = new ServedCall(shared.context(), shared.interceptors(),
         CallTarget.of(Kind.REQUEST, request.partition(), shared.pattern(), headers), headers,
-        new ServedCall.Origin(null, true, true));
+        new ServedCall.Origin(null, true, true, request.principal()));
     served = call;
     // Only its sender knows the id of a request without a name, and a refusal would tell it that nothing has happened.
     return request.named() ? () -> call.run(Future::succeededFuture, () -> false, none -> { }) : null;

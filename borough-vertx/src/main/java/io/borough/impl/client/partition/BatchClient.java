@@ -3,6 +3,7 @@ package io.borough.impl.client.partition;
 import io.borough.Cron;
 import io.borough.KeyRange;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -29,12 +30,19 @@ public final class BatchClient implements WriteBatch {
 
   private final PartitionCalls partition;
   private final Command.Builder command;
+  private final Principal principal;
   private long bytes;
   private int mutations;
   private int conditions;
   private BoroughException bad;
 
   public BatchClient(PartitionCalls partition) {
+    this(partition, null);
+  }
+
+  /** Makes the batch of a turn, whose timers get its principal, which may be null. */
+  public BatchClient(PartitionCalls partition, Principal principal) {
+    this.principal = principal;
     this.partition = partition;
     this.command = new Command.Builder(partition.name());
   }
@@ -90,7 +98,7 @@ public final class BatchClient implements WriteBatch {
     refuse(StoredTimer.refusalOf(id));
     if (bad == null) {
       try {
-        Buffer timer = StoredTimer.of(payload, everyMs.getAsLong()).toBuffer();
+        Buffer timer = StoredTimer.of(payload, everyMs.getAsLong()).onBehalfOf(principal).toBuffer();
         add(new Mutation.SetTimer(Buffer.buffer(id), timer, atMs.getAsLong()), id.length() + timer.length());
       } catch (BoroughException e) {
         refuse(e);
@@ -109,7 +117,7 @@ public final class BatchClient implements WriteBatch {
     refuse(cron == null ? ErrorCode.INVALID_ARGUMENT.failure("the timer's cron is null") : null);
     if (bad == null) {
       try {
-        Buffer timer = StoredTimer.of(payload, 0).by(CronText.of(cron)).toBuffer();
+        Buffer timer = StoredTimer.of(payload, 0).by(CronText.of(cron)).onBehalfOf(principal).toBuffer();
         add(new Mutation.SetTimer(Buffer.buffer(id), timer, StoredTimer.at(cron.next(now)), true),
             id.length() + timer.length());
       } catch (BoroughException e) {

@@ -1,5 +1,6 @@
 package io.borough.impl.client.request;
 
+import io.borough.Principal;
 import io.borough.impl.command.WriteId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -12,6 +13,9 @@ import java.util.function.Supplier;
  * <p>Thread: any.
  */
 public interface CallOrigin {
+  /** Returns on whose behalf the turn runs, or null. */
+  Principal principal();
+
   /**
    * Completes on the caller's context when a call that may change data can be sent. Fails with an
    * {@code UnavailableException} when the call must not be sent.

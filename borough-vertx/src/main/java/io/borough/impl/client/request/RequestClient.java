@@ -1,6 +1,7 @@
 package io.borough.impl.client.request;
 
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -21,6 +22,7 @@ import io.borough.impl.stream.RepeatableStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireMessage;
 import io.borough.options.RequestOptions;
@@ -89,7 +91,7 @@ public final class RequestClient {
     RequestSession.Numbered turn =
         policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(options.getTimeoutMs()) : null;
     Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
-    Sending sending = new Sending(partition, sent, requestId, turn, !named.isEmpty(), options.isRead(), chain);
+    Sending sending = new Sending(partition, sent, requestId, turn, options, chain);
     if (origin == null) {
       return send(sending, policy, options.getTimeoutMs());
     }
@@ -152,21 +154,23 @@ public final class RequestClient {
     private final RequestSession.Numbered turn; // null unless the reply is kept in this node's session
     private final boolean named;
     private final boolean read;
+    private final Principal principal; // null for nobody
     private final List<String> chain;
     private final List<StreamDigest> digests;
     private PayloadParts encoded; // null when each attempt encodes the payload
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
 
-    Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, boolean named,
-        boolean read, List<String> chain) {
+    Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, RequestOptions options,
+        List<String> chain) {
       this.turn = turn;
-      this.read = read;
+      this.read = options.isRead();
+      this.principal = options.getPrincipal();
       this.chain = chain;
       this.partition = partition;
       this.payload = payload;
       this.requestId = requestId;
-      this.named = named;
+      this.named = !options.getRequestId().isEmpty();
       this.digests = named && payload.rawBody() == null ? digestsOf(payload) : List.of(); // a body is compared itself
     }
 
@@ -205,13 +209,16 @@ public final class RequestClient {
     }
 
     WireMessage attempt(ShardId shard, BusId busId) {
+      if (principal != null) { // a node of an earlier version would run the request for nobody
+        Feature.PRINCIPALS.require(router.routes().featureLevel());
+      }
       Payload next = streams == null ? payload : withdrawn();
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.send(next) : streams.send(next, encoded);
       LeaderHint leader = router.routes().leaderOf(shard);
       HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, chain,
-          leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen());
+          leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal);
       return read ? new ReadTurnRequest(request) : request;
     }
 

@@ -2,6 +2,7 @@ package io.borough.impl.client.request;
 
 import io.borough.DeadLetter;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -17,19 +18,27 @@ import java.util.HexFormat;
 
 /**
  * A message as an outbox keeps it. Encoded: the format (1 byte), then the fields in their order, each that may be null
- * behind a boolean; texts and payloads as in messages between nodes. A salt of 0 is left out.
+ * behind a boolean; texts and payloads as in messages between nodes. A salt of 0 is left out unless
+ * a {@link StoredPrincipal} follows it.
  *
  * @param payload what the sender's turn has sent
  * @param onRefusal the payload of the sender's turn after a refusal, or null
  * @param refusal null in a message of a turn; otherwise the message is on its way back from the receiver that refused
  * @param salt a random part of the message's id; 0 in a message that was sent below feature level 11
+ * @param principal that of the sender's turn, or null
  */
-public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt) {
+public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt,
+    Principal principal) {
   /** The most bytes of an encoded payload's body. */
   public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
 
   private static final int VERSION = 1;
   private static final int ID_DIGEST_BYTES = 24;
+
+  /** Creates a message without a principal. */
+  public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt) {
+    this(payload, onRefusal, refusal, salt, null);
+  }
 
   /** Creates a message without a salt. */
   public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal) {
@@ -106,7 +115,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
 
   /** Returns the same message with a refusal, or without one. */
   public StoredMessage with(Refusal other) {
-    return new StoredMessage(payload, onRefusal, other, salt);
+    return new StoredMessage(payload, onRefusal, other, salt, principal);
   }
 
   /** Returns the message's {@link io.borough.Call#id}, which must not change while the message is stored. */
@@ -134,7 +143,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     if (refusal != null) {
       refusal.write(wire);
     }
-    return (salt == 0 ? wire : wire.int64(salt)).toBuffer();
+    return StoredPrincipal.write(salt == 0 && principal == null ? wire : wire.int64(salt), principal).toBuffer();
   }
 
   /** Reads a stored message. */
@@ -142,6 +151,6 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     WireReader wire = new WireReader(stored);
     wire.version(VERSION);
     return new StoredMessage(PayloadParts.readFrom(wire), wire.bool() ? PayloadParts.readFrom(wire) : null,
-        wire.bool() ? Refusal.read(wire) : null, wire.remaining() == 0 ? 0 : wire.int64());
+        wire.bool() ? Refusal.read(wire) : null, wire.remaining() == 0 ? 0 : wire.int64(), StoredPrincipal.read(wire));
   }
 }

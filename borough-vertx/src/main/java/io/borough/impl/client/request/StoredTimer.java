@@ -2,6 +2,7 @@ package io.borough.impl.client.request;
 
 import io.borough.Cron;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -19,17 +20,19 @@ import java.util.random.RandomGenerator;
 
 /**
  * A timer as the store keeps it beside its id and the time at which it runs next. Encoded: the format (1 byte), the
- * fields in their order, texts and the payload as in messages. Only a timer by cron has the last field, which
- * a client of level 10 does not read: it sees a timer that runs once, at the next time.
+ * fields in their order, texts and the payload as in messages. The last two fields are left out when they are
+ * null, but before a {@link StoredPrincipal} two empty texts stand for no cron. A client of level 10 reads neither
+ * field: it sees a timer by cron as one that runs once, at the next time.
  *
  * @param dueMs when it was to run first; 0 while it has not failed, and then it is the time beside it
  * @param everyMs the time between two runs; 0 when it runs once or by cron
  * @param failures of its turns in a row
  * @param lastFailure their last message, or null
  * @param cron null for other timers
+ * @param principal that of the turn which has set the timer, or null
  */
 public record StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload,
-    CronText cron) {
+    CronText cron, Principal principal) {
   /** The most bytes of an id. */
   public static final int MAX_ID_BYTES = 64;
   /** The most bytes of an encoded payload. */
@@ -38,6 +41,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   static final long MIN_EVERY_MS = 100;
 
   private static final Backoff BACKOFF = new Backoff(1_000, 600_000);
+  private static final CronText NO_CRON = new CronText("", "");
   private static final int VERSION = 1;
   private static final int MAX_FAILURE_CHARACTERS = 1_000;
   private static final long MAX_MS = Duration.ofDays(365_000).toMillis(); // so that no sum of two times overflows
@@ -52,6 +56,11 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     public Cron parse() {
       return Cron.parse(expression, zone);
     }
+  }
+
+  /** Makes a timer without a principal. */
+  public StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload, CronText cron) {
+    this(dueMs, everyMs, failures, lastFailure, payload, cron, null);
   }
 
   /** Makes a timer that is not by cron. */
@@ -111,7 +120,12 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
   /** Returns this timer with a schedule. */
   public StoredTimer by(CronText schedule) {
-    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, schedule);
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, schedule, principal);
+  }
+
+  /** Returns this timer with a principal, which may be null. */
+  public StoredTimer onBehalfOf(Principal other) {
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, cron, other);
   }
 
   /**
@@ -123,7 +137,8 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
       StoredTimer former = of(stored);
       StoredTimer next = of(set);
       return next.cron == null || !next.cron.equals(former.cron) ? null
-          : new StoredTimer(former.dueMs, 0, former.failures, former.lastFailure, next.payload, next.cron).toBuffer();
+          : new StoredTimer(former.dueMs, 0, former.failures, former.lastFailure, next.payload, next.cron,
+              next.principal).toBuffer();
     } catch (WireFormatException e) { // the store takes any bytes as a timer
       return null;
     }
@@ -132,14 +147,18 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   public Buffer toBuffer() {
     WireWriter wire = new WireWriter().int8(VERSION).int64(dueMs).int64(everyMs).int32(failures)
         .nullableText(lastFailure).message(payload);
-    return Buffer.buffer((cron == null ? wire : wire.text(cron.expression()).text(cron.zone())).toBytes());
+    CronText schedule = cron == null && principal != null ? NO_CRON : cron;
+    if (schedule != null) {
+      wire.text(schedule.expression()).text(schedule.zone());
+    }
+    return Buffer.buffer(StoredPrincipal.write(wire, principal).toBytes());
   }
 
-  /** Returns whether the bytes are a timer as callers set it: one that has not run, with a valid period. */
+  /** Returns whether the bytes are a timer as callers set it: not yet run, for nobody, with a valid period. */
   public static boolean isNew(Buffer stored) {
     try {
       StoredTimer timer = of(stored);
-      return timer.dueMs == 0 && timer.failures == 0 && timer.payload.streams().isEmpty()
+      return timer.dueMs == 0 && timer.failures == 0 && timer.principal == null && timer.payload.streams().isEmpty()
           && (timer.everyMs == 0 || timer.cron == null && timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS)
           && timer.toBuffer().equals(stored); // malformed text would grow when the timer is written again
     } catch (WireFormatException e) {
@@ -152,7 +171,12 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     WireReader wire = new WireReader(stored.getBytes());
     wire.version(VERSION);
     return new StoredTimer(wire.int64(), wire.int64(), wire.int32(), wire.nullableText(), PayloadParts.readFrom(wire),
-        wire.remaining() == 0 ? null : new CronText(wire.text(), wire.text()));
+        readCron(wire), StoredPrincipal.read(wire));
+  }
+
+  private static CronText readCron(WireReader wire) {
+    CronText read = wire.remaining() == 0 ? NO_CRON : new CronText(wire.text(), wire.text());
+    return read.equals(NO_CRON) ? null : read;
   }
 
   /**
@@ -200,20 +224,21 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
    */
   public Mutation succeeded(Buffer id, long atMs, long nowMs) {
     if (cron != null) {
-      return new Mutation.SetTimer(id, new StoredTimer(0, 0, 0, null, payload, cron).toBuffer(),
+      return new Mutation.SetTimer(id, new StoredTimer(0, 0, 0, null, payload, cron, principal).toBuffer(),
           cron.parse().next(Instant.ofEpochMilli(Math.max(nowMs, dueMs(atMs)))).toEpochMilli());
     } else if (everyMs == 0) {
       return new Mutation.RemoveTimer(id, atMs);
     }
     long due = dueMs(atMs);
     long passed = Math.max(0, nowMs - due) / everyMs;
-    return new Mutation.SetTimer(id, new StoredTimer(0, everyMs, 0, null, payload).toBuffer(),
+    return new Mutation.SetTimer(id, new StoredTimer(0, everyMs, 0, null, payload, null, principal).toBuffer(),
         due + (passed + 1) * everyMs);
   }
 
   /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
   public Mutation failed(Buffer id, long atMs, String failure, RandomGenerator random) {
-    StoredTimer next = new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload, cron);
+    StoredTimer next =
+        new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload, cron, principal);
     return new Mutation.SetTimer(id, next.toBuffer(), -pauseMs(failures, random));
   }
 

@@ -1,6 +1,7 @@
 package io.borough.impl.client.request;
 
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.TaskResult;
 import io.borough.error.HandlerException;
 import io.borough.impl.intercept.ServedCall;
@@ -16,18 +17,20 @@ import java.util.List;
 /**
  * The result or the final failure of a task. Encoded: the format (1 byte), the attempts (4), whether it is a failure
  * (1), then the result or the failure's fields; texts and the payload as in messages between nodes. A list of the
- * inherited headers follows if there are any.
+ * inherited headers follows if there are any, or if a {@link StoredPrincipal} follows it.
  *
  * @param result null after a failure
  * @param failure null after success
  * @param inherited those headers of the task's input that carry its trace, or that interceptors have passed on
+ * @param principal that of the task's input, or null
  */
-public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure, List<PayloadHeader> inherited) {
+public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure, List<PayloadHeader> inherited,
+    Principal principal) {
   private static final int VERSION = 1;
 
   /** Makes an outcome that inherits no headers. */
   public TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure) {
-    this(attempts, result, failure, List.of());
+    this(attempts, result, failure, List.of(), null);
   }
 
   /** Returns the outcome of a function that has returned a payload, or null. Fails as an input does. */
@@ -40,13 +43,14 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     return new TaskOutcome(attempts, null, new HandlerRefusal(500, reason, StoredTimer.shortened(text), null));
   }
 
-  /** Returns the outcome with the headers that it inherits from the task's encoded input. */
+  /** Returns the outcome with the headers and the principal that it inherits from the task's encoded input. */
   public TaskOutcome inheriting(Buffer input) {
     List<PayloadHeader> headers = TaskRules.partsOfInput(input).headers();
     List<String> names = headers.stream().filter(header -> header.name().equals(ServedCall.INHERITED))
         .map(PayloadHeader::value).toList();
     return new TaskOutcome(attempts, result, failure,
-        headers.stream().filter(header -> names.stream().anyMatch(header.name()::equalsIgnoreCase)).toList());
+        headers.stream().filter(header -> names.stream().anyMatch(header.name()::equalsIgnoreCase)).toList(),
+        TaskRules.principalOf(input));
   }
 
   public Buffer toBuffer() {
@@ -56,7 +60,10 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     } else {
       wire.int32(failure.status()).text(failure.reason()).text(failure.text()).nullableText(failure.body());
     }
-    return (inherited.isEmpty() ? wire : wire.list(inherited, WireWriter::message)).toBuffer();
+    if (!inherited.isEmpty() || principal != null) {
+      wire.list(inherited, WireWriter::message);
+    }
+    return StoredPrincipal.write(wire, principal).toBuffer();
   }
 
   /** Reads an encoded outcome. */
@@ -68,7 +75,8 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
         wire.bool() ? new HandlerRefusal(wire.int32(), wire.text(), wire.text(), wire.nullableText()) : null;
     PayloadParts result = failure == null ? PayloadParts.readFrom(wire) : null;
     return new TaskOutcome(attempts, result, failure,
-        wire.remaining() == 0 ? List.of() : wire.list(each -> new PayloadHeader(each.text(), each.text())));
+        wire.remaining() == 0 ? List.of() : wire.list(each -> new PayloadHeader(each.text(), each.text())),
+        StoredPrincipal.read(wire));
   }
 
   /** Returns the outcome for the application. Throws when this node does not know the type of the result's body. */

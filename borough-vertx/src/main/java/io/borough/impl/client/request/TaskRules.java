@@ -1,6 +1,7 @@
 package io.borough.impl.client.request;
 
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -57,13 +58,22 @@ public final class TaskRules {
   }
 
   /**
-   * Encodes an input, which may be null: the format (1 byte), then the payload as in messages between nodes.
+   * Encodes an input, which may be null: the format (1 byte), then the payload as in messages between nodes, and a
+   * {@link StoredPrincipal}.
    *
    * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}, or {@code INVALID_ARGUMENT} when the payload
    *     has streams or cannot be encoded
    */
-  public static Buffer encodeInput(Payload input) {
-    return new WireWriter().int8(INPUT_VERSION).message(partsOf(input, "input")).toBuffer();
+  public static Buffer encodeInput(Payload input, Principal principal) {
+    WireWriter wire = new WireWriter().int8(INPUT_VERSION).message(partsOf(input, "input"));
+    return StoredPrincipal.write(wire, principal).toBuffer();
+  }
+
+  /** Returns the principal of an encoded input, or null. */
+  public static Principal principalOf(Buffer stored) {
+    WireReader wire = new WireReader(stored);
+    readInput(wire);
+    return StoredPrincipal.read(wire);
   }
 
   /** Decodes an input. Throws when this node does not know the type of its body. */
@@ -72,7 +82,10 @@ public final class TaskRules {
   }
 
   public static PayloadParts partsOfInput(Buffer stored) {
-    WireReader wire = new WireReader(stored);
+    return readInput(new WireReader(stored));
+  }
+
+  private static PayloadParts readInput(WireReader wire) {
     wire.version(INPUT_VERSION);
     return PayloadParts.readFrom(wire);
   }

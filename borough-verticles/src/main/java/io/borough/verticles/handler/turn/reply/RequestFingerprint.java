@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.reply;
 
+import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
@@ -24,7 +25,7 @@ import java.util.List;
  *
  * <p>Headers other than the method do not count: proxies and tracers give each attempt their own.
  *
- * @param head the SHA-256 of the body, its kind and the method
+ * @param head the SHA-256 of the body, its kind, the method and the name of the principal, if there is one
  * @param streams one for each stream: of all its bytes if the caller had them, otherwise of what the turn has read,
  *     because the rest has had no effect
  */
@@ -39,13 +40,16 @@ public record RequestFingerprint(Buffer head, List<StreamDigest> streams) implem
   static RequestFingerprint of(HandlerRequest request, List<StreamDigest> read) {
     List<StreamDigest> streams = new ArrayList<>(request.digests());
     streams.addAll(read);
-    return new RequestFingerprint(headOf(request.payload()), streams);
+    return new RequestFingerprint(headOf(request.payload(), request.principal()), streams);
   }
 
-  private static Buffer headOf(PayloadParts request) {
+  private static Buffer headOf(PayloadParts request, Principal principal) {
     List<String> methods = request.headers().stream()
         .filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD)).map(PayloadHeader::value).toList();
     MessageDigest digest = Digests.sha256();
+    if (principal != null) { // no body has this kind, so no request without a principal has these bytes
+      digest.update(new WireWriter().int32(-1).text(principal.name()).toBytes());
+    }
     digest.update(new WireWriter().int32(request.kind()).nullableText(request.typeName())
         .list(methods, WireWriter::text).toBytes());
     Digests.update(digest, request.body());
@@ -60,7 +64,8 @@ public record RequestFingerprint(Buffer head, List<StreamDigest> streams) implem
    */
   List<StreamDigest> compare(HandlerRequest request) {
     PayloadParts payload = request.payload();
-    if (!head.equals(headOf(payload))) {
+    // A reply for nobody is for anybody: the gateway has named no principal until the cluster was upgraded.
+    if (!head.equals(headOf(payload, request.principal())) && !head.equals(headOf(payload, null))) {
       throw reused(request);
     }
     List<String> names = payload.streams().stream().map(StreamRef::name).toList();

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.Call;
+import io.borough.Principal;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.Callers;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -50,6 +51,11 @@ public class ReceivedCall implements Call {
       return null;
     }
     return request.named() ? request.requestId().toString() : HexFormat.of().formatHex(request.requestId().getBytes());
+  }
+
+  @Override
+  public Principal principal() {
+    return inbound == null ? null : request.principal();
   }
 
   @Override

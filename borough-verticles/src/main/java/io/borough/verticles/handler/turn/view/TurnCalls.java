@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.Principal;
 import io.borough.ReadTurn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -41,6 +42,11 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
     HandlerRequest awaitedBy();
 
     boolean holdsPartition();
+  }
+
+  @Override
+  public Principal principal() {
+    return view.principal();
   }
 
   @Override

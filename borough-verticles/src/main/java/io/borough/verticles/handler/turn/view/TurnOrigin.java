@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn.view;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.Timer;
@@ -40,6 +41,10 @@ public interface TurnOrigin {
   }
 
   default String id() {
+    return null;
+  }
+
+  default Principal principal() {
     return null;
   }
 

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredMessage;
@@ -9,6 +10,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,22 +19,29 @@ import java.util.stream.LongStream;
 /** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
 final class TurnOutbox {
   private final List<Message> messages = new ArrayList<>(1);
+  private final Principal principal; // null for nobody
+
+  TurnOutbox(Principal principal) {
+    this.principal = principal;
+  }
 
   /** One message, encoded when it was sent. */
   static final class Message {
     private final String receiver;
     private final long delayMs;
     private final PayloadParts payload;
+    private final int principalBytes;
     private PayloadParts onRefusal;
 
-    private Message(String receiver, long delayMs, PayloadParts payload) {
+    private Message(String receiver, long delayMs, PayloadParts payload, Principal principal) {
       this.receiver = receiver;
       this.delayMs = delayMs;
       this.payload = payload;
+      this.principalBytes = principal == null ? 0 : Buffer.buffer(principal.name()).length();
     }
 
     int bytes() {
-      return receiver.length() + payload.heldBytes();
+      return receiver.length() + payload.heldBytes() + principalBytes;
     }
 
     /** Sets what a refusal runs, and returns its bytes. */
@@ -52,7 +61,7 @@ final class TurnOutbox {
       throw ErrorCode.INVALID_ARGUMENT.failure("the message's delay is " + delay + ", and not 0 or more");
     }
     Message message = new Message(checked(receiver), delay.isZero() ? 0 : -StoredTimer.after(delay),
-        StoredMessage.encode(payload));
+        StoredMessage.encode(payload), principal);
     messages.add(message);
     return message;
   }
@@ -78,7 +87,7 @@ final class TurnOutbox {
    */
   Command addTo(Command command, long capacity, long salt) {
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
-        new StoredMessage(each.payload, each.onRefusal, null, salt).toBuffer(), each.delayMs)).toList();
+        new StoredMessage(each.payload, each.onRefusal, null, salt, principal).toBuffer(), each.delayMs)).toList();
     return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
   }
 }

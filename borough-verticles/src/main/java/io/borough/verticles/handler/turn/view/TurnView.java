@@ -7,6 +7,7 @@ import io.borough.Invocation.Kind;
 import io.borough.KeyRange;
 import io.borough.OutgoingMessage;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
@@ -107,7 +108,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     this.rules = partition.rules();
     this.stamp = partition.stamp();
     this.featureLevel = partition.calls()::featureLevel;
-    this.batch = new BatchClient(partition.calls());
+    this.batch = new BatchClient(partition.calls(), principal());
     this.account = partition.turnWrites().get();
     this.salt = partition.calls().environment().random().nextLong();
     this.formerBytes = before.bytes();
@@ -124,7 +125,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     this.rules = model.rules;
     this.stamp = model.stamp;
     this.featureLevel = model.featureLevel;
-    this.batch = new BatchClient(model.calls());
+    this.batch = new BatchClient(model.calls(), principal());
     this.account = model.account;
     this.tasks = origin.taskResult() == null ? null : new TurnTasks(origin.taskResult().key());
     this.salt = model.salt;
@@ -307,6 +308,11 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   }
 
   @Override
+  public Principal principal() {
+    return origin == TurnOrigin.REQUEST ? super.principal() : origin.principal();
+  }
+
+  @Override
   public String sender() {
     return origin.sender();
   }
@@ -320,7 +326,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   public OutgoingMessage sendAfter(Duration delay, String receiver, Payload payload) {
     UnaryOperator<Payload> carried = storing(Kind.MESSAGE, receiver, payload);
     TurnOutbox.Message message = use(() -> {
-      outbox = outbox == null ? new TurnOutbox() : outbox;
+      outbox = outbox == null ? new TurnOutbox(principal()) : outbox;
       TurnOutbox.Message added = outbox.add(delay, receiver, payload == null ? null : carried.apply(payload));
       rules.checkMethod(receiver, payload);
       check(() -> batch.countOther(added.bytes()));
@@ -364,7 +370,8 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   public Turn startTask(String key, String name, Payload input) {
     return use(() -> {
       String stored = rules.storedTaskName(name);
-      return change(new TaskChange.Start(key, stored, TaskRules.encodeInput(startingTask(stored, input))));
+      Buffer encoded = TaskRules.encodeInput(startingTask(stored, input), principal());
+      return change(new TaskChange.Start(key, stored, encoded));
     });
   }
 

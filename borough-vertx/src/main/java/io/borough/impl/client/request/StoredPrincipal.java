@@ -1,0 +1,25 @@
+package io.borough.impl.client.request;
+
+import io.borough.Principal;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.wire.WireReader;
+import io.borough.impl.wire.WireWriter;
+
+/**
+ * The principal of a stored message, timer or task: its name as the last field, which is left out for nobody. Clients
+ * of level 10 do not read that field, and no payload, header or import can make it. Claims are not stored: they are
+ * personal data, and may no longer be true when the turn runs.
+ *
+ * <p>Thread: any.
+ */
+final class StoredPrincipal {
+  private StoredPrincipal() {}
+
+  static WireWriter write(WireWriter wire, Principal principal) {
+    return principal == null ? wire : wire.text(principal.name());
+  }
+
+  static Principal read(WireReader wire) {
+    return wire.remaining() == 0 ? null : HandlerRequest.principalOf(wire.text(), "{}");
+  }
+}
