@@ -9,6 +9,7 @@ import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.Turn;
 import io.borough.Value;
+import io.borough.ValueDeclaration;
 import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewPage;
@@ -28,11 +29,15 @@ import org.junit.jupiter.api.Test;
 @BoroughTest(nodes = 1, callSeconds = 60)
 @SmokeTest
 class ViewRecipeTest {
+  // snippet: view-source
+  static final ValueDeclaration<Order> ORDER = ValueDeclaration.of("order", Order.class, null);
+  // end
+
   record Order(String status, String customer, long cents) {}
 
   /** Places an order for the customer that it is sent. */
   public static final class OrderActor extends PartitionActor {
-    private final Value<Order> order = declareValue("order", Order.class, null);
+    private final Value<Order> order = declareValue(ORDER);
 
     @Override
     public Future<Payload> turn(Turn turn) {
@@ -45,7 +50,7 @@ class ViewRecipeTest {
   void anOrderIsFoundByItsStatus(Borough borough, BoroughCluster cluster) {
     await(borough.deployActor("order/*", OrderActor::new, new DeploymentOptions()));
     // snippet: view-declare
-    borough.view("by-status", 1, "order/*", ViewFunction.ofValue("order", Order.class,
+    borough.view("by-status", 1, "order/*", ViewFunction.ofValue(ORDER,
         (partition, order) -> List.of(ViewRow.of(order.status(), order))));
     // end
     cluster.awaitDrained();

@@ -8,7 +8,6 @@ import io.borough.ViewRow;
 import io.borough.examples.shop.Order.Status;
 import io.borough.examples.shop.Order.Summary;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,7 +34,7 @@ public final class OrderSearch {
 
   /** Returns a page of the orders that are {@link #OPEN} or have a later status. The first page's cursor is null. */
   public Future<Hits> find(String group, String cursor) {
-    ScanOptions range = new ScanOptions().setPrefix(Buffer.buffer(group + "/")).setLimit(PAGE_ROWS);
+    ScanOptions range = new ScanOptions().setPrefix(ViewRow.keyOf(group + "/")).setLimit(PAGE_ROWS);
     return view.awaitCurrent(Duration.ofSeconds(10)) // the user has just seen a change, and expects it here
         .compose(current -> view.list(range, cursor))
         .map(page -> new Hits(
