@@ -88,7 +88,7 @@ public abstract class ServiceActor extends PartitionActor {
   }
 
   final ServiceActor serving(ServiceInterface served) {
-    this.service = served;
+    this.service = served.checkActor(getClass());
     return this;
   }
 

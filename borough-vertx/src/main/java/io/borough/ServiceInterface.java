@@ -54,6 +54,14 @@ final class ServiceInterface {
     }
   };
 
+  private static final ClassValue<List<String>> MARKED_IN_CLASS = new ClassValue<>() {
+    @Override
+    protected List<String> computeValue(Class<?> actor) {
+      return Arrays.stream(actor.getMethods()).filter(method -> method.isAnnotationPresent(Internal.class))
+          .map(Method::getName).toList();
+    }
+  };
+
   private static final Set<String> ALL_METHODS = ConcurrentHashMap.newKeySet(); // the names of all interfaces
   private static final String METHOD_WRITES = "METHOD_WRITES"; // callers of every version know it
 
@@ -108,39 +116,36 @@ final class ServiceInterface {
         byMethod.put(each.method(), operations.get(each.stored().name()).get(each.arguments().length)));
     for (Method method : type.getMethods()) {
       if (!byMethod.containsKey(method) && StoredMethod.isMarked(method)) {
-        throw refused("has @MethodName or @AddedParameter on a method that runs at its caller: " + method.getName());
+        throw refused("has " + (method.isAnnotationPresent(Internal.class) ? "@Internal"
+            : "@MethodName or @AddedParameter") + " on a method that runs at its caller: " + method.getName());
       }
     }
-    findInternal(type, declared);
+    declared.stream().filter(each -> each.stored().internal()).forEach(each -> internal.add(each.stored().name()));
+    for (Operation each : declared) {
+      if (each.shared() && isInternal(each.stored().name())) {
+        throw refused("has a method that is @Internal and @Shared, so nothing can call it: " + each.method().getName());
+      }
+    }
     if (operations.isEmpty()) {
       throw refused("has no methods");
     }
     ALL_METHODS.addAll(operations.keySet());
   }
 
-  /** Notes the marks of an interface and of its parents, because a method that is declared again loses its marks. */
-  private void findInternal(Class<?> declaring, List<Operation> declared) {
-    for (Method marked : declaring.getDeclaredMethods()) {
-      if (marked.isSynthetic() || !marked.isAnnotationPresent(Internal.class)) {
-        continue;
+  /**
+   * Checks that no method of an actor's class seems {@link Internal} while requests can call it.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method
+   */
+  ServiceInterface checkActor(Class<?> actor) {
+    for (String marked : MARKED_IN_CLASS.get(actor)) {
+      if (byMethod.values().stream()
+          .anyMatch(each -> each.method().getName().equals(marked) && !isInternal(each.stored().name()))) {
+        throw refused("lacks the @Internal that " + actor.getName() + " has on " + marked
+            + ", which counts only in the interface");
       }
-      List<String> names = declared.stream().filter(each -> declares(each, marked))
-          .map(each -> each.stored().name()).toList();
-      if (names.isEmpty() || !Modifier.isAbstract(marked.getModifiers())) {
-        throw refused("has @Internal on a method that runs at its caller: " + marked.getName());
-      } else if (declared.stream().anyMatch(each -> each.shared() && names.contains(each.stored().name()))) {
-        throw refused("has a method that is @Internal and @Shared, which nothing could call: " + marked.getName());
-      }
-      internal.addAll(names);
     }
-    List.of(declaring.getInterfaces()).forEach(parent -> findInternal(parent, declared));
-  }
-
-  private boolean declares(Operation operation, Method method) {
-    ServiceTypes types = new ServiceTypes(type);
-    return operation.method().getName().equals(method.getName())
-        && Arrays.equals(Arrays.stream(operation.arguments()).map(ServiceTypes::raw).toArray(),
-            Arrays.stream(method.getGenericParameterTypes()).map(types::resolve).map(ServiceTypes::raw).toArray());
+    return this;
   }
 
   /**
@@ -286,7 +291,7 @@ final class ServiceInterface {
           + " interfaces that can be services: " + (services.isEmpty() ? String.join("; ", refusals)
               : "deployService names the one that it serves")));
     }
-    return services.get(0);
+    return services.get(0).checkActor(actor);
   }
 
   private boolean isPlain() {

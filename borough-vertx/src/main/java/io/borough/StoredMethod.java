@@ -20,8 +20,9 @@ import java.util.stream.Stream;
  * How the calls of a service's method are sent and stored, by its {@link MethodName} and {@link AddedParameter}s.
  *
  * @param required how many arguments every call has
+ * @param internal whether a declaration is marked {@link Internal}
  */
-record StoredMethod(String name, int required) {
+record StoredMethod(String name, int required, boolean internal) {
   static final Pattern NAME =
       Pattern.compile("\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}&&\\P{javaIdentifierIgnorable}]*");
   private static final List<Object> EMPTY =
@@ -43,12 +44,14 @@ record StoredMethod(String name, int required) {
       throw new IllegalArgumentException("a @MethodName that is no Java identifier");
     }
     return new StoredMethod(names.isEmpty() ? method.getName() : names.get(0),
-        marked.stream().mapToInt(StoredMethod::requiredOf).min().orElse(method.getParameterCount()));
+        marked.stream().mapToInt(StoredMethod::requiredOf).min().orElse(method.getParameterCount()),
+        marked.stream().anyMatch(each -> each.isAnnotationPresent(Internal.class)));
   }
 
-  /** Returns whether a declaration has one of the two annotations. */
+  /** Returns whether a declaration has one of the three annotations. */
   static boolean isMarked(Method method) {
     return !method.isSynthetic() && (method.isAnnotationPresent(MethodName.class)
+        || method.isAnnotationPresent(Internal.class)
         || Arrays.stream(method.getParameters()).anyMatch(each -> each.isAnnotationPresent(AddedParameter.class)));
   }
 

@@ -3,6 +3,7 @@ package io.borough.verticles.gateway;
 import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.Timer;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
@@ -54,6 +55,7 @@ public final class MemoryNode implements GatewayNode {
   volatile boolean lastWasRead;
   volatile int writes;
   volatile int featureLevel = FeatureLevel.NEWEST;
+  volatile Principal lastPrincipal;
   volatile boolean ready = true;
   volatile boolean onBus = true;
   volatile String blockedLoop;
@@ -132,6 +134,7 @@ public final class MemoryNode implements GatewayNode {
     lastTimeoutMs = options.getTimeoutMs();
     lastRequestId = options.getRequestId();
     lastWasRead = options.isRead();
+    lastPrincipal = options.getPrincipal();
     calls.incrementAndGet();
     return handler.apply(request);
   }

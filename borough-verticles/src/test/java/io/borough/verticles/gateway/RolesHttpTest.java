@@ -2,6 +2,8 @@ package io.borough.verticles.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Principal;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(VertxExtension.class)
 class RolesHttpTest {
   private static final Map<AccessRole, String> TOKENS = new EnumMap<>(AccessRole.class);
+  private static final MemoryNode NODE = new MemoryNode();
   private static String cartToken;
   private static GatewayVerticle gateway;
 
@@ -41,7 +44,7 @@ class RolesHttpTest {
     }
     cartToken = add(file, new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER),
         List.of("cart/", "x", ".view/cart-")));
-    gateway = new GatewayVerticle(new MemoryNode(), new BoroughOptions().setHttpPort(0)
+    gateway = new GatewayVerticle(NODE, new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setTokensPath(file.toString())));
     vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
   }
@@ -55,6 +58,16 @@ class RolesHttpTest {
   private static int status(String method, String path, String token) {
     return RawHttp.ask(gateway.port(), method, path, new byte[0], "Authorization: Bearer " + token,
         "Content-Type: application/json").status();
+  }
+
+  /** A request with a principal would fail until the last node is upgraded. */
+  @Test
+  void aTokenNamesThePrincipalFromLevel11On() {
+    for (int level : List.of(11, 10, FeatureLevel.NEWEST)) {
+      NODE.featureLevel = level;
+      status("POST", "/partitions/cart%2Fa/requests", cartToken);
+      assertThat(NODE.lastPrincipal).isEqualTo(level == 10 ? null : Principal.of("shop"));
+    }
   }
 
   /** A new route of the gateway gets a line here: who may use it. */

@@ -1,5 +1,6 @@
 package io.borough.impl.message;
 
+import io.borough.Principal;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
@@ -77,6 +78,8 @@ public final class MessageSamples {
       return new UUID(counter, -counter);
     } else if (type instanceof Class<?> constants && constants.isEnum()) {
       return constants.getEnumConstants()[counter % constants.getEnumConstants().length];
+    } else if (type == Principal.class) {
+      return Principal.received("text-é-" + counter, "{\"n\":" + counter + "}");
     } else if (type == MessageHold.class) {
       return new MessageHold(1L << 40, counter, MessageHold.MAX_MS);
     } else if (type == Ring.class) {

@@ -1,2 +1,2 @@
-/** Interceptors that carry a user's name from an HTTP route to actors, and on through their messages and timers. */
+/** A seat that knows who holds it: principals from an application's routes, and an internal method. */
 package io.borough.examples.identity;

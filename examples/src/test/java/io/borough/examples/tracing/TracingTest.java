@@ -12,8 +12,6 @@ import io.borough.Shared;
 import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.error.HandlerException;
-import io.borough.examples.identity.Identity;
-import io.borough.examples.identity.IdentityCheck;
 import io.borough.info.NodeInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -22,6 +20,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.PatientCalls;
+import io.borough.web.BoroughWeb;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -119,7 +118,7 @@ class TracingTest {
     }
 
     private Future<Void> note(String method) {
-      USERS.add(turn().partition() + " " + method + " " + turn().payload().headers().get("user"));
+      USERS.add(turn().partition() + " " + method + " " + turn().payload().headers().get("tenant"));
       turn().put(Buffer.buffer("last"), Buffer.buffer(method));
       return Future.succeededFuture();
     }
@@ -257,11 +256,20 @@ class TracingTest {
   }
 
   private static void join(Borough node, String name) {
-    Identity.send(node);
-    IdentityCheck.require(node);
-    node.interceptOutgoing((call, next) -> { // stands for a proxy that has checked the user
-      if (call.headers().contains("x-checked-user")) {
-        call.headers().set("user", call.headers().get("x-checked-user"));
+    // snippet: intercept-incoming
+    node.interceptIncoming((call, next) -> {
+      if (call.pattern().equals("account/*") && !call.headers().contains("tenant")) {
+        return Future.failedFuture(new HandlerException(401, "NO_TENANT", call.method() + " needs a tenant"));
+      }
+      call.passOn("tenant");
+      return next.proceed();
+    });
+    // end
+    node.interceptOutgoing((call, next) -> {
+      if (call.principal() != null) {
+        call.headers().set("tenant", call.principal().name());
+      } else if (call.headers().contains("x-checked-user")) { // stands for a proxy that has checked the user
+        call.headers().set("tenant", call.headers().get("x-checked-user"));
       }
       return next.proceed();
     });
@@ -286,7 +294,7 @@ class TracingTest {
     Router router = Router.router(vertx);
     router.get("/rate").handler(route -> route.end("1"));
     router.post("/transfer").handler(route -> {
-      Identity.USER.put(Vertx.currentContext(), "ada");
+      BoroughWeb.setPrincipal(route, "ada");
       PatientCalls.of(embedded).service(Account.class, there)
           .transfer(here, Long.parseLong(route.request().getParam("cents")))
           .onComplete(done -> route.end(), route::fail);
@@ -360,7 +368,8 @@ class TracingTest {
 
     awaitPaths(trace, "SERVER POST > CLIENT account/* remind > SERVER account/* remind > CLIENT account/* commit");
     assertThat(spansOf(trace)).allMatch(span -> "b".equals(span.getSpanContext().getTraceState().get("a")));
-    assertThat(post(gateway, path, newTrace(), "Borough-Method", "remind", "user", "eve").statusCode()).isEqualTo(401);
+    assertThat(post(gateway, path, newTrace(), "Borough-Method", "remind", "tenant", "eve").statusCode())
+        .isEqualTo(401);
   }
 
   @Test
@@ -517,7 +526,7 @@ class TracingTest {
   }
 
   private static MultiMap user() {
-    return MultiMap.caseInsensitiveMultiMap().add("user", "test");
+    return MultiMap.caseInsensitiveMultiMap().add("tenant", "test");
   }
 
   private static RequestOptions options() {

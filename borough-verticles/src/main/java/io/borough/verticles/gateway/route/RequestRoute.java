@@ -2,12 +2,14 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.ActorCalls;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.intercept.TraceHeaders;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -179,14 +181,25 @@ public final class RequestRoute {
     Context context = context();
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
         .setRequestId(requestId(exchange.request()))
-        .setPrincipal(Feature.PRINCIPALS.isAvailable(node.featureLevel()) ? exchange.client().principal() : null)
         .setRead(read);
     // A body that has waited for memory goes on in the context of another request, which has another span.
-    return Contexts.call(exchange.context(), () -> node.request(target.partition(), payload, options))
+    return principalOf(exchange)
+        .compose(principal -> Contexts.call(exchange.context(),
+            () -> node.request(target.partition(), payload, options.setPrincipal(principal))))
         .map(reply -> {
           new ReplyResponse(context, exchange, body, responses, method == null ? 200 : 204).begin(reply);
           return null;
         });
+  }
+
+  /** Returns the client's principal; null while the cluster is upgraded, when its requests must still be served. */
+  private Future<Principal> principalOf(HttpExchange exchange) {
+    Principal client = exchange.client().principal();
+    int level = node.featureLevel();
+    if (client != null && level == FeatureLevel.BASE) { // the node may have no ring yet
+      return node.ring().map(ring -> Feature.PRINCIPALS.isAvailable(ring.featureLevel()) ? client : null);
+    }
+    return Future.succeededFuture(Feature.PRINCIPALS.isAvailable(level) ? client : null);
   }
 
   private String requestId(HttpServerRequest request) {

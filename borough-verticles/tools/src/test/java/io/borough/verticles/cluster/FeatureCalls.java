@@ -10,6 +10,7 @@ import io.borough.ChangeStream;
 import io.borough.Cron;
 import io.borough.Partition;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -93,6 +94,7 @@ final class FeatureCalls {
     }
     erase();
     schedule();
+    callAsSomebody();
     previousNames = names;
     previousErrands = errands;
   }
@@ -200,6 +202,20 @@ final class FeatureCalls {
       assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
       assertThat(await(partition.timers(null, 9))).isEmpty();
     }
+  }
+
+  private void callAsSomebody() {
+    boolean available = Feature.PRINCIPALS.isAvailable(await(client.ring()).featureLevel());
+    RequestOptions options = new RequestOptions(PATIENT).setRequestId("mine-" + round);
+    try {
+      await(client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("ada"))));
+    } catch (RejectedException e) {
+      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
+      return;
+    }
+    Future<Payload> other =
+        client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("eve")));
+    assertThat(await(other.map("replayed").otherwise(Throwable::getMessage))).contains("had the same id");
   }
 
   private static ConditionFactory patiently() {

@@ -39,7 +39,7 @@ public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> store
     String method = payload.headers().get(ServiceActor.METHOD);
     if (known != null && (method == null || !known.contains(method))) {
       throw new HandlerException(501, "UNKNOWN_METHOD", "the service of partition " + partition + " has no method "
-          + method + "; the header " + ServiceActor.METHOD + " names one of " + known);
+          + method + ", which the header " + ServiceActor.METHOD + " names"); // no list: it has the internal ones
     }
   }
 }

@@ -1,0 +1,41 @@
+package io.borough.examples.identity;
+
+import io.borough.Borough;
+import io.borough.Invocation.Kind;
+import io.borough.error.HandlerException;
+import io.borough.web.BoroughWeb;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.handler.AuthenticationHandler;
+
+/** Deploys the seats, and serves them to users who have logged in. */
+public final class SeatApplication {
+  private SeatApplication() {}
+
+  /** Deploys the seats, which only known users may change. */
+  public static Future<?> deploy(Borough borough) {
+    // snippet: identity-required
+    borough.interceptIncoming((call, next) -> call.kind() == Kind.REQUEST && call.principal() == null
+        ? Future.failedFuture(new HandlerException(401, "ANONYMOUS", "log in first"))
+        : next.proceed());
+    // end
+    return borough.deployService("seat/*", Seat.class, SeatActor::new, new DeploymentOptions());
+  }
+
+  /** Returns the application's routes. */
+  public static Router router(Vertx vertx, Borough borough, AuthenticationHandler login) {
+    Router router = Router.router(vertx);
+    router.route().failureHandler(BoroughWeb.failureHandler());
+    // snippet: identity-routes
+    router.route().handler(login).handler(routing -> {
+      BoroughWeb.setPrincipal(routing, routing.user().subject());
+      routing.next();
+    });
+    router.post("/seats/:id/hold").respond(routing ->
+        borough.service(Seat.class, "seat/" + routing.pathParam("id"), BoroughWeb.requestOptions(routing)).hold());
+    // end
+    return router;
+  }
+}
