@@ -11,6 +11,12 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <main.verticle>com.example.counter.MainVerticle</main.verticle>
+    <!-- The platform whose RocksDB library the jar gets, such as linux64; * is for all. See README.md. -->
+    <natives>*</natives>
+    <!-- These flags shorten the start of a test's cluster. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${flags.commonPool} ${flags.java24}</argLine>
+    <flags.commonPool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2</flags.commonPool>
+    <flags.java24/>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
     <vertx.version>5.2.3</vertx.version>
@@ -145,12 +151,46 @@
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
                     <exclude>**/module-info.class</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
+                  <excludes>
+                    <!-- Ratis has renamed its own Netty, but not these files, which would replace those of Vert.x's. -->
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/*/io.netty/**</exclude>
+                    <exclude>META-INF/maven/org.jctools/**</exclude>
+                    <exclude>org/jspecify/**</exclude> <!-- Micrometer brings these annotations too -->
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.rocksdb:rocksdbjni</artifact>
+                  <includes>
+                    <include>org/**</include>
+                    <include>librocksdbjni-${natives}.*</include>
+                  </includes>
                 </filter>
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <!-- Several libraries have a file of each of these names. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/io.netty.versions.properties</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>ratis-version.properties</resource>
+                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
                     <Main-Class>io.vertx.launcher.application.VertxApplication</Main-Class>
@@ -166,4 +206,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Java 24 and newer warn of RocksDB's native code and of Netty's use of Unsafe. -->
+      <id>java24</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <flags.java24>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</flags.java24>
+      </properties>
+    </profile>
+  </profiles>
 </project>
