@@ -49,7 +49,8 @@ public interface Borough {
    * @return a node that was not started
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
    * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when the role is DATA and borough-verticles is
-   *     not on the class path; {@code UNSUPPORTED} with a Vert.x before 5.1 or a Jackson before 2.16
+   *     not on the class path; {@code UNSUPPORTED} with a Vert.x before 5.1, a Netty before 4.2 or a Jackson before
+   *     2.16
    */
   static Borough create(Vertx vertx, BoroughOptions options) {
     return BoroughFactory.create(vertx, options);
@@ -62,8 +63,8 @@ public interface Borough {
    * @return a node that was not started
    * @throws IllegalArgumentException when two options do not fit each other; the message names them
    * @throws io.borough.error.RejectedException {@code PROVIDER_MISSING} when borough-verticles is not on the class
-   *     path, or Hazelcast is not and the transport is the event bus; {@code UNSUPPORTED} with a Vert.x before 5.1 or a
-   *     Jackson before 2.16
+   *     path, or Hazelcast is not and the transport is the event bus; {@code UNSUPPORTED} with a Vert.x before 5.1, a
+   *     Netty before 4.2 or a Jackson before 2.16
    */
   static Borough create(BoroughOptions options) {
     return BoroughFactory.create(options);

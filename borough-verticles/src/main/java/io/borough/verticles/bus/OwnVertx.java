@@ -79,6 +79,7 @@ public final class OwnVertx implements VertxSource {
    * @param peers host:port of the nodes to join; names are resolved each time Hazelcast searches for nodes
    */
   public Future<Vertx> open(int portBefore, int busPortBefore, List<String> peers) {
+    HazelcastLibrary.warnOfOtherVersion();
     return open(portBefore, busPortBefore, peers, ATTEMPTS);
   }
 
@@ -151,7 +152,9 @@ public final class OwnVertx implements VertxSource {
     }
     if (cause instanceof IllegalStateException && "Node failed to start!".equals(cause.getMessage())) {
       return ErrorCode.UNSUPPORTED.failure("the nodes at " + peers + " do not let this node join: their Hazelcast is "
-          + "configured differently. Hazelcast's log says how; an \"Incompatible partition count\" of 31 is that of "
+          + "configured differently, or of another minor version than this node's Hazelcast " + HazelcastLibrary.VERSION
+          + " (with Spring Boot's parent, the Maven property hazelcast.version chooses it). "
+          + "Hazelcast's log says how; an \"Incompatible partition count\" of 31 is that of "
           + "nodes of an earlier version of Borough, which this version cannot run beside", cause);
     }
     String why = Failures.messageOf(root);
