@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ReadmeTest {
   private static final Path README = Path.of("..", "README.md");
-  private static final Path SOURCES = Path.of("src");
+  private static final List<Path> SOURCES = List.of(Path.of("src"), Path.of("spring", "src"));
   private static final Pattern REGION =
       Pattern.compile("(?ms)^ *// snippet: (\\S+)\\R(.*?)^ *// end$");
   private static final Pattern SNIPPET =
@@ -115,12 +115,14 @@ class ReadmeTest {
 
   private static Map<String, String> regions() throws IOException {
     Map<String, String> regions = new HashMap<>();
-    try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-        find(REGION, Files.readString(file)).forEach((name, code) -> {
-          String before = regions.put(name, code.stripTrailing().stripIndent() + "\n");
-          assertThat(before).as("a second region " + name).isNull();
-        });
+    for (Path sources : SOURCES) {
+      try (Stream<Path> files = Files.walk(sources)) {
+        for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+          find(REGION, Files.readString(file)).forEach((name, code) -> {
+            String before = regions.put(name, code.stripTrailing().stripIndent() + "\n");
+            assertThat(before).as("a second region " + name).isNull();
+          });
+        }
       }
     }
     return regions;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.util.Environment;
 
 /** Does what the README of examples/starter says, with no JVM flags and with the default options. */
 @ProcessTest
@@ -104,9 +105,15 @@ class StarterRestartTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void threeProcessesOfTheFatJarAreRestartedInTurnWithoutAFailedRequest() throws Exception {
     String built = System.getProperty("borough.starterJar", "");
-    Path jar = built.isEmpty() ? new StarterBuild(folder).jar() : Path.of(built).toAbsolutePath();
+    String library = Environment.getJniLibraryFileName("rocksdb");
+    String natives = library.substring("librocksdbjni-".length(), library.indexOf('.'));
+    Path jar = built.isEmpty() ? new ExampleBuild(folder).starter(natives) : Path.of(built).toAbsolutePath();
     try (JarFile entries = new JarFile(jar.toFile())) {
       assertThat(entries.stream().map(Object::toString).filter(name -> name.startsWith("com/hazelcast/"))).isEmpty();
+      if (built.isEmpty()) {
+        assertThat(entries.stream().map(Object::toString).filter(name -> name.startsWith("librocksdbjni")))
+            .containsExactly(library);
+      }
     }
     FreePorts free = new FreePorts(InetAddress.getLoopbackAddress());
     List<Integer> ports = Stream.generate(() -> free.choose("port", 0, 0)).distinct().limit(6).toList();

@@ -1,13 +1,12 @@
 package io.borough.examples.embedding;
 
+import static io.borough.examples.embedding.Poms.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,23 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 class StarterTest {
   private static final Path STARTER = Path.of("starter");
   private static final Path POM = STARTER.resolve("pom.xml");
-  private static final Path ROOT_POM = Path.of("..", "pom.xml");
 
   @Test
   void itsVersionsAreThoseOfThisBuild() throws Exception {
-    assertThat(text(POM, "/project/properties/borough.version")).isEqualTo(text(ROOT_POM, "/project/version"));
+    assertThat(text(POM, "/project/properties/borough.version")).isEqualTo(text(Poms.ROOT, "/project/version"));
     Stream<String> properties = Stream.of("maven.compiler.release", "vertx.version", "slf4j.version", "junit.version")
         .map(name -> "/project/properties/" + name);
     Stream<String> plugins = Stream.of("resources", "compiler", "surefire", "jar")
         .map(name -> "//plugin[artifactId='maven-" + name + "-plugin']/version");
     for (String path : Stream.concat(properties, plugins).toList()) {
-      assertThat(text(POM, path)).as(path).isNotEmpty().isEqualTo(text(ROOT_POM, path));
+      assertThat(text(POM, path)).as(path).isNotEmpty().isEqualTo(text(Poms.ROOT, path));
     }
-  }
-
-  private static String text(Path pom, String path) throws Exception {
-    return XPathFactory.newInstance().newXPath()
-        .evaluate(path, DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile()));
   }
 
   @Test

@@ -31,7 +31,7 @@ final class TutorialReader implements AutoCloseable {
 
   TutorialReader(Path folder) throws IOException {
     this.folder = folder;
-    this.project = StarterBuild.copy(Path.of("starter"), folder.resolve("auctions"));
+    this.project = ExampleBuild.copy(Path.of("starter"), folder.resolve("auctions"));
   }
 
   /** Follows the blocks. Each Maven command compiles the project, and runs its tests if {@code tested} accepts it. */

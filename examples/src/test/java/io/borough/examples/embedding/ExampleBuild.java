@@ -2,46 +2,85 @@ package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Borough;
+import io.borough.verticles.NodeProvider;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /**
- * Builds the starter as its reader does: installs Borough from a copy of this checkout, copies the starter elsewhere,
- * and packages it. The local repository is a temporary one, so that a Borough which is installed is neither used nor
- * replaced.
+ * Builds an example that is no module as its reader does: copies it elsewhere, and packages it with Maven, which must
+ * print no warning. The local repository is a temporary one, so that a Borough which is installed is neither used nor
+ * replaced. It shares the other libraries with the repository of this build.
  */
-final class StarterBuild {
+final class ExampleBuild {
   private static final Set<String> NOT_COPIED = Set.of("target", ".git");
 
   private final Path folder;
   private final Path repository;
 
-  StarterBuild(Path folder) {
+  ExampleBuild(Path folder) throws Exception {
     this.folder = folder;
     this.repository = folder.resolve("repository");
-  }
-
-  /** Returns the fat jar, after the starter's tests have passed. Takes minutes. */
-  Path jar() throws Exception {
-    Path core = Path.of(Vertx.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path libraries = core.resolve("../../../../..").normalize(); // above io/vertx/vertx-core/VERSION
+    Path libraries = origin(Vertx.class).resolve("../../../../..").normalize(); // above io/vertx/vertx-core/VERSION
     link(libraries, repository, "io");
     link(libraries.resolve("io"), repository.resolve("io"), "borough");
+  }
 
+  /**
+   * Installs Borough from a copy of this checkout, and returns the starter's fat jar after its tests have passed. Takes
+   * minutes.
+   *
+   * @param natives RocksDB's name of a platform, or {@code *}
+   */
+  Path starter(String natives) throws Exception {
     Path clone = copy(Path.of("..").toRealPath(), folder.resolve("clone"));
     maven(clone, "install", "-DskipTests", "-Dspotless.check.skip", "-Dcheckstyle.skip", "-am",
         "-pl", "borough-vertx,borough-verticles,borough-verticles/junit5,borough-verticles/bom");
     Path starter = copy(clone.resolve("examples/starter"), folder.resolve("starter"));
-    assertThat(maven(starter, "package")).containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0")
-        .doesNotContain("INFO org.apache.ratis");
+    assertThat(maven(starter, "package", "-Dnatives=" + natives))
+        .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0")
+        .doesNotContain("INFO org.apache.ratis", "[WARNING]");
     return starter.resolve("target/app.jar");
+  }
+
+  /** Returns the repackaged jar of the Spring example, with the classes of Borough that this test runs on. */
+  Path spring() throws Exception {
+    Files.copy(Poms.ROOT, installed("borough-parent", "pom"));
+    install("borough-vertx", origin(Borough.class));
+    install("borough-verticles", origin(NodeProvider.class));
+    Path spring = copy(Path.of("spring"), folder.resolve("spring"));
+    assertThat(maven(spring, "package", "-Dmaven.test.skip")).doesNotContain("[WARNING]");
+    return spring.resolve("target/app.jar");
+  }
+
+  private void install(String module, Path classes) throws Exception {
+    Files.copy(Path.of("..", module, "pom.xml"), installed(module, "pom"));
+    Path jar = installed(module, "jar");
+    if (Files.isDirectory(classes)) { // a build that ends before the phase package
+      assertThat(ToolProvider.findFirst("jar").orElseThrow()
+          .run(System.out, System.err, "-c0f", jar.toString(), "-C", classes.toString(), ".")).isZero();
+    } else {
+      Files.copy(classes, jar);
+    }
+  }
+
+  private Path installed(String artifact, String extension) throws Exception {
+    String version = Poms.text(Poms.ROOT, "/project/version");
+    return Files.createDirectories(repository.resolve(Path.of("io", "borough", artifact, version)))
+        .resolve(artifact + "-" + version + "." + extension);
+  }
+
+  private static Path origin(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
   }
 
   private static void link(Path from, Path to, String except) throws IOException {
@@ -75,6 +114,7 @@ final class StarterBuild {
     ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile()).redirectErrorStream(true)
         .redirectOutput(log.toFile());
     builder.environment().remove("MAVEN_PROJECTBASEDIR"); // of the build that runs this test
+    builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (own, quick) -> own + " " + quick);
     Process maven = builder.start();
     try {
       assertThat(maven.waitFor(10, TimeUnit.MINUTES) ? maven.exitValue() : -1).as(Files.readString(log)).isZero();

@@ -1,0 +1,38 @@
+package com.example.counter;
+
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.error.HandlerException;
+import io.vertx.core.Future;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.Environment;
+import org.springframework.stereotype.Component;
+
+/** One counter. It is a prototype, because each partition needs an actor of its own. */
+// snippet: spring-actor
+@Component
+@Scope(BeanDefinition.SCOPE_PROTOTYPE)
+class CounterActor extends ServiceActor implements Counter {
+  private final Value<Long> count = declareValue("count", Long.class, 0L);
+  private final long maxAmount;
+
+  CounterActor(Environment environment) {
+    maxAmount = environment.getRequiredProperty("counter.max-amount", Long.class);
+  }
+  // end
+
+  @Override
+  public Future<Long> add(long amount) {
+    if (amount < 1 || amount > maxAmount) {
+      throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + maxAmount);
+    }
+    count.set(count.get() + amount);
+    return Future.succeededFuture(count.get());
+  }
+
+  @Override
+  public Future<Long> count() {
+    return Future.succeededFuture(count.get());
+  }
+}

@@ -1,0 +1,44 @@
+package com.example.counter;
+
+import io.borough.Borough;
+import io.borough.error.BoroughException;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The HTTP routes. Any node serves every counter. */
+@RestController
+class CounterController {
+  private final Borough borough;
+
+  record Count(long count) {}
+
+  CounterController(Borough borough) {
+    this.borough = borough;
+  }
+
+  @GetMapping("/counters/{name}")
+  CompletionStage<Count> count(@PathVariable String name) {
+    return borough.service(Counter.class, "counter/" + name).count().map(Count::new).toCompletionStage();
+  }
+
+  // snippet: spring-controller
+  @PostMapping("/counters/{name}")
+  CompletionStage<Count> add(@PathVariable String name, @RequestParam(defaultValue = "1") long amount) {
+    return borough.service(Counter.class, "counter/" + name).add(amount).map(Count::new).toCompletionStage();
+  }
+
+  @ExceptionHandler
+  ResponseEntity<Map<String, Object>> failed(BoroughException failure) {
+    return ResponseEntity.status(failure.httpStatus())
+        .headers(headers -> headers.setAll(failure.httpHeaders()))
+        .body(failure.toJson().getMap());
+  }
+  // end
+}
