@@ -109,6 +109,12 @@
       <artifactId>vertx-launcher-application</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Validates the OpenAPI documents, and the gateway's replies by them. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-openapi</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For src/jmh, which every build compiles and the profile jmh runs. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
@@ -147,6 +153,7 @@
             <exclude>**/CutListsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>
             <exclude>**/MessagesTest.java</exclude>
+            <exclude>**/OpenApiTest.java</exclude>
             <exclude>**/OperationOrderTest.java</exclude>
             <exclude>**/PlainResultsTest.java</exclude>
             <exclude>**/RejectionsTest.java</exclude>

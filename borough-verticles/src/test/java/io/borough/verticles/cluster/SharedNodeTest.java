@@ -8,6 +8,7 @@ import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.ChangedValuesTest;
 import io.borough.verticles.cluster.values.CutListsTest;
 import io.borough.verticles.cluster.values.DeclaredStateTest;
+import io.borough.verticles.cluster.values.OpenApiTest;
 import io.borough.verticles.cluster.values.OperationOrderTest;
 import io.borough.verticles.cluster.values.PlainResultsTest;
 import io.borough.verticles.cluster.values.RejectionsTest;
@@ -52,6 +53,9 @@ class SharedNodeTest {
 
   @Nested
   class Messages extends MessagesTest {}
+
+  @Nested
+  class OpenApi extends OpenApiTest {}
 
   @Nested
   class OperationOrder extends OperationOrderTest {}

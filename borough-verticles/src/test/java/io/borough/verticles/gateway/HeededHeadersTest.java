@@ -57,6 +57,8 @@ class HeededHeadersTest {
       read("GET", "/partitions"), read("HEAD", "/partitions"),
       read("GET", "/partitions/{p}"), read("HEAD", "/partitions/{p}"), write("DELETE", "/partitions/{p}", null, 204),
       read("GET", "/partitions/{p}/service"), read("HEAD", "/partitions/{p}/service"),
+      new Sample("GET", "/partitions/{p}/openapi", null, 404, false), // of an actor that is no service
+      new Sample("HEAD", "/partitions/{p}/openapi", null, 404, false),
       read("GET", "/access"), read("HEAD", "/access"), read("GET", "/console/{file}"), read("HEAD", "/console/{file}"),
       new Sample("GET", "/console", null, 302, false), new Sample("HEAD", "/console", null, 302, false),
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
@@ -77,6 +79,7 @@ class HeededHeadersTest {
       write("DELETE", "/partitions/{p}/tasks/{key}", null, 204),
       read("GET", "/partitions/{p}/export"), write("POST", "/partitions/{p}/import", EXPORT, 200),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
+      write("POST", "/partitions/{p}/requests/{method}", "{\"n\":1}", 204),
       read("GET", "/ring"), read("HEAD", "/ring"), read("GET", "/nodes"), read("HEAD", "/nodes"),
       read("GET", "/status"), read("HEAD", "/status"), read("GET", "/events"),
       read("GET", "/shards"), read("HEAD", "/shards"), read("GET", "/nodes/{node}"), read("HEAD", "/nodes/{node}"),
@@ -120,8 +123,9 @@ class HeededHeadersTest {
       header("Content-Digest: unknown=:AA==:", s -> 400),
       header("Trailer: X-Timing", s -> SERVED),
       header("Trailer: X-Timing, Content-Digest", s -> 400),
-      header("Idempotency-Key: order-1", Sample::refusedUnlessPassedOn),
-      header("Idempotency-Key: order-2\r\nIdempotency-Key: order-2", Sample::refusedUnlessPassedOn),
+      header("a key", s -> "Idempotency-Key: " + s.pattern, Sample::refusedUnlessPassedOn),
+      header("one key twice", s -> "Idempotency-Key: " + s.target() + "\r\nIdempotency-Key: " + s.target(),
+          Sample::refusedUnlessPassedOn),
       header("Idempotency-Key: order-3\r\nIdempotency-Key: order-4", Sample::refusedIfWrites),
       header("Idempotency-Key:", Sample::refusedIfWrites),
       header("Expect: 100-continue", s -> SERVED),
@@ -178,7 +182,7 @@ class HeededHeadersTest {
     }
 
     boolean isCall() {
-      return pattern.endsWith("/requests");
+      return pattern.contains("/requests");
     }
 
     int refusedIfWrites() {
@@ -196,7 +200,7 @@ class HeededHeadersTest {
     String target() {
       return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
           .replace("{file}", "main.js").replace("{name}", "v").replace("{pattern}", "p").replace("{shard}", "x")
-          .replace("{node}", writes ? "nobody" : node.nodeId());
+          .replace("{method}", "add").replace("{node}", writes ? "nobody" : node.nodeId());
     }
 
     RawHttp.Answer send(String query, String content, String... headers) {

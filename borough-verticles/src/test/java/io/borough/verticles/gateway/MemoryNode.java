@@ -130,6 +130,11 @@ public final class MemoryNode implements GatewayNode {
   }
 
   @Override
+  public boolean isShared(String partition, String method) {
+    return method.equals("shared");
+  }
+
+  @Override
   public Future<Payload> request(String partition, Payload request, RequestOptions options) {
     lastTimeoutMs = options.getTimeoutMs();
     lastRequestId = options.getRequestId();

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
@@ -95,6 +96,19 @@ class RequestsHttpTest {
     assertThat(ask("", "Borough-Read: perhaps").json().getString("message")).contains("Borough-Read");
     ask("{}", "Content-Type: application/json", "Borough-Read: false");
     assertThat(gateway.node().lastWasRead).isFalse();
+  }
+
+  @Test
+  void aSharedMethodIsSentAgainAsATurnWhenItWritesOnTheLeader() {
+    List<Boolean> reads = new CopyOnWriteArrayList<>();
+    gateway.node().handler = request -> {
+      reads.add(gateway.node().lastWasRead);
+      return gateway.node().lastWasRead ? Future.failedFuture(new HandlerException(400, "METHOD_WRITES", "not shared"))
+          : Future.succeededFuture(Payload.of(request.body()));
+    };
+    assertThat(RawHttp.ask(gateway.port(), "POST", "/partitions/p/requests/shared", new byte[] {'[', '7', ']'},
+        "Content-Type: application/json").text()).isEqualTo("[7]");
+    assertThat(reads).containsExactly(true, false);
   }
 
   @Test

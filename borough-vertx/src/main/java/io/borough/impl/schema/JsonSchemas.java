@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  */
 final class JsonSchemas {
   private static final int MAX_UNWRAPPED = 10; // a class may unwrap itself
+  private static final int MAX_TYPE_DEPTH = 10; // a generic type can contain ever larger forms of itself
 
   private final Map<String, Shape> types = new HashMap<>();
   private final JsonShapes shapes = new JsonShapes(types);
@@ -72,10 +73,11 @@ final class JsonSchemas {
 
   /** Returns a schema that also allows null. */
   static JsonObject orNull(JsonObject schema) {
-    if (schema.getValue("type") instanceof String type) {
+    boolean formatted = schema.containsKey("format"); // some validators would apply the format to null
+    if (!formatted && schema.getValue("type") instanceof String type) {
       return new JsonObject().mergeIn(schema).put("type", JsonArray.of(type, "null"));
     }
-    return schema.containsKey("$ref") || schema.containsKey("anyOf")
+    return formatted || schema.containsKey("$ref") || schema.containsKey("anyOf")
         ? anyOf(List.of(schema, JsonObject.of("type", "null"))) : schema;
   }
 
@@ -95,7 +97,7 @@ final class JsonSchemas {
   private JsonObject of(JavaType type, BeanProperty field, Direction direction) {
     Shape shape = shapes.within(type, field);
     JsonSerializer<?> writer = writerOf(type, field);
-    if (shape == Shape.CUSTOM || direction == Direction.RESULT && isCustom(writer)) {
+    if (shape == Shape.CUSTOM || depthOf(type) > MAX_TYPE_DEPTH || direction == Direction.RESULT && isCustom(writer)) {
       return open(type, field);
     } else if (type.isReferenceType()) {
       return of(type.getContentType(), field, direction);
@@ -106,8 +108,13 @@ final class JsonSchemas {
     } else if (shape instanceof MapOf) {
       return JsonObject.of("type", "object", "additionalProperties", content(type, 1, field, direction));
     }
-    JsonObject scalar = ScalarSchemas.of(type, writer, writing);
+    JsonObject scalar = ScalarSchemas.of(type, isCustom(writer) ? writerOf(type, null) : writer, writing);
     return scalar != null ? scalar : open(type, field);
+  }
+
+  private static int depthOf(JavaType type) {
+    return 1 + (type.isArrayType() ? depthOf(type.getContentType())
+        : type.getBindings().getTypeParameters().stream().mapToInt(JsonSchemas::depthOf).max().orElse(0));
   }
 
   /** Returns the schema of a container's items, whose type may be one of its type arguments. */

@@ -58,7 +58,7 @@ public final class OpenApiDocument {
     OpenApiDocument document = new OpenApiDocument();
     JsonObject json = document.describe(service.getSimpleName(), methods);
     document.schemas.warnings().forEach(warnings);
-    return json.copy(); // references are shared objects
+    return new JsonObject(json.toBuffer()); // references are shared objects, and a copy would lose the order of maps
   }
 
   private JsonObject describe(String title, List<ServedMethod> methods) {
@@ -129,8 +129,7 @@ public final class OpenApiDocument {
     for (Type result : results) {
       if (rawOf(result) == ReadStream.class) {
         Type item = ((ParameterizedType) result).getActualTypeArguments()[0];
-        bodies.computeIfAbsent(item == Buffer.class ? BYTES : LINES, type -> new ArrayList<>()).add(item == Buffer.class
-            ? JsonObject.of("type", "string", "format", "binary") : schemas.of(item, Direction.RESULT));
+        bodies.computeIfAbsent(item == Buffer.class ? BYTES : LINES, type -> new ArrayList<>()).add(streamed(item));
       } else if (result != Void.class) {
         bodies.computeIfAbsent(JSON, type -> new ArrayList<>()).add(alone(schemas.of(result, Direction.RESULT)));
       }
@@ -147,6 +146,14 @@ public final class OpenApiDocument {
     }
     return responses.put("default", JsonObject.of("description", "A refusal or an error.",
         "content", content(JSON, JsonObject.of("$ref", SchemaComponents.PATH + ERROR))));
+  }
+
+  private JsonObject streamed(Type item) {
+    if (item == Buffer.class) {
+      return JsonObject.of("type", "string", "format", "binary");
+    }
+    JsonObject schema = schemas.of(item, Direction.RESULT);
+    return OptionalTypes.includes(rawOf(item)) ? JsonSchemas.orNull(schema) : schema;
   }
 
   private static JsonObject content(String type, JsonObject schema) {

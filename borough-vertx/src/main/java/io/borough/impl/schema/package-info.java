@@ -1,5 +1,5 @@
 /**
- * Describes what an application stores and sends, and compares two such descriptions.
+ * Describes what an application stores and sends, compares two such descriptions, and writes OpenAPI documents.
  *
  * <p>Start at {@link io.borough.impl.schema.ActorSchema} and {@link io.borough.impl.schema.SchemaComparison}. Schemas
  * are immutable, and any thread may use them. Making one loads classes, which does not belong on an event loop.

@@ -24,7 +24,8 @@ class ApiGrowthTest {
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
       "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
       "info.ScheduleInfo", "info.ScheduleInfo$Runs",
-      "info.ShardInfo$Arc", "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions");
+      "info.ShardInfo$Arc", "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions",
+      "web.OpenApi");
 
   @Test
   void everyPublicTypeIsReleasedOrIntended() throws Exception {
