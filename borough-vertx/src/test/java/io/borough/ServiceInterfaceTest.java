@@ -95,7 +95,7 @@ class ServiceInterfaceTest {
   private final ServiceInterface service = ServiceInterface.of(Plane.class);
 
   private Future<Payload> serve(Payload request) {
-    return service.call(new PlaneService(), request, false);
+    return service.call(new PlaneService(), request, false, false);
   }
 
   /** A node whose requests are answered at once. */

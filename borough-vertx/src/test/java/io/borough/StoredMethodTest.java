@@ -39,7 +39,7 @@ class StoredMethodTest {
 
   private static <C, S> C calling(Class<C> caller, Class<S> served, S service) {
     return caller.cast(ServiceInterface.of(caller).proxy(
-        (partition, request, options) -> ServiceInterface.of(served).call(service, request, false), "p",
+        (partition, request, options) -> ServiceInterface.of(served).call(service, request, false, false), "p",
         new RequestOptions()));
   }
 
@@ -76,7 +76,7 @@ class StoredMethodTest {
     Filtered service = filter -> Future.succeededFuture(String.valueOf(filter));
     Payload request = Payload.of(new JsonObject());
     request.headers().set(ServiceActor.METHOD, "list");
-    assertThat(ServiceInterface.of(Filtered.class).call(service, request, false).result().<Object>body())
+    assertThat(ServiceInterface.of(Filtered.class).call(service, request, false, false).result().<Object>body())
         .hasToString("[\"null\"]");
     assertThat(calling(Filtered.class, Filtered.class, service).list(null).result()).isEqualTo("null");
     assertThat(calling(Filtered.class, Filtered.class, service).list(Map.of()).result()).isEqualTo("{}");
