@@ -144,6 +144,29 @@ public final class ActorCalls {
   }
 
   /**
+   * Returns the methods of an interface of tasks.
+   *
+   * @param tasks any class
+   * @return the methods in the order of their names and numbers of arguments
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when they cannot be tasks
+   */
+  public static List<ServedMethod> tasksOf(Class<?> tasks) {
+    return ServiceInterface.of(tasks).checkTasks().servedMethods();
+  }
+
+  /**
+   * Makes one attempt of a task of an interface.
+   *
+   * @param tasks the interface
+   * @param implementation of the interface
+   * @param input names the method, and has its arguments
+   * @return the result as JSON
+   */
+  public static Future<Payload> callTask(Class<?> tasks, Object implementation, Payload input) {
+    return ServiceInterface.of(tasks).callTask(implementation, input);
+  }
+
+  /**
    * Describes the value or table that a view's function reads.
    *
    * @param function any function

@@ -17,6 +17,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -451,6 +452,44 @@ public interface Borough {
    */
   default Borough task(String name, TaskOptions options, Function<Task, Future<Payload>> function) {
     throw Unimplemented.failure(this, "task");
+  }
+
+  /**
+   * Registers each method of an interface as a durable {@link #task task}, which turns start by {@link
+   * Turn#startTask(String, Class, Function)}.
+   *
+   * <pre>{@code
+   * borough.tasks(Payments.class, task -> new HttpPayments(task.id()), new TaskOptions());
+   * }</pre>
+   *
+   * <p>A task is stored under the simple name of the interface and the name of its method, such as {@code
+   * Payments.charge}. {@link TaskOptions#setStoredName} replaces the first part, and {@link MethodName} the second.
+   *
+   * @param tasks an interface as that of a {@link #deployService service}, whose methods return futures and no streams
+   * @param implementation called for each attempt, on an event loop of the node. Neither it nor its methods may block
+   * @param options the limits that each method has for itself, which are copied
+   * @param <T> the interface
+   * @return this
+   * @throws io.borough.error.RejectedException as {@link #task} does, and {@code INVALID_ARGUMENT} with the method for
+   *     an interface that breaks these rules, or has a type that cannot be read from JSON. No method is registered then
+   */
+  default <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions options) {
+    return tasks(tasks, implementation, options, Map.of());
+  }
+
+  /**
+   * Registers tasks as {@link #tasks(Class, Function, TaskOptions)} does, some of them with other options.
+   *
+   * @param tasks the interface
+   * @param implementation called for each attempt
+   * @param options of the methods that have none of their own
+   * @param byMethod options without a stored name, by the Java names of methods; any other name is refused
+   * @param <T> the interface
+   * @return this
+   */
+  default <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions options,
+      Map<String, TaskOptions> byMethod) {
+    throw Unimplemented.failure(this, "tasks");
   }
 
   /**

@@ -10,11 +10,14 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Turns a call of a service's method into a payload that makes the call later: as a message, or as a timer. */
-final class RecordedCall {
-  private RecordedCall() {}
-
+/**
+ * A call of a service's method that is made later: as a message, a timer, a task or a task's callback.
+ *
+ * @param returned what the function that has made the call got in place of a result
+ */
+record RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned) {
   /**
    * Returns the request of the one call that a function makes for a turn.
    *
@@ -22,17 +25,18 @@ final class RecordedCall {
    *     is {@link Shared}, or when an argument has no JSON form
    */
   static <S> Payload of(Turn turn, Class<S> service, Consumer<S> call) {
-    return recordOrRefuse(turn instanceof TurnWrites writes ? writes : null, service, call);
+    return refusing(turn instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
   }
 
   /** Returns the request of a call that undoes a message, as for a turn. */
   static <S> Payload ofUndo(OutgoingMessage message, Class<S> service, Consumer<S> call) {
-    return recordOrRefuse(message instanceof TurnWrites writes ? writes : null, service, call);
+    return refusing(message instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
   }
 
-  private static <S> Payload recordOrRefuse(TurnWrites writes, Class<S> service, Consumer<S> call) {
+  /** Records something for a turn, which may be null, and has that turn fail after bad input. */
+  static <T> T refusing(TurnWrites writes, Supplier<T> recording) {
     try {
-      return record(service, call);
+      return recording.get();
     } catch (RejectedException e) {
       if (writes != null && e.code() == ErrorCode.INVALID_ARGUMENT) {
         writes.refuse(e);
@@ -41,24 +45,40 @@ final class RecordedCall {
     }
   }
 
-  private static <S> Payload record(Class<S> service, Consumer<S> call) {
+  /** Returns the one call that a function makes. Throws as {@link #of} does. */
+  static <S> RecordedCall record(Class<S> service, Consumer<S> call) {
     ServiceInterface served = ServiceInterface.of(service);
     if (call == null) {
       throw refused("the call of " + service.getSimpleName() + " is null");
     }
-    List<Payload> requests = new ArrayList<>(1);
-    call.accept(service.cast(served.recorder((method, request) -> {
+    List<RecordedCall> calls = new ArrayList<>(1);
+    call.accept(service.cast(served.recorder((method, arguments) -> {
       if (method.isAnnotationPresent(Shared.class)) {
         throw refused(method.getName() + " is marked @Shared, and nobody would get what it reads");
       }
-      requests.add(request);
-      return noResult(method);
+      Object returned = noResult(method);
+      calls.add(new RecordedCall(served, method, arguments == null ? new Object[0] : arguments, returned));
+      return returned;
     })));
-    if (requests.size() != 1) {
+    if (calls.size() != 1) {
       throw refused("the function must call one method of " + service.getSimpleName() + ", and has called "
-          + requests.size());
+          + calls.size());
     }
-    return requests.get(0);
+    return calls.get(0);
+  }
+
+  ActorCalls.ServedMethod method() {
+    return service.servedMethod(called);
+  }
+
+  /** Returns a name for messages. */
+  String name() {
+    return service.type().getSimpleName() + "." + called.getName();
+  }
+
+  /** Returns the call's request, without some first arguments. */
+  Payload request(int skipped) {
+    return service.request(called, arguments, skipped);
   }
 
   /** Returns the payload of a timer that makes a call, as {@link #of} does. */
@@ -71,12 +91,14 @@ final class RecordedCall {
   private static Object noResult(Method method) {
     Class<?> type = method.getReturnType();
     if (type == Future.class) {
-      return Future.failedFuture(refused(method.getName() + " is called after this turn, and has no result in it"));
+      // Unlike Future.failedFuture, this one does not return itself from map, so RecordedTask sees a change.
+      return Future.future(promise ->
+          promise.fail(refused(method.getName() + " is called after this turn, and has no result in it")));
     }
     return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
   }
 
-  private static RuntimeException refused(String why) {
+  static RuntimeException refused(String why) {
     return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(why));
   }
 }

@@ -65,6 +65,8 @@ final class ServiceInterface {
   private static final Set<String> ALL_METHODS = ConcurrentHashMap.newKeySet(); // the names of all interfaces
   private static final String METHOD_WRITES = "METHOD_WRITES"; // callers of every version know it
 
+  private static final Set<String> UNCALLABLE = Set.of("UNKNOWN_METHOD", "UNREADABLE_ARGUMENTS");
+
   private static final List<String> PLATFORM = List.of("java.", "javax.", "jakarta.", "io.vertx.");
 
   /** What completes later, and is not the future that a method may return. */
@@ -186,6 +188,22 @@ final class ServiceInterface {
           + " one, or run on Java 21 or later and deploy the service with ThreadingModel.VIRTUAL_THREAD");
     }
     return this;
+  }
+
+  /**
+   * Checks that the methods can be tasks.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method
+   */
+  ServiceInterface checkTasks() {
+    operations.values().stream().flatMap(overloads -> overloads.values().stream()).forEach(each -> {
+      String problem = each.awaited() ? "does not return a Future of its result"
+          : each.streams() ? "returns a stream" : each.shared() ? "is marked @Shared" : null;
+      if (problem != null) {
+        throw RecordedCall.refused(type.getName() + "." + each.method().getName() + " cannot be a task: it " + problem);
+      }
+    });
+    return checkTypes();
   }
 
   List<ActorCalls.ServedMethod> servedMethods() {
@@ -373,6 +391,11 @@ final class ServiceInterface {
    * @param stored whether a message, a timer or a task makes the call, so that the method may be {@link Internal}
    */
   Future<Payload> call(Object service, Payload request, boolean read, boolean stored) {
+    return call(service, request, read, stored, this::reply);
+  }
+
+  private Future<Payload> call(Object service, Payload request, boolean read, boolean stored,
+      BiFunction<Operation, Object, Payload> reply) {
     String name = request.headers().get(ServiceActor.METHOD);
     Map<Integer, Operation> overloads = name == null || !stored && isInternal(name) ? null : operations.get(name);
     if (overloads == null) {
@@ -398,12 +421,24 @@ final class ServiceInterface {
       Object returned = operation.method().invoke(service, arguments);
       Future<?> result = operation.awaited() ? Future.succeededFuture(returned) : (Future<?>) returned;
       return result == null ? Future.failedFuture(name + " returned a null future")
-          : result.map(value -> reply(operation, value));
+          : result.map(value -> reply.apply(operation, value));
     } catch (InvocationTargetException e) {
       return Future.failedFuture(e.getCause());
     } catch (IllegalAccessException e) {
       return Future.failedFuture(e); // cannot be: the method was made accessible
     }
+  }
+
+  /** Makes an attempt of a task. A result without a JSON form ends the task, because the method has had its effect. */
+  Future<Payload> callTask(Object implementation, Payload input) {
+    return call(implementation, input, false, true, (operation, value) -> {
+      try {
+        return reply(operation, value);
+      } catch (RuntimeException e) { // whatever Jackson or a method of the result throws
+        throw new HandlerException(500, TaskResult.UNUSABLE_RESULT, Failures.messageOf(e));
+      }
+    }).recover(cause -> Future.failedFuture(cause instanceof HandlerException own && UNCALLABLE.contains(own.reason())
+        ? new IllegalArgumentException(own.getMessage()) : cause)); // is tried again: other code may have started it
   }
 
   /** Returns what a caller without the interface has to know of a body that does not have the arguments. */
@@ -451,10 +486,22 @@ final class ServiceInterface {
                 () -> send(sender, partition, copy, operation, arguments).map(Object.class::cast)));
   }
 
-  /** Returns an object whose methods pass their requests to a function, and return its result. */
-  Object recorder(BiFunction<Method, Payload, Object> record) {
+  /** Returns an object whose methods pass their arguments to a function, and return its result. */
+  Object recorder(BiFunction<Method, Object[], Object> record) {
     return proxy("a call of " + type.getSimpleName() + " for later",
-        (operation, arguments) -> record.apply(operation.method(), request(operation, arguments)));
+        (operation, arguments) -> record.apply(operation.method(), arguments));
+  }
+
+  /** Describes a method that a {@link #recorder} has passed on. */
+  ActorCalls.ServedMethod servedMethod(Method method) {
+    Operation operation = byMethod.get(method);
+    return new ActorCalls.ServedMethod(operation.stored().name(), List.of(operation.arguments()), operation.result(),
+        method);
+  }
+
+  /** Returns the request of a call that a {@link #recorder} has passed on, without some first arguments. */
+  Payload request(Method method, Object[] arguments, int skipped) {
+    return request(byMethod.get(method), arguments, skipped);
   }
 
   private Object proxy(String description, BiFunction<Operation, Object[], Object> call) {
@@ -484,7 +531,7 @@ final class ServiceInterface {
     Payload request;
     try {
       checkResult(operation); // the call would take effect, and its outcome would stay unknown
-      request = request(operation, arguments);
+      request = request(operation, arguments, 0);
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
@@ -496,10 +543,10 @@ final class ServiceInterface {
         : result(operation, answer.rawBody()));
   }
 
-  private static Payload request(Operation operation, Object[] arguments) {
+  private static Payload request(Operation operation, Object[] arguments, int skipped) {
     Payload request;
     try {
-      request = Payload.of(operation.stored().write(arguments, operation.arguments()));
+      request = Payload.of(operation.stored().write(arguments, operation.arguments(), skipped));
     } catch (RejectedException e) {
       throw e;
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws

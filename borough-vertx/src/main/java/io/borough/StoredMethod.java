@@ -2,7 +2,7 @@ package io.borough;
 
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
-import io.vertx.core.json.JsonArray;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
@@ -78,17 +78,22 @@ record StoredMethod(String name, int required, boolean internal) {
     return required;
   }
 
-  /** Returns the body of a call, without the last added arguments that have no value. */
-  Object write(Object[] arguments, Type[] types) {
-    if (required == types.length) {
+  /**
+   * Returns the body of a call, without the last added arguments that have no value.
+   *
+   * @param skipped how many of the first arguments to leave out too
+   */
+  JsonText write(Object[] arguments, Type[] types, int skipped) {
+    if (required == types.length && skipped == 0) {
       return JsonValues.toText(arguments, types);
     }
     int count = types.length;
-    while (count > required && (arguments[count - 1] == null || EMPTY.contains(arguments[count - 1]))) {
+    while (count > Math.max(required, skipped) && (arguments[count - 1] == null || EMPTY.contains(arguments[count - 1]))) {
       count--;
     }
-    JsonText body = JsonValues.toText(Arrays.copyOf(arguments, count), types);
-    return meansNoArguments(body) ? JsonArray.of(new JsonObject()) : body;
+    JsonText body =
+        JsonValues.toText(Arrays.copyOfRange(arguments, skipped, count), Arrays.copyOfRange(types, skipped, count));
+    return meansNoArguments(body) ? JsonText.of(Buffer.buffer("[{}]")) : body;
   }
 
   /** Returns all arguments of a call. Throws when the body does not have them. */

@@ -2,11 +2,13 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.error.HandlerException;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One request to a {@link PartitionActor}, with the partition's state.
@@ -304,18 +306,43 @@ public interface Turn extends ReadTurn {
   }
 
   /**
+   * Starts a durable task that calls a method of an interface; otherwise as {@link #startTask(String, String,
+   * Payload)}.
+   *
+   * <pre>{@code
+   * turn().startTask("payment", Payments.class, payments -> payments.charge(card, cents))
+   *     .onSuccess(Order.class, Order::paid)
+   *     .onFailure(Order.class, Order::declined);
+   * }</pre>
+   *
+   * @param key 1 to 64 bytes of UTF-8
+   * @param tasks an interface that this node has {@link Borough#tasks(Class, Function,
+   *     io.borough.options.TaskOptions) registered}
+   * @param call is called at once, calls exactly one method of its argument, which only notes the call, and returns
+   *     that method's future
+   * @param <T> the interface
+   * @param <R> the task's result
+   * @return the task, which can be told which methods to call at its end
+   * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules, and
+   *     {@code UNSUPPORTED} below feature level 11
+   */
+  default <T, R> StartedTask<R> startTask(String key, Class<T> tasks, Function<T, Future<R>> call) {
+    return RecordedTask.start(this, key, tasks, call);
+  }
+
+  /**
    * Cancels a task when the turn succeeds; absent is no error. Its result runs no turn. An attempt that is running or
    * about to begin is not stopped, and may have its effect outside.
    *
    * @param key 1 to 64 bytes of UTF-8
    * @return this
-   * @throws io.borough.error.RejectedException as {@link #startTask} does
+   * @throws io.borough.error.RejectedException as {@link #startTask(String, String, Payload)} does
    */
   default Turn cancelTask(String key) {
     throw Unimplemented.failure(this, "cancelTask");
   }
 
-  /** {@return the end of the task that runs this turn, whose payload is the turn's; null in any other turn} */
+  /** {@return the end of the task that runs this turn, also that of a callback; null in any other turn} */
   default TaskResult taskResult() {
     return null;
   }

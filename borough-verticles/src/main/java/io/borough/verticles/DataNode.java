@@ -21,6 +21,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.NodeLifecycle;
@@ -44,6 +45,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -291,6 +293,15 @@ final class DataNode extends AbstractNode {
   public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
     return registerOnce(name, function, settingsOf(taskOptions),
         () -> registry.tasks().add(name, taskOptions, function));
+  }
+
+  @Override
+  public <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions taskOptions,
+      Map<String, TaskOptions> byMethod) {
+    TaskInterface checked = TaskInterface.of(tasks, taskOptions, byMethod);
+    JsonObject settings = new JsonObject();
+    checked.options().forEach((name, each) -> settings.put(name, settingsOf(each)));
+    return registerOnce(tasks.getName(), implementation, settings, () -> registry.tasks().add(checked, implementation));
   }
 
   @Override

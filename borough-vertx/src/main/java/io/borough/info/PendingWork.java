@@ -29,7 +29,9 @@ public record PendingWork(List<Row> rows, long omitted) {
     /** A task of the partition that needs its function. */
     TASK,
     /** A task that has ended, and whose result the partition's actor has not taken yet. */
-    TASK_RESULT
+    TASK_RESULT,
+    /** A method that a task of the partition may call at its end. */
+    CALLBACK
   }
 
   /**

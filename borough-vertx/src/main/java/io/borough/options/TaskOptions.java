@@ -121,7 +121,7 @@ public final class TaskOptions {
   /**
    * Sets the name under which the tasks are stored, so that a function can be renamed while its tasks are pending.
    * Turns start them by the function's name, which {@link io.borough.Task} and {@link io.borough.TaskResult} have too.
-   * Lists, interceptors and spans have the stored name.
+   * Lists, interceptors and spans have the stored name. For an interface of tasks it replaces the interface's name.
    *
    * @param name 1 to 64 ASCII letters, digits, '_', '.' or '-'; null for the name of the function
    * @return this

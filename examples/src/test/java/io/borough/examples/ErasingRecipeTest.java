@@ -4,11 +4,12 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.Payload;
 import io.borough.error.HandlerException;
 import io.borough.examples.shop.Order;
 import io.borough.examples.shop.OrderActor;
 import io.borough.examples.shop.OrderSearch;
+import io.borough.examples.shop.Payments;
+import io.borough.examples.shop.Payments.Receipt;
 import io.borough.examples.shop.Stock;
 import io.borough.examples.shop.StockActor;
 import io.borough.info.ErasureInfo;
@@ -40,7 +41,7 @@ class ErasingRecipeTest {
   private static final String PROMPT = "$ borough ";
 
   private final RandomMarkers markers = new RandomMarkers();
-  private final Promise<Payload> charge = Promise.promise();
+  private final Promise<Receipt> charge = Promise.promise();
   private Iterator<String> commands;
   private Map<String, String> environment;
 
@@ -94,7 +95,17 @@ class ErasingRecipeTest {
     Borough borough = cluster.add(options);
     await(borough.deployService("order/*", Order.class, OrderActor::new, new ActorOptions()));
     await(borough.deployService("stock/*", Stock.class, StockActor::new, new ActorOptions()));
-    borough.task("charge", new TaskOptions(), task -> charge.future());
+    borough.tasks(Payments.class, task -> new Payments() {
+      @Override
+      public Future<Receipt> charge(String card, long cents) {
+        return charge.future();
+      }
+
+      @Override
+      public Future<Receipt> refund(Receipt paid) {
+        return Future.failedFuture("nothing is refunded");
+      }
+    }, new TaskOptions());
     environment = Map.of("BOROUGH_TIMEOUT_MS", "60000",
         "BOROUGH_URL", "http://127.0.0.1:" + await(borough.ring()).nodes().get(0).httpPort());
     return borough;

@@ -4,6 +4,7 @@ import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.impl.schema.AppSchema;
@@ -18,8 +19,10 @@ import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +38,7 @@ final class RecordingNode implements InvocationHandler {
 
   private final Map<String, Supplier<ActorSchema>> actors = new ConcurrentHashMap<>();
   private final Set<String> tasks = ConcurrentHashMap.newKeySet();
+  private final Queue<TaskInterface> interfaces = new ConcurrentLinkedQueue<>();
 
   private RecordingNode() {}
 
@@ -57,7 +61,7 @@ final class RecordingNode implements InvocationHandler {
     }
     Map<String, ActorSchema> schemas = new HashMap<>();
     node.actors.forEach((pattern, schema) -> schemas.put(pattern, schema.get()));
-    return new AppSchema(schemas, node.tasks);
+    return new AppSchema(schemas, node.tasks, ActorSchemas.ofTasks(node.interfaces));
   }
 
   @Override
@@ -81,8 +85,23 @@ final class RecordingNode implements InvocationHandler {
         tasks.add(Objects.requireNonNullElse(((TaskOptions) arguments[1]).getStoredName(), (String) arguments[0]));
         yield node;
       }
+      case "tasks" -> arguments.length == 3 ? InvocationHandler.invokeDefault(node, method, arguments)
+          : addTasks(node, arguments);
       default -> method.getReturnType() == Borough.class ? node : unusable(node, method, arguments);
     };
+  }
+
+  @SuppressWarnings("unchecked") // as Borough.tasks declares its arguments
+  private Object addTasks(Object node, Object[] arguments) {
+    TaskInterface added =
+        TaskInterface.of((Class<?>) arguments[0], (TaskOptions) arguments[2], (Map<String, TaskOptions>) arguments[3]);
+    for (String name : added.methods().keySet()) {
+      if (!tasks.add(name)) {
+        throw ErrorCode.INVALID_ARGUMENT.failure("the task " + name + " is registered twice");
+      }
+    }
+    interfaces.add(added);
+    return node;
   }
 
   private void add(String pattern, Supplier<ActorSchema> schema) {

@@ -287,8 +287,8 @@ public final class DeploymentRegistry {
 
   /** Returns what the turns of actors with these options must keep to. */
   SendRules rulesOf(ActorOptions options) {
-    return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOf, tasks::nameOf,
-        this::methodsOf, this::isForOtherCode);
+    return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOfUntyped, tasks::nameOf,
+        tasks::interfaceOf, this::methodsOf, this::isForOtherCode);
   }
 
   /** Sets what finds whether a call that actors with a schema cannot take is meant for another version of them. */

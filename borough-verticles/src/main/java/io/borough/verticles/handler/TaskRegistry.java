@@ -1,9 +1,11 @@
 package io.borough.verticles.handler;
 
+import io.borough.ActorCalls;
 import io.borough.Payload;
 import io.borough.Task;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
@@ -17,6 +19,7 @@ import java.util.function.Function;
 public final class TaskRegistry {
   private final Map<String, Registered> functions = new ConcurrentHashMap<>(); // by their stored names
   private final Map<String, String> storedNames = new ConcurrentHashMap<>(); // by the names of the functions
+  private final Map<Class<?>, TaskInterface> interfaces = new ConcurrentHashMap<>();
 
   private record Registered(String name, TaskOptions options, Function<Task, Future<Payload>> function) {}
 
@@ -44,6 +47,32 @@ public final class TaskRegistry {
     storedNames.put(name, stored);
   }
 
+  /**
+   * Registers all methods of an interface, or none. The names of their functions are the stored ones.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the implementation is null, or the
+   *     interface or one of its names is taken
+   */
+  public synchronized void add(TaskInterface tasks, Function<Task, ?> implementation) {
+    String type = tasks.type().getName();
+    if (implementation == null || interfaces.containsKey(tasks.type())) {
+      throw invalid("the tasks " + type + " have " + (implementation == null ? "null as their" : "already an")
+          + " implementation");
+    }
+    for (String name : tasks.options().keySet()) {
+      if (functions.containsKey(name) || storedNames.containsKey(name)) {
+        throw invalid("a task of " + type + " would have the name \"" + name + "\", which another task has."
+            + " TaskOptions.setStoredName gives an interface another name");
+      }
+    }
+    tasks.options().forEach((name, options) -> {
+      functions.put(name, new Registered(name, options, task -> ActorCalls.callTask(tasks.type(),
+          Objects.requireNonNull(implementation.apply(task), "the implementation is null"), task.payload())));
+      storedNames.put(name, name);
+    });
+    interfaces.put(tasks.type(), tasks);
+  }
+
   private static RuntimeException invalid(String text) {
     return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(text));
   }
@@ -56,6 +85,21 @@ public final class TaskRegistry {
   /** Returns the stored name of a function, or null when there is no such function. */
   String storedNameOf(String name) {
     return storedNames.get(name);
+  }
+
+  /** Returns the stored name of a function that takes any payload, or null when there is no such function. */
+  String storedNameOfUntyped(String name) {
+    return interfaces.values().stream().anyMatch(each -> each.options().containsKey(name)) ? null : storedNameOf(name);
+  }
+
+  /** Returns the tasks of an interface, or null when it is not registered. */
+  TaskInterface interfaceOf(Class<?> type) {
+    return interfaces.get(type);
+  }
+
+  /** Returns the registered interfaces. */
+  public List<TaskInterface> interfaces() {
+    return List.copyOf(interfaces.values());
   }
 
   /** Returns the name of the function for a stored name, or the stored name when it has no function. */

@@ -1,5 +1,7 @@
 package io.borough.verticles.schema;
 
+import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.SchemaJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -9,9 +11,10 @@ import java.util.List;
  *
  * @param patterns those of actors and of functions that take turns
  * @param tasks the stored names
+ * @param taskTypes has the tasks of interfaces as its methods
  */
-record Outline(List<String> patterns, List<String> tasks) {
-  static final Outline EMPTY = new Outline(List.of(), List.of());
+record Outline(List<String> patterns, List<String> tasks, ActorSchema taskTypes) {
+  static final Outline EMPTY = new Outline(List.of(), List.of(), ActorSchema.EMPTY);
   private static final Integer FORMAT = 1;
 
   /** Reads what {@link #toJson} has returned, and throws for anything else. */
@@ -19,7 +22,8 @@ record Outline(List<String> patterns, List<String> tasks) {
     if (!FORMAT.equals(json.getValue("format"))) {
       throw new IllegalArgumentException("the format is not " + FORMAT);
     }
-    return new Outline(texts(json.getJsonArray("patterns")), texts(json.getJsonArray("tasks")));
+    return new Outline(texts(json.getJsonArray("patterns")), texts(json.getJsonArray("tasks")),
+        json.containsKey("taskTypes") ? SchemaJson.readActor(json.getJsonObject("taskTypes")) : ActorSchema.EMPTY);
   }
 
   private static List<String> texts(JsonArray array) {
@@ -27,6 +31,8 @@ record Outline(List<String> patterns, List<String> tasks) {
   }
 
   JsonObject toJson() {
-    return JsonObject.of("format", FORMAT, "patterns", new JsonArray(patterns), "tasks", new JsonArray(tasks));
+    JsonObject json =
+        JsonObject.of("format", FORMAT, "patterns", new JsonArray(patterns), "tasks", new JsonArray(tasks));
+    return taskTypes.equals(ActorSchema.EMPTY) ? json : json.put("taskTypes", SchemaJson.write(taskTypes));
   }
 }

@@ -124,10 +124,11 @@ final class Review {
         .isEmpty();
     if (own != null || newTasks) {
       without(before.tasks(), now.tasks()).forEach(name -> suspects.add(new Suspect(
-          SchemaComparison.taskGone(name).toString(),
+          SchemaComparison.taskGone(name, before.taskTypes()).toString(),
           row -> row.kind() == PendingWork.Kind.TASK && name.equals(row.name()),
           newTasks && runsElsewhere(before.patterns()))));
     }
+    compareTaskTypes(earlier, before);
     if (now.patterns().isEmpty()) { // they are deployed after the start
       return Future.succeededFuture();
     }
@@ -135,6 +136,21 @@ final class Review {
     List<String> gone = own != null || !added.isEmpty() ? without(before.patterns(), now.patterns()) : List.of();
     return SchemaStore.inOrder(added, pattern -> compareAdded(pattern, before))
         .compose(compared -> SchemaStore.inOrder(gone, pattern -> compareGone(pattern, added)));
+  }
+
+  private void compareTaskTypes(List<Outline> earlier, Outline before) {
+    Outline now = candidate.outline();
+    List<ActorSchema> typed =
+        earlier.stream().map(Outline::taskTypes).filter(each -> !each.equals(ActorSchema.EMPTY)).toList();
+    for (Difference each : SchemaComparison.ofTasks(typed, now.taskTypes(), Set.copyOf(now.tasks()))) {
+      switch (each.kind()) {
+        case WARNING -> LOG.warn("The deployment has changed: {}", each);
+        case STRANDS_PENDING -> suspects.add(new Suspect(each.toString(),
+            row -> row.kind() == PendingWork.Kind.TASK && each.name().equals(row.name()),
+            isReplaced(each.name(), before.taskTypes(), now.taskTypes()) && runsElsewhere(before.patterns())));
+        default -> objections.add(each.toString());
+      }
+    }
   }
 
   private Future<Void> compareAdded(String pattern, Outline before) {

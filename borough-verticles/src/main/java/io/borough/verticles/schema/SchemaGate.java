@@ -71,7 +71,8 @@ public final class SchemaGate {
   }
 
   private Outline names() {
-    return new Outline(registry.turnPatterns(), registry.tasks().storedNames());
+    return new Outline(registry.turnPatterns(), registry.tasks().storedNames(),
+        ActorSchemas.ofTasks(options.getSchemaCheck() == SchemaCheck.OFF ? List.of() : registry.tasks().interfaces()));
   }
 
   /**

@@ -7,6 +7,9 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskCallbacks;
+import io.borough.impl.client.request.TaskOutcome;
+import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.ImportMark;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -28,6 +31,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -73,7 +77,7 @@ final class PendingQuery {
           if (KeyLayout.isBehind(arc, key)) {
             break;
           } else if (arc == null || KeyLayout.isWithin(arc, key)) {
-            addRecord(space, key, records.value());
+            addRecord(db, space, key, records.value());
           }
           if (counts.size() >= PAGE_GROUPS || pageEnd.hasPassed()) {
             return pageBefore(Buffer.buffer(KeyLayout.after(key)));
@@ -93,7 +97,7 @@ final class PendingQuery {
     return new PendingPage(request.shard(), List.copyOf(counts.values()), next, arc == null ? null : arc.last());
   }
 
-  private void addRecord(KeySpace space, byte[] key, byte[] value) {
+  private void addRecord(RocksDB db, KeySpace space, byte[] key, byte[] value) throws RocksDBException {
     String holder = KeyLayout.partition(key);
     switch (space) {
       case TIMER -> {
@@ -106,6 +110,9 @@ final class PendingQuery {
         if (KeyLayout.userKey(key).length() > 0) { // the record without a key is the partition's number of tasks
           StoredTask task = TaskLayout.taskOf(key, value);
           add(task.ended() ? Kind.TASK_RESULT : Kind.TASK, holder, task.name(), holder);
+          if (task.name().contains(".")) { // as each task of an interface has
+            callbacksOf(db, key).methods().forEach(method -> add(Kind.CALLBACK, holder, method, holder));
+          }
         }
       }
       case DEAD_LETTER -> {
@@ -114,6 +121,17 @@ final class PendingQuery {
       }
       default -> addMessage(Kind.MESSAGE, holder, OutboxLayout.queueName(key).receiver(), KeyLayout.userValue(value));
     }
+  }
+
+  /** Reads a task again, together with its content: that may have become an outcome since the iterator was made. */
+  private static TaskCallbacks callbacksOf(RocksDB db, byte[] key) throws RocksDBException {
+    List<byte[]> both = db.multiGetAsList(List.of(key, TaskLayout.content(key))); // of one moment
+    if (both.get(0) == null || both.get(1) == null) {
+      return TaskCallbacks.NONE;
+    }
+    Buffer content = KeyLayout.userValue(both.get(1));
+    return Objects.requireNonNullElse(TaskLayout.taskOf(key, both.get(0)).ended() ? TaskOutcome.of(content).callbacks()
+        : TaskRules.callbacksOf(content), TaskCallbacks.NONE);
   }
 
   private void addMessage(Kind kind, String holder, String receiver, Buffer encoded) {

@@ -17,6 +17,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.schema.ActorSchema;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
@@ -350,7 +351,7 @@ class SchemaGateTest {
     Partition partition = node.partition(FeedScope.SCHEMA_PARTITION);
     SchemaStore store = new SchemaStore(partition);
     IntConsumer remember = number -> {
-      Candidate next = Candidate.of(Map.of(), new Outline(List.of("p" + number), List.of("t")));
+      Candidate next = Candidate.of(Map.of(), new Outline(List.of("p" + number), List.of("t"), ActorSchema.EMPTY));
       await(store.histories(next, Consistency.LINEARIZABLE).compose(read -> store.remember(next, read)));
     };
     remember.accept(0);

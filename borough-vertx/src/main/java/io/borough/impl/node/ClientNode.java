@@ -39,6 +39,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
@@ -303,6 +304,12 @@ public final class ClientNode extends AbstractNode {
   @Override
   public Borough task(String name, TaskOptions taskOptions, Function<Task, Future<Payload>> function) {
     throw Failures.received(ErrorCode.UNSUPPORTED.failure("a CLIENT node leads no shard, so it runs no tasks"));
+  }
+
+  @Override
+  public <T> Borough tasks(Class<T> tasks, Function<Task, ? extends T> implementation, TaskOptions taskOptions,
+      Map<String, TaskOptions> byMethod) {
+    return task(null, taskOptions, null);
   }
 
   @Override

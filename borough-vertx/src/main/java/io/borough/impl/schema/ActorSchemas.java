@@ -4,6 +4,7 @@ import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
+import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.schema.ActorSchema.Signature;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
@@ -20,6 +21,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +49,17 @@ public final class ActorSchemas {
     return new ActorSchemas().describe(actor, options instanceof ActorOptions actors ? actors.getVersion() : 0);
   }
 
+  /** Returns a schema whose methods are the tasks of some interfaces, by their stored names. */
+  public static ActorSchema ofTasks(Collection<TaskInterface> interfaces) {
+    Map<String, List<ActorCalls.ServedMethod>> sorted = new TreeMap<>();
+    interfaces.forEach(each -> sorted.putAll(each.methods()));
+    ActorSchemas schemas = new ActorSchemas();
+    Map<String, List<Signature>> methods = new TreeMap<>();
+    sorted.forEach((name, overloads) ->
+        methods.put(name, overloads.stream().map(each -> schemas.signatureOf(name, each)).toList()));
+    return new ActorSchema(0, false, Map.of(), Map.of(), methods, schemas.types);
+  }
+
   /** Visits everything in the order of its names, because a type is named after its first use. */
   private ActorSchema describe(PartitionActor actor, int version) {
     Map<String, Shape> values = new TreeMap<>();
@@ -61,14 +74,17 @@ public final class ActorSchemas {
     }
     Map<String, List<Signature>> methods = new TreeMap<>();
     for (ActorCalls.ServedMethod method : ActorCalls.methodsOf(actor)) {
-      List<Shape> arguments = new ArrayList<>();
-      for (Type argument : method.arguments()) {
-        arguments.add(ofJson(argument, method.name() + "(" + (arguments.size() + 1) + ")"));
-      }
-      methods.computeIfAbsent(method.name(), name -> new ArrayList<>())
-          .add(new Signature(arguments, ofResult(method.result(), method.name() + "()")));
+      methods.computeIfAbsent(method.name(), name -> new ArrayList<>()).add(signatureOf(method.name(), method));
     }
     return new ActorSchema(version, ActorCalls.migrates(actor), values, tables, methods, types);
+  }
+
+  private Signature signatureOf(String name, ActorCalls.ServedMethod method) {
+    List<Shape> arguments = new ArrayList<>();
+    for (Type argument : method.arguments()) {
+      arguments.add(ofJson(argument, name + "(" + (arguments.size() + 1) + ")"));
+    }
+    return new Signature(arguments, ofResult(method.result(), name + "()"));
   }
 
   private Shape ofResult(Type type, String place) {

@@ -11,8 +11,9 @@ import java.util.TreeSet;
  *
  * @param actors by their patterns
  * @param tasks the stored names
+ * @param taskTypes has the tasks of interfaces as its methods
  */
-public record AppSchema(Map<String, ActorSchema> actors, Set<String> tasks) {
+public record AppSchema(Map<String, ActorSchema> actors, Set<String> tasks, ActorSchema taskTypes) {
   /** Copies and sorts. */
   public AppSchema {
     actors = Collections.unmodifiableMap(new TreeMap<>(actors));

@@ -21,7 +21,7 @@ public final class SchemaComparison {
   private static final String OR_MIGRATE = ". Or raise ActorOptions.setVersion and override migrateState";
   private static final String OR_DRAIN = " until \"borough pending\" counts nothing for it";
 
-  private final String pattern;
+  private final String pattern; // null when the methods are tasks
   private final ActorSchema was;
   private final ActorSchema now;
   private final Judged judged;
@@ -61,8 +61,19 @@ public final class SchemaComparison {
             "Keep the pattern, or remove it in a deployment that adds none"));
       }
     }
-    before.tasks().stream().filter(task -> !now.tasks().contains(task)).forEach(task -> found.add(taskGone(task)));
+    before.tasks().stream().filter(task -> !now.tasks().contains(task))
+        .forEach(task -> found.add(taskGone(task, before.taskTypes())));
+    found.addAll(ofTasks(List.of(before.taskTypes()), now.taskTypes(), now.tasks()));
     return found;
+  }
+
+  /**
+   * Compares the types of the tasks of interfaces, as {@link #ofActor} does those of methods.
+   *
+   * @param names of all tasks that there are now; {@link #taskGone} is for the others
+   */
+  public static List<Difference> ofTasks(List<ActorSchema> earlier, ActorSchema now, Set<String> names) {
+    return ofActor(null, earlier, now).stream().filter(each -> names.contains(each.name())).toList();
   }
 
   /** Returns the schema of the longest pattern that matches all that a given pattern matches, or null. */
@@ -72,10 +83,14 @@ public final class SchemaComparison {
   }
 
   /** Returns the difference for a stored name of tasks that no function has any more. */
-  public static Difference taskGone(String name) {
+  public static Difference taskGone(String name, ActorSchema formerTypes) {
+    int dot = name.lastIndexOf('.');
+    String renaming = !formerTypes.methods().containsKey(name)
+        ? "Give a renamed task TaskOptions.setStoredName(\"" + name + "\")"
+        : "Give a renamed interface TaskOptions.setStoredName(\"" + name.substring(0, dot)
+            + "\"), mark a renamed method @MethodName(\"" + name.substring(dot + 1) + "\")";
     return new Difference(Kind.STRANDS_PENDING, null, name, "the task " + name,
-        "it is gone, so its pending tasks would never run",
-        "Give a renamed task TaskOptions.setStoredName(\"" + name + "\"), or keep the task" + OR_DRAIN);
+        "it is gone, so its pending tasks would never run", renaming + ", or keep the task" + OR_DRAIN);
   }
 
   /**
@@ -173,11 +188,13 @@ public final class SchemaComparison {
   }
 
   private void compareMethod(String name, Signature before) {
-    String method = "the method " + name;
+    String method = (pattern == null ? "the task " : "the method ") + name;
     int count = before.arguments().size();
     Signature after = now.methods().getOrDefault(name, List.of()).stream()
         .filter(each -> each.arguments().size() >= count).findFirst().orElse(null);
-    if (!now.methods().containsKey(name)) {
+    if (!now.methods().containsKey(name) && pattern == null) {
+      add(Kind.STRANDS_PENDING, name, method, "it is no longer of an interface", "Keep the interface" + OR_DRAIN);
+    } else if (!now.methods().containsKey(name)) {
       add(Kind.STRANDS_PENDING, name, method, "it is gone, so its pending timers and messages would never run",
           "Mark a renamed method @MethodName(\"" + name + "\"), or keep the method" + OR_DRAIN);
     } else if (after == null) {
@@ -192,7 +209,8 @@ public final class SchemaComparison {
             after.arguments().get(i), Kind.STRANDS_PENDING);
       }
       if (!before.result().equals(Shape.VOID)) {
-        compareSent(name, count, "the result of " + method, before.result(), after.result(), Kind.WARNING);
+        compareSent(name, count, "the result of " + method, before.result(), after.result(),
+            pattern == null ? Kind.STRANDS_PENDING : Kind.WARNING); // a pending task has chosen its callback
       }
     }
   }

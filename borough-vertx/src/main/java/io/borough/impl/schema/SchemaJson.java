@@ -38,8 +38,9 @@ public final class SchemaJson {
 
   /** Returns the JSON of an application's schema. */
   public static JsonObject write(AppSchema schema) {
-    return JsonObject.of("format", FORMAT, "actors", object(schema.actors(), SchemaJson::actorJson),
+    JsonObject json = JsonObject.of("format", FORMAT, "actors", object(schema.actors(), SchemaJson::actorJson),
         "tasks", array(schema.tasks()));
+    return schema.taskTypes().equals(ActorSchema.EMPTY) ? json : json.put("taskTypes", actorJson(schema.taskTypes()));
   }
 
   /** Returns the JSON of one deployment's schema. */
@@ -104,9 +105,10 @@ public final class SchemaJson {
 
   /** Reads what {@link #write(AppSchema)} has written. */
   public static AppSchema readApp(JsonObject json) {
-    JsonObject parts = only(withoutFormat(json), "actors", "tasks");
+    JsonObject parts = only(withoutFormat(json), "actors", "tasks", "taskTypes");
     as(JsonObject.class, parts.getValue("actors"));
-    return new AppSchema(map(parts, "actors", actor -> actor(as(JsonObject.class, actor))), names(parts, "tasks"));
+    return new AppSchema(map(parts, "actors", actor -> actor(as(JsonObject.class, actor))), names(parts, "tasks"),
+        parts.containsKey("taskTypes") ? actor(as(JsonObject.class, parts.getValue("taskTypes"))) : ActorSchema.EMPTY);
   }
 
   /** Reads what {@link #write(ActorSchema)} has written. */

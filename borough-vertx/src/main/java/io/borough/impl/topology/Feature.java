@@ -25,6 +25,7 @@ public enum Feature {
   MOMENTS(FeatureLevel.MESSAGE_SALTS, "a backup of the log"),
   SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
   PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work"),
+  TYPED_TASKS(FeatureLevel.MESSAGE_SALTS, "a task of an interface"),
   SPLITS(FeatureLevel.MESSAGE_SALTS, "a split of a shard"),
   PRINCIPALS(FeatureLevel.MESSAGE_SALTS, "a request with a principal"),
   SCHEDULES(FeatureLevel.MESSAGE_SALTS, "a timer by a cron expression");

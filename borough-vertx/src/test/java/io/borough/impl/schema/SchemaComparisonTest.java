@@ -119,7 +119,8 @@ class SchemaComparisonTest {
   }
 
   private Stream<Kind> afterOrders(Map<String, ActorSchema> actors) {
-    return SchemaComparison.ofApp(new AppSchema(Map.of("order/*", price), Set.of()), new AppSchema(actors, Set.of()))
+    return SchemaComparison.ofApp(new AppSchema(Map.of("order/*", price), Set.of(), ActorSchema.EMPTY),
+            new AppSchema(actors, Set.of(), ActorSchema.EMPTY))
         .stream().map(Difference::kind);
   }
 

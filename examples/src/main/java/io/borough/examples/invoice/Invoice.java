@@ -1,6 +1,8 @@
 package io.borough.examples.invoice;
 
+import io.borough.Internal;
 import io.borough.Shared;
+import io.borough.TaskFailure;
 import io.vertx.core.Future;
 
 /** An invoice in the partition {@code invoice/NUMBER}. */
@@ -11,4 +13,12 @@ public interface Invoice {
   /** Returns how far the payment has come. */
   @Shared
   Future<String> status();
+
+  /** Takes the result of the task. */
+  @Internal
+  Future<Void> paid(String receipt);
+
+  /** Takes the final failure of the task. */
+  @Internal
+  Future<Void> failed(TaskFailure failure, long cents);
 }

@@ -1,12 +1,11 @@
 package io.borough.examples.invoice;
 
-import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.TaskResult;
+import io.borough.TaskFailure;
 import io.borough.Value;
 import io.vertx.core.Future;
 
-/** Starts the task "charge", and stores what has come of it. */
+/** Starts a task, and stores what has come of it. */
 public final class InvoiceActor extends ServiceActor implements Invoice {
   // snippet: task-actor
   private final Value<String> status = declareValue("status", String.class, "open");
@@ -15,14 +14,22 @@ public final class InvoiceActor extends ServiceActor implements Invoice {
   public Future<Void> pay(long cents) {
     if (status.get().equals("open")) { // a second start would be another task, with another id
       status.set("paying");
-      turn().startTask("payment", "charge", Payload.of(Long.toString(cents)));
+      turn().startTask("payment", Billing.class, billing -> billing.charge(cents))
+          .onSuccess(Invoice.class, Invoice::paid)
+          .onFailure(Invoice.class, (invoice, failure) -> invoice.failed(failure, cents));
     }
     return Future.succeededFuture();
   }
 
   @Override
-  protected Future<Void> taskEnded(TaskResult result) {
-    status.set(result.succeeded() ? "paid: " + result.payload().body() : "failed: " + result.failure().reason());
+  public Future<Void> paid(String receipt) {
+    status.set("paid: " + receipt);
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public Future<Void> failed(TaskFailure failure, long cents) {
+    status.set(cents + " cents are unpaid: " + failure.reason());
     return Future.succeededFuture();
   }
   // end

@@ -1,7 +1,6 @@
 package io.borough.examples.invoice;
 
 import io.borough.Borough;
-import io.borough.Payload;
 import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -18,8 +17,8 @@ public interface Payments {
   /** Deploys the invoices that this service pays. */
   static Future<String> deploy(Borough borough, Payments payments) {
     // snippet: task-function
-    borough.task("charge", new TaskOptions().setMaxRunning(32),
-        task -> payments.charge(task.id(), Long.parseLong(task.payload().body())).map(Payload::of));
+    borough.tasks(Billing.class, task -> cents -> payments.charge(task.id(), cents),
+        new TaskOptions().setMaxRunning(32));
     return borough.deployService("invoice/*", Invoice.class, InvoiceActor::new, new DeploymentOptions());
     // end
   }

@@ -1,5 +1,6 @@
 package io.borough.examples.shop;
 
+import io.borough.Internal;
 import io.borough.Shared;
 import io.borough.ValueDeclaration;
 import io.vertx.core.Future;
@@ -22,6 +23,18 @@ public interface Order {
 
   /** Takes the stock's refusal. */
   Future<Void> soldOut();
+
+  /** Takes the receipt of the charge. */
+  @Internal
+  Future<Void> paid(Payments.Receipt receipt);
+
+  /** Runs when the card was declined. */
+  @Internal
+  Future<Void> declined();
+
+  /** Runs when a late charge was paid back. */
+  @Internal
+  Future<Void> refunded();
 
   /** Runs when the order's timer is due. */
   Future<Void> lapse();

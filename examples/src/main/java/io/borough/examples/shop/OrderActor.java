@@ -1,12 +1,9 @@
 package io.borough.examples.shop;
 
-import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.TaskResult;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 
 /** An order in its partition. Each turn takes one step, and asks for the next. */
 public final class OrderActor extends ServiceActor implements Order {
@@ -39,25 +36,30 @@ public final class OrderActor extends ServiceActor implements Order {
     if (status.get() == Status.LAPSED) {
       return release(Status.LAPSED);
     }
-    JsonObject charge = JsonObject.of("card", purchase.get().card(), "cents", purchase.get().cents());
-    turn().startTask("payment", "charge", Payload.of(charge));
+    turn().startTask("payment", Payments.class, bank -> bank.charge(purchase.get().card(), purchase.get().cents()))
+        .onSuccess(Order.class, Order::paid).onFailure(Order.class, Order::declined);
     return become(Status.PAYING);
   }
 
   @Override
-  protected Future<Void> taskEnded(TaskResult result) {
-    boolean lapsed = status.get() == Status.LAPSED;
-    if (!result.succeeded()) {
-      return lapsed ? become(Status.LAPSED) : release(Status.DECLINED);
-    } else if (result.name().equals("refund")) {
-      return become(Status.REFUNDED);
-    } else if (lapsed) { // the card was charged too late
-      turn().startTask("payment", "refund", result.payload());
-      return become(Status.LAPSED);
+  public Future<Void> paid(Payments.Receipt receipt) {
+    if (status.get() != Status.LAPSED) {
+      return become(Status.PAID);
     }
-    return become(Status.PAID);
+    turn().startTask("payment", Payments.class, bank -> bank.refund(receipt)).onSuccess(Order.class, Order::refunded);
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public Future<Void> declined() {
+    return status.get() == Status.LAPSED ? Future.succeededFuture() : release(Status.DECLINED);
   }
   // end
+
+  @Override
+  public Future<Void> refunded() {
+    return become(Status.REFUNDED);
+  }
 
   // snippet: shop-lapse
   @Override

@@ -45,7 +45,7 @@ class InvoiceTest {
     cluster.awaitDrained();
 
     assertThat(small.status().await()).startsWith("paid: receipt ");
-    assertThat(large.status().await()).isEqualTo("failed: DECLINED");
+    assertThat(large.status().await()).isEqualTo("700 cents are unpaid: DECLINED");
   }
 
   @Test

@@ -19,6 +19,7 @@ class ApiGrowthTest {
       "Internal", "Principal",
       "AddedParameter", "Cron", "MethodName", "Migration",
       "StateDeclaration", "TableDeclaration", "ValueDeclaration",
+      "StartedTask", "TaskFailure",
       "cluster.BoroughClusterManager", "cluster.BoroughSharedData", "cluster.FencedLock", "cluster.Fences",
       "cluster.SharedDataOptions",
       "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.Invocation.Kind;
+import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.TaskResult;
@@ -42,6 +43,8 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   private TaskResult result; // null until the actor is called
   private TurnView view; // likewise
   private Principal principal; // likewise, and for nobody
+  private boolean typed; // whether the task is of an interface
+  private Payload callback; // the request that the outcome makes; null for none
   private Command changes; // null before the actor has succeeded
 
   TaskTurn(ActorCall call, Inbound<EndTask> inbound) {
@@ -81,11 +84,13 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
       TaskOutcome ended = TaskOutcome.of(outcome);
       principal = ended.principal();
       result = ended.toResult(task, call.rules().taskNames().apply(task.name()));
+      typed = ended.callbacks() != null;
+      callback = typed ? ended.callbacks().callOf(result) : null;
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the task's result cannot be read: " + Failures.messageOf(e), e);
     }
-    view = views.ofTrigger(chain.leader(), result.payload(), this, chain.pending());
-    return call.runTurn(active, view, () -> active.call(views.dated(view), actor -> actor.taskEnded(view, result)))
+    view = views.ofTrigger(chain.leader(), callback != null ? callback : result.payload(), this, chain.pending());
+    return call.runTurn(active, view, () -> active.call(views.dated(view), this::deliver))
         .transform(done -> {
           view.end();
           BoroughException failure = view.aborted() != null ? view.aborted() : view.failureOf(done);
@@ -95,6 +100,14 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
           changes = view.command(1).with(new TaskCondition.IsStarted(task.key(), task.started()).toCondition());
           return Future.succeededFuture();
         });
+  }
+
+  private Future<Void> deliver(PartitionActor actor) {
+    if (callback != null) {
+      return actor.turn(view).mapEmpty();
+    }
+    boolean tellsNothing = typed && result.succeeded() && result.payload().rawBody() == null;
+    return tellsNothing ? Future.succeededFuture() : actor.taskEnded(view, result);
   }
 
   @Override
@@ -126,10 +139,16 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   public void fail(BoroughException failure, RequestQueue queue) {
     if (TriggeredTurn.isOfTurn(failure) || hasCalledActor() && failure.code() == ErrorCode.OVERLOADED) {
       call.triggerFailures().failed(trigger(), task.ended() ? task.failures() + 1 : 1, failure, hasCalledActor());
-      reply(new TaskTurnEnded(false, StoredTimer.shortened(Failures.messageOf(failure))));
+      reply(new TaskTurnEnded(false, StoredTimer.shortened(missingCallback() + Failures.messageOf(failure))));
     } else {
       call.fail(failure);
     }
+  }
+
+  /** Returns what a listing says before the failure of a turn that had no callback, or an empty text. */
+  private String missingCallback() {
+    return !typed || callback != null || view == null ? "" : result.succeeded() ? "the task has no onSuccess: "
+        : "the task has no onFailure for " + result.failure().reason() + ": ";
   }
 
   private void reply(TaskTurnEnded ended) {
@@ -154,7 +173,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public String methodOf(Payload payload) {
-    return task.name();
+    return callback != null ? TurnOrigin.super.methodOf(callback) : task.name();
   }
 
   @Override

@@ -20,6 +20,7 @@ final class StoredPrincipal {
   }
 
   static Principal read(WireReader wire) {
-    return wire.remaining() == 0 ? null : HandlerRequest.principalOf(wire.text(), "{}");
+    String name = wire.remaining() == 0 ? null : wire.nullableText(); // a null text before a task's callbacks
+    return name == null ? null : HandlerRequest.principalOf(name, "{}");
   }
 }

@@ -17,20 +17,21 @@ import java.util.List;
 /**
  * The result or the final failure of a task. Encoded: the format (1 byte), the attempts (4), whether it is a failure
  * (1), then the result or the failure's fields; texts and the payload as in messages between nodes. A list of the
- * inherited headers follows if there are any, or if a {@link StoredPrincipal} follows it.
+ * inherited headers follows if there are any, or if a {@link StoredPrincipal} or {@link TaskCallbacks} follow it.
  *
  * @param result null after a failure
  * @param failure null after success
  * @param inherited those headers of the task's input that carry its trace, or that interceptors have passed on
  * @param principal that of the task's input, or null
+ * @param callbacks null unless the task is of an interface
  */
 public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure, List<PayloadHeader> inherited,
-    Principal principal) {
+    Principal principal, TaskCallbacks callbacks) {
   private static final int VERSION = 1;
 
   /** Makes an outcome that inherits no headers. */
   public TaskOutcome(int attempts, PayloadParts result, HandlerRefusal failure) {
-    this(attempts, result, failure, List.of(), null);
+    this(attempts, result, failure, List.of(), null, null);
   }
 
   /** Returns the outcome of a function that has returned a payload, or null. Fails as an input does. */
@@ -43,14 +44,15 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     return new TaskOutcome(attempts, null, new HandlerRefusal(500, reason, StoredTimer.shortened(text), null));
   }
 
-  /** Returns the outcome with the headers and the principal that it inherits from the task's encoded input. */
+  /** Returns the outcome with the headers, the principal and the callback of the task's encoded input. */
   public TaskOutcome inheriting(Buffer input) {
     List<PayloadHeader> headers = TaskRules.partsOfInput(input).headers();
     List<String> names = headers.stream().filter(header -> header.name().equals(ServedCall.INHERITED))
         .map(PayloadHeader::value).toList();
+    TaskCallbacks both = TaskRules.callbacksOf(input);
     return new TaskOutcome(attempts, result, failure,
         headers.stream().filter(header -> names.stream().anyMatch(header.name()::equalsIgnoreCase)).toList(),
-        TaskRules.principalOf(input));
+        TaskRules.principalOf(input), both == null ? null : both.after(failure == null));
   }
 
   public Buffer toBuffer() {
@@ -60,10 +62,10 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     } else {
       wire.int32(failure.status()).text(failure.reason()).text(failure.text()).nullableText(failure.body());
     }
-    if (!inherited.isEmpty() || principal != null) {
+    if (!inherited.isEmpty() || principal != null || callbacks != null) {
       wire.list(inherited, WireWriter::message);
     }
-    return StoredPrincipal.write(wire, principal).toBuffer();
+    return TaskCallbacks.write(wire, principal, callbacks).toBuffer();
   }
 
   /** Reads an encoded outcome. */
@@ -76,7 +78,7 @@ public record TaskOutcome(int attempts, PayloadParts result, HandlerRefusal fail
     PayloadParts result = failure == null ? PayloadParts.readFrom(wire) : null;
     return new TaskOutcome(attempts, result, failure,
         wire.remaining() == 0 ? List.of() : wire.list(each -> new PayloadHeader(each.text(), each.text())),
-        StoredPrincipal.read(wire));
+        StoredPrincipal.read(wire), TaskCallbacks.readFrom(wire));
   }
 
   /** Returns the outcome for the application. Throws when this node does not know the type of the result's body. */

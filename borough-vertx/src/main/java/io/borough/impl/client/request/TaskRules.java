@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 
 /** What the names, keys and inputs of tasks must keep to, and how an input and an id are made. Thread: any. */
 public final class TaskRules {
+  static final int MAX_BODY_BYTES = 64 * 1_024;
   private static final int MAX_KEY_BYTES = 64;
-  private static final int MAX_BODY_BYTES = 64 * 1_024;
   private static final int ID_DIGEST_BYTES = 24;
   private static final int INPUT_VERSION = 1;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
@@ -69,11 +69,24 @@ public final class TaskRules {
     return StoredPrincipal.write(wire, principal).toBuffer();
   }
 
+  /** Returns the encoded input of a task of an interface, given that without a principal and without callbacks. */
+  public static Buffer withCallbacks(Buffer bare, Principal principal, TaskCallbacks callbacks) {
+    return bare.copy().appendBuffer(TaskCallbacks.write(new WireWriter(), principal, callbacks).toBuffer());
+  }
+
   /** Returns the principal of an encoded input, or null. */
   public static Principal principalOf(Buffer stored) {
     WireReader wire = new WireReader(stored);
     readInput(wire);
     return StoredPrincipal.read(wire);
+  }
+
+  /** Returns the callbacks in an encoded input, or null when the task is not of an interface. */
+  public static TaskCallbacks callbacksOf(Buffer stored) {
+    WireReader wire = new WireReader(stored);
+    readInput(wire);
+    StoredPrincipal.read(wire);
+    return TaskCallbacks.readFrom(wire);
   }
 
   /** Decodes an input. Throws when this node does not know the type of its body. */

@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.client.request.TaskInterface;
 import io.vertx.core.Future;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -17,12 +18,13 @@ import java.util.function.UnaryOperator;
  * @param maxTasks the most tasks of a partition
  * @param storedTaskNames returns the stored name of a task's function, or null when this node has no such function
  * @param taskNames returns the name that this node's code has for a stored name of tasks
+ * @param taskInterfaces returns the tasks of an interface, or null when this node has not registered it
  * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
  * @param isForOtherCode finds whether only another version of a partition's service takes a call
  */
 public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> storedTaskNames,
-    UnaryOperator<String> taskNames, Function<String, Set<String>> methods,
-    BiFunction<String, Payload, Future<Boolean>> isForOtherCode) {
+    UnaryOperator<String> taskNames, Function<Class<?>, TaskInterface> taskInterfaces,
+    Function<String, Set<String>> methods, BiFunction<String, Payload, Future<Boolean>> isForOtherCode) {
   /** Returns the stored name of a function. Throws {@code INVALID_ARGUMENT} unless this node has the function. */
   String storedTaskName(String name) {
     String stored = name == null ? null : storedTaskNames.apply(name);
@@ -33,10 +35,24 @@ public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> store
     return stored;
   }
 
+  /** Returns the stored name for a call of an interface. Throws {@code INVALID_ARGUMENT} unless this node has it. */
+  String storedTaskName(Class<?> type, Payload call) {
+    TaskInterface tasks = taskInterfaces.apply(type);
+    if (tasks == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("this node has no implementation of the tasks " + type.getName()
+          + ": register one by Borough.tasks");
+    }
+    return tasks.prefix() + call.headers().get(ServiceActor.METHOD);
+  }
+
   /** Throws what the partition's service would answer if a payload names a method that the service lacks. */
   void checkMethod(String partition, Payload payload) {
+    checkMethod(partition, payload.headers().get(ServiceActor.METHOD));
+  }
+
+  /** Throws what the partition's service would answer if it lacks a method. */
+  void checkMethod(String partition, String method) {
     Set<String> known = methods.apply(partition);
-    String method = payload.headers().get(ServiceActor.METHOD);
     if (known != null && (method == null || !known.contains(method))) {
       throw new HandlerException(501, "UNKNOWN_METHOD", "the service of partition " + partition + " has no method "
           + method + ", which the header " + ServiceActor.METHOD + " names"); // no list: it has the internal ones

@@ -42,6 +42,11 @@ final class TurnTasks {
     return change.roughBytes() + 2 * change.key().length(); // the condition has the key too
   }
 
+  /** Replaces a start by another form of it, unless the turn has cancelled that task or started its key again. */
+  void replace(TaskChange.Start former, TaskChange.Start next) {
+    changes.computeIfPresent(former.key(), (key, last) -> last == former ? next : last);
+  }
+
   /**
    * Returns a command with the changes behind its mutations.
    *

@@ -24,6 +24,7 @@ import io.borough.impl.client.partition.LateWrites;
 import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.request.TaskCallbacks;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;
@@ -31,6 +32,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.spi.KeyUpdates;
+import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
@@ -57,7 +59,7 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpdates {
+public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpdates, TypedTasks {
   private static final int MAX_WAITING_OPERATIONS = 1_000_000;
 
   private final BatchClient batch;
@@ -373,6 +375,47 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
       Buffer encoded = TaskRules.encodeInput(startingTask(stored, input), principal());
       return change(new TaskChange.Start(key, stored, encoded));
     });
+  }
+
+  @Override
+  public Started startTyped(String key, Class<?> type, Payload call) {
+    return use(Feature.TYPED_TASKS, () -> { // an earlier node would give the result to taskEnded
+      String stored = rules.storedTaskName(type, call);
+      TypedStart started = new TypedStart(
+          new TaskChange.Start(key, stored, TaskRules.encodeInput(startingTask(stored, call), null)));
+      change(started.change);
+      return started;
+    });
+  }
+
+  /** A task of an interface that this turn starts. */
+  private final class TypedStart implements Started {
+    private final TaskChange.Start bare;
+    private TaskCallbacks callbacks = TaskCallbacks.NONE;
+    private TaskChange.Start change;
+
+    TypedStart(TaskChange.Start bare) {
+      this.bare = bare;
+      this.change = withCallbacks();
+    }
+
+    private TaskChange.Start withCallbacks() {
+      return new TaskChange.Start(bare.key(), bare.name(),
+          TaskRules.withCallbacks(bare.input(), principal(), callbacks));
+    }
+
+    @Override
+    public void add(boolean ofSuccess, Callback callback) {
+      use(() -> {
+        rules.checkMethod(partition(), callback.method());
+        callbacks = callbacks.with(ofSuccess, callback);
+        TaskChange.Start former = change;
+        change = withCallbacks();
+        tasks.replace(former, change);
+        check(() -> batch.countOther(change.roughBytes() - former.roughBytes()));
+        return null;
+      });
+    }
   }
 
   @Override

@@ -1,0 +1,104 @@
+package io.borough;
+
+import io.borough.ActorCalls.TurnWrites;
+import io.borough.codec.JsonText;
+import io.borough.impl.spi.TypedTasks;
+import io.borough.impl.spi.TypedTasks.Callback;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Records the call that starts a task, and those of its callbacks. Thread: the actor's context. */
+final class RecordedTask<R> implements StartedTask<R> {
+  /** A function may unbox these, and a computation would change them. Any other result has null as its stand-in. */
+  private static final Map<Type, Object> STAND_INS = Map.of(Boolean.class, true, Character.class, '\uFFFF',
+      Byte.class, (byte) -113, Short.class, (short) -32_749, Integer.class, -2_147_483_629,
+      Long.class, -9_223_372_036_854_775_783L, Float.class, -1.13e-3f, Double.class, -1.13e-3);
+
+  private final TurnWrites writes;
+  private final TypedTasks.Started started;
+  private final Type result;
+
+  private RecordedTask(TurnWrites writes, TypedTasks.Started started, Type result) {
+    this.writes = writes;
+    this.started = started;
+    this.result = result;
+  }
+
+  /** Starts the task that a function calls. */
+  static <T, R> StartedTask<R> start(Turn turn, String key, Class<T> tasks, Function<T, Future<R>> call) {
+    if (!(turn instanceof TypedTasks starter && turn instanceof TurnWrites writes)) {
+      throw Unimplemented.failure(turn, "startTask");
+    }
+    record Start(Type result, Payload request) {}
+    Start start = RecordedCall.refusing(writes, () -> {
+      AtomicReference<Future<R>> returned = new AtomicReference<>();
+      RecordedCall recorded = RecordedCall.record(tasks, call == null ? null : each -> returned.set(call.apply(each)));
+      if (returned.get() != recorded.returned()) { // the callback would get another type than the compiler has checked
+        throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is");
+      }
+      return new Start(recorded.method().result(), recorded.request(0));
+    });
+    return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
+  }
+
+  @Override
+  public <S> StartedTask<R> onSuccess(Class<S> service, BiConsumer<S, R> call) {
+    started.add(true, RecordedCall.refusing(writes, () -> taking(result, service, call)));
+    return this;
+  }
+
+  @Override
+  public <S> StartedTask<R> onSuccess(Class<S> service, Consumer<S> call) {
+    started.add(true, RecordedCall.refusing(writes, () -> callback(RecordedCall.record(service, call), false)));
+    return this;
+  }
+
+  @Override
+  public <S> StartedTask<R> onFailure(Class<S> service, BiConsumer<S, TaskFailure> call) {
+    started.add(false, RecordedCall.refusing(writes, () -> taking(TaskFailure.class, service, call)));
+    return this;
+  }
+
+  @Override
+  public <S> StartedTask<R> onFailure(Class<S> service, Consumer<S> call) {
+    started.add(false, RecordedCall.refusing(writes, () -> callback(RecordedCall.record(service, call), false)));
+    return this;
+  }
+
+  /** Records a callback whose first argument is the task's outcome. */
+  private static <S, O> Callback taking(Type outcome, Class<S> service, BiConsumer<S, O> call) {
+    @SuppressWarnings("unchecked") // the type is that of O
+    O standIn = (O) STAND_INS.get(outcome);
+    String rule = "a callback's function runs before the task, and must only pass the " + outcome.getTypeName()
+        + " on, as the first argument of a method that takes that type: ";
+    RecordedCall recorded;
+    try {
+      recorded = RecordedCall.record(service, call == null ? null : each -> call.accept(each, standIn));
+    } catch (NullPointerException e) {
+      throw RecordedCall.refused(rule + "that for " + service.getSimpleName() + " has met null: " + e.getMessage());
+    }
+    if (recorded.arguments().length == 0 || !Objects.equals(recorded.arguments()[0], standIn)
+        || !boxed(recorded.method().arguments().get(0)).equals(outcome)) {
+      throw RecordedCall.refused(rule + recorded.name() + " does not get it so");
+    }
+    return callback(recorded, true);
+  }
+
+  private static Type boxed(Type type) {
+    return type instanceof Class<?> plain ? MethodType.methodType(plain).wrap().returnType() : type;
+  }
+
+  private static Callback callback(RecordedCall recorded, boolean takesOutcome) {
+    Object bound = recorded.request(takesOutcome ? 1 : 0).rawBody();
+    return new Callback(recorded.method().name(), takesOutcome,
+        bound == null ? Buffer.buffer() : ((JsonText) bound).bytes());
+  }
+}

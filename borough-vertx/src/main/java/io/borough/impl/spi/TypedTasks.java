@@ -1,0 +1,29 @@
+package io.borough.impl.spi;
+
+import io.borough.Payload;
+import io.vertx.core.buffer.Buffer;
+
+/** A turn that starts the tasks of interfaces. Its methods fail the turn with what they throw. */
+public interface TypedTasks {
+  /**
+   * A method that the end of a task calls.
+   *
+   * @param method its stored name
+   * @param takesOutcome whether the result or the failure goes before the bound arguments
+   * @param bound JSON as in the body of a call; empty for no arguments
+   */
+  record Callback(String method, boolean takesOutcome, Buffer bound) {}
+
+  /** A task that the turn has started. */
+  interface Started {
+    /** Adds the callback for success, or that for the final failure. */
+    void add(boolean ofSuccess, Callback callback);
+  }
+
+  /**
+   * Starts a task.
+   *
+   * @param call the request for a method of the interface
+   */
+  Started startTyped(String key, Class<?> tasks, Payload call);
+}
