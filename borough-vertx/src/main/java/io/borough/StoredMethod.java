@@ -88,7 +88,8 @@ record StoredMethod(String name, int required, boolean internal) {
       return JsonValues.toText(arguments, types);
     }
     int count = types.length;
-    while (count > Math.max(required, skipped) && (arguments[count - 1] == null || EMPTY.contains(arguments[count - 1]))) {
+    while (count > Math.max(required, skipped)
+        && (arguments[count - 1] == null || EMPTY.contains(arguments[count - 1]))) {
       count--;
     }
     JsonText body =
