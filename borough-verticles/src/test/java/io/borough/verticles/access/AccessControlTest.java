@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.Principal;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.security.CertificateIdentity;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
@@ -148,6 +150,15 @@ class AccessControlTest {
     assertThatIllegalArgumentException().isThrownBy(() -> Tokens.append(file, Tokens.line(Tokens.create(),
         new Grant("a", EnumSet.of(AccessRole.READER), List.of())))).withMessageStartingWith("line 1");
     assertThat(file).hasContent("not a token\n");
+  }
+
+  @Test
+  void aCertificateNamesAPrincipalAndAnOpenGatewayNone() {
+    CertificateIdentity reports = new CertificateIdentity(false, "reports", List.of());
+    AccessControl closed = new AccessControl(null, new SecurityOptions(), true, Ticker.SYSTEM);
+    AccessControl open = new AccessControl(null, new SecurityOptions(), false, Ticker.SYSTEM);
+    assertThat(closed.grantOf(null, reports).result().principal()).isEqualTo(Principal.of("reports"));
+    assertThat(open.grantOf("Bearer ada", null).result().principal()).isNull();
   }
 
   /** Certificates close the other ports, so that whoever has set them believes the node to be closed. */
