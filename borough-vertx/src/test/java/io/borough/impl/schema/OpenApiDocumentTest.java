@@ -96,7 +96,8 @@ class OpenApiDocumentTest {
     assertThat(at(OpenApi.of(Directions.class), "/paths/~1partitions~1{partition}~1requests~1page/post/requestBody"))
         .isEqualTo(new JsonObject("""
             {"required": false, "content": {"application/json": {"schema": {"type": "array", "minItems": 1,
-              "maxItems": 1, "prefixItems": [{"anyOf": [{"type": "integer", "format": "int64"}, {"type": "null"}]}]}}}}"""));
+              "maxItems": 1,
+              "prefixItems": [{"anyOf": [{"type": "integer", "format": "int64"}, {"type": "null"}]}]}}}}"""));
   }
 
   @Test

@@ -212,7 +212,7 @@ public class OpenApiTest {
   @Test
   void aPathThatNamesNoOpenMethodIsRefused() {
     assertThat(call("nothing", null).body()).contains("UNKNOWN_METHOD").doesNotContain("settle");
-    assertThat(call("settle", "{}").statusCode()).isGreaterThanOrEqualTo(400);
+    assertThat(call("settle", "{}").body()).contains("UNKNOWN_METHOD");
     assertThat(call("a%0Ab", null).body()).contains("the path does not end in the name of a method");
     assertThat(call("", null).body()).contains("the path does not end in the name of a method");
     assertThat(call("total", null, "Borough-Method", "add").body()).contains("another method than the path");

@@ -38,8 +38,8 @@ public final class OpenApiCommand implements Callable<Integer> {
     try {
       // Initialized as by a node, since that is where such a class registers its modules of Jackson.
       Class<?> type = Class.forName(name, true, HandlerClass.loaderOf(classPath));
-      Class<?> service =
-          ServiceActor.class.isAssignableFrom(type) ? ServiceActor.serviceOf(type.asSubclass(ServiceActor.class)) : type;
+      Class<?> service = ServiceActor.class.isAssignableFrom(type)
+          ? ServiceActor.serviceOf(type.asSubclass(ServiceActor.class)) : type;
       console.print(OpenApiDocument.of(service, warning -> console.warn("openapi", warning)).encodePrettily() + "\n");
       return ExitCodes.DONE;
     } catch (ClassNotFoundException e) {
