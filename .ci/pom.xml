@@ -33,7 +33,7 @@
           </sourceDirectories>
           <!-- Maven searches every folder that could match, also an excluded one, such as docs/node_modules. -->
           <includes>borough-*/**/src/*/java/**/*.java,examples/**/src/*/java/**/*.java</includes>
-          <excludes>**/target/**,examples/peers/**</excludes>
+          <excludes>**/target/**,**/node_modules/**,examples/peers/**</excludes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
           <violationSeverity>warning</violationSeverity>

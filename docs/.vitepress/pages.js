@@ -5,7 +5,9 @@ import { dirname, extname, join, posix } from 'node:path';
 import { JAVADOC, PAGES, ROOT, isExternal, isFolder, pageOf, targetOf } from './paths.js';
 
 const CODE_OR_LINK = /(`+)[^]+?\1|(?<=\]\()[^)\s]+|(?<=^\[[^\]\n]+\]: )\S+/gm;
-const LANGUAGES = { '.java': 'java', '.xml': 'xml', '.yaml': 'yaml', '.json': 'json', '.html': 'html', '.js': 'js' };
+const LANGUAGES = {
+  '.java': 'java', '.xml': 'xml', '.yaml': 'yaml', '.json': 'json', '.html': 'html', '.js': 'js', '.ts': 'ts',
+};
 const UNLISTED = '---\nsearch: false\nprev: false\nnext: false\naside: false\n---\n';
 
 /** @type {(path: string) => string} */
