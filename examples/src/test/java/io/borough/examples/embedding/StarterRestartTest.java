@@ -192,6 +192,6 @@ class StarterRestartTest {
   }
 
   private static String json(long count) {
-    return "{\"count\":" + count + "}";
+    return Long.toString(count);
   }
 }

@@ -1,10 +1,14 @@
 package com.example.counter;
 
 import io.borough.Shared;
+import io.borough.ValueDeclaration;
 import io.vertx.core.Future;
 
 /** A counter in the partition {@code counter/NAME}. */
 public interface Counter {
+  /** The stored count, which the actor writes and the feed follows. */
+  ValueDeclaration<Long> COUNT = ValueDeclaration.of("count", Long.class, 0L);
+
   /** Adds an amount of 1 to 1,000, and returns the new count. Takes effect once, also when a node fails meanwhile. */
   Future<Long> add(long amount);
 

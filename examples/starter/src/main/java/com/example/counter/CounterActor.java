@@ -11,7 +11,7 @@ import io.vertx.core.Future;
 public final class CounterActor extends ServiceActor implements Counter {
   private static final long MAX_AMOUNT = 1_000;
 
-  private final Value<Long> count = declareValue("count", Long.class, 0L);
+  private final Value<Long> count = declareValue(COUNT);
 
   /** Deploys the counters. Every node does that, in production and in tests. */
   static Future<String> deploy(Borough node) {
@@ -24,7 +24,7 @@ public final class CounterActor extends ServiceActor implements Counter {
       throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + MAX_AMOUNT);
     }
     count.set(count.get() + amount);
-    return Future.succeededFuture(count.get());
+    return count();
   }
 
   @Override

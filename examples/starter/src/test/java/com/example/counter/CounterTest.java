@@ -13,9 +13,11 @@ import io.vertx.core.Vertx;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes in this JVM, each with the counters and an HTTP server. */
@@ -42,18 +44,26 @@ class CounterTest {
   }
 
   @Test
-  void everyNodeServesEveryCounter(BoroughCluster cluster) throws Exception {
-    assertEquals("{\"count\":1}", post(cluster.node(0), "/counters/likes").body());
-    assertEquals("{\"count\":11}", post(cluster.node(1), "/counters/likes?amount=10").body());
+  void everyNodeServesEveryCounterAndARepeatedRequestCountsOnce(BoroughCluster cluster) throws Exception {
+    HttpRequest feed = request(cluster.node(2), "/changes").build();
+    try (Stream<String> changes = HTTP.send(feed, HttpResponse.BodyHandlers.ofLines()).body()) {
+      assertEquals("1", post(cluster.node(0), "/counters/likes", "first").body());
+      assertEquals("1", post(cluster.node(1), "/counters/likes", "first").body());
+      assertEquals("11", post(cluster.node(1), "/counters/likes?amount=10", "second").body());
+      assertTrue(changes.anyMatch(line -> line.contains("\"value\":11")));
+    }
 
-    HttpResponse<String> refused = post(cluster.node(2), "/counters/likes?amount=many");
+    HttpResponse<String> refused = post(cluster.node(2), "/counters/likes?amount=many", "third");
     assertEquals(400, refused.statusCode());
     assertTrue(refused.body().contains("BAD_AMOUNT"), refused.body());
   }
 
-  private static HttpResponse<String> post(TestNode node, String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + PORTS.get(node.index()) + path);
-    return HTTP.send(HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody()).build(),
+  private static HttpResponse<String> post(TestNode node, String path, String key) throws Exception {
+    return HTTP.send(request(node, path).header("Idempotency-Key", key).POST(BodyPublishers.noBody()).build(),
         HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static HttpRequest.Builder request(TestNode node, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORTS.get(node.index()) + path));
   }
 }
