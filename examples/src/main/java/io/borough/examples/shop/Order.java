@@ -14,14 +14,16 @@ public interface Order {
   /** Places the order. It then reserves its pieces, and charges the card. */
   Future<Void> place(Purchase purchase);
 
-  /** Returns how far the order has come; null before it is placed. */
+  /** Returns how far the order has come; null before it is placed. If its buyer is known, only the buyer may ask. */
   @Shared
   Future<Status> status();
 
   /** Takes the stock's answer. */
+  @Internal
   Future<Void> reserved();
 
   /** Takes the stock's refusal. */
+  @Internal
   Future<Void> soldOut();
 
   /** Takes the receipt of the charge. */
@@ -37,6 +39,7 @@ public interface Order {
   Future<Void> refunded();
 
   /** Runs when the order's timer is due. */
+  @Internal
   Future<Void> lapse();
 
   /** What a customer buys, and how long the order may take. */

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 public final class OrderActor extends ServiceActor implements Order {
   private final Value<Purchase> purchase = declareValue("purchase", Purchase.class, null);
   private final Value<Status> status = declareValue("status", Status.class, null);
+  private final Value<String> buyer = declareValue("buyer", String.class, "");
   private final Value<Summary> summary = declareValue(SUMMARY);
 
   // snippet: shop-place
@@ -18,6 +19,7 @@ public final class OrderActor extends ServiceActor implements Order {
       throw new HandlerException(409, "PLACED", "the order was placed before");
     }
     purchase.set(wanted);
+    buyer.set(caller());
     turn().send(Stock.class, "stock/" + wanted.product(), stock -> stock.reserve(wanted.count()))
         .onRefusal(Order.class, Order::soldOut);
     turn().setTimer("lapse", wanted.patience(), Order.class, Order::lapse);
@@ -85,6 +87,13 @@ public final class OrderActor extends ServiceActor implements Order {
 
   @Override
   public Future<Status> status() {
+    if (!buyer.get().isEmpty() && !buyer.get().equals(caller())) {
+      throw new HandlerException(403, "NOT_YOURS", "the order is another buyer's");
+    }
     return Future.succeededFuture(status.get());
+  }
+
+  private String caller() {
+    return state().principal() == null ? "" : state().principal().name();
   }
 }

@@ -75,7 +75,8 @@ public final class ShopServer {
     String product = field(form, "product", String.join("|", CENTS.keySet()));
     int count = Integer.parseInt(field(form, "count", "[1-9][0-9]{0,2}"));
     String card = field(form, "card", "\\w{1,20}");
-    return borough.service(Order.class, "order/" + field(form, "reference", "\\P{Cc}{1,40}"))
+    String partition = "order/" + field(form, "reference", "\\P{Cc}{1,40}");
+    return borough.service(Order.class, partition, BoroughWeb.requestOptions(web))
         .place(new Purchase(product, count, card, count * CENTS.get(product), Duration.ofMinutes(15)));
   }
 

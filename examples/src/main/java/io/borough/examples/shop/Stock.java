@@ -1,5 +1,6 @@
 package io.borough.examples.shop;
 
+import io.borough.Internal;
 import io.borough.Shared;
 import io.vertx.core.Future;
 
@@ -9,6 +10,7 @@ public interface Stock {
   Future<Void> add(int count);
 
   /** Takes pieces for the order that has sent this message, or refuses. */
+  @Internal
   Future<Void> reserve(int count);
 
   /** Returns the pieces that no order has. */

@@ -1,6 +1,7 @@
 package io.borough.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.examples.shop.Order.Purchase;
@@ -92,6 +93,18 @@ class ShopTest {
     assertThat(order.status().await()).isEqualTo(Status.REFUNDED);
     assertThat(PROVIDER.taken("late")).isZero();
     assertThat(left(borough, "late")).isEqualTo(10);
+  }
+
+  @Test
+  void onlyItsBuyerSeesAnOrderAndNobodyCallsItsCallbacks(BoroughCluster cluster) {
+    Order own = cluster.as("ada").service(Order.class, "order/ada");
+    own.place(new Purchase("gold", 1, "good", 1, PATIENCE)).await();
+    cluster.awaitDrained();
+
+    assertThatThrownBy(() -> own.reserved().await()).hasMessageContaining("has no method reserved");
+    assertThatThrownBy(() -> cluster.as("bob").service(Order.class, "order/ada").status().await())
+        .hasMessageContaining("another buyer's");
+    assertThat(own.status().await()).isEqualTo(Status.SOLD_OUT);
   }
 
   /** The next leader asks the provider again, with the same key. */
