@@ -61,7 +61,8 @@ final class RecordingNode implements InvocationHandler {
     }
     Map<String, ActorSchema> schemas = new HashMap<>();
     node.actors.forEach((pattern, schema) -> schemas.put(pattern, schema.get()));
-    return new AppSchema(schemas, node.tasks, ActorSchemas.ofTasks(node.interfaces));
+    return new AppSchema(schemas, node.tasks,
+        ActorSchemas.ofTasks(node.interfaces.stream().map(TaskInterface::methods)));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.borough.PartitionActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.options.ActorOptions;
@@ -71,8 +72,9 @@ public final class SchemaGate {
   }
 
   private Outline names() {
+    List<TaskInterface> typed = options.getSchemaCheck() == SchemaCheck.OFF ? List.of() : registry.tasks().interfaces();
     return new Outline(registry.turnPatterns(), registry.tasks().storedNames(),
-        ActorSchemas.ofTasks(options.getSchemaCheck() == SchemaCheck.OFF ? List.of() : registry.tasks().interfaces()));
+        ActorSchemas.ofTasks(typed.stream().map(TaskInterface::methods)));
   }
 
   /**

@@ -4,7 +4,6 @@ import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
-import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.schema.ActorSchema.Signature;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
@@ -21,7 +20,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,9 +48,9 @@ public final class ActorSchemas {
   }
 
   /** Returns a schema whose methods are the tasks of some interfaces, by their stored names. */
-  public static ActorSchema ofTasks(Collection<TaskInterface> interfaces) {
+  public static ActorSchema ofTasks(Stream<Map<String, List<ActorCalls.ServedMethod>>> interfaces) {
     Map<String, List<ActorCalls.ServedMethod>> sorted = new TreeMap<>();
-    interfaces.forEach(each -> sorted.putAll(each.methods()));
+    interfaces.forEach(sorted::putAll);
     ActorSchemas schemas = new ActorSchemas();
     Map<String, List<Signature>> methods = new TreeMap<>();
     sorted.forEach((name, overloads) ->
