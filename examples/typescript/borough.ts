@@ -194,8 +194,12 @@ async function call(settings: Settings, path: string, body: string | null): Prom
   const [wallStart, start] = [Date.now(), performance.now()];
   const remainingMs = () => Math.floor(timeoutMs - Math.max(Date.now() - wallStart, performance.now() - start));
   let unknown = false; // a later refusal settles nothing: the earlier attempt may still be on its way
-  const errorOf = (failure: Failure) => new (failure.refused ? Refusal : BoroughError)(failure.message,
-    { ...failure, key, happened: unknown && failure.happened === 'no' ? 'maybe' : failure.happened });
+  const errorOf = (failure: Failure) => {
+    // An earlier call may have had the caller's key. Only a refusal shows that the service has no reply for it.
+    const doubted = failure.happened === 'no' && (unknown || settings.key !== undefined && !failure.refused);
+    return new (failure.refused ? Refusal : BoroughError)(failure.message,
+      { ...failure, key, happened: doubted ? 'maybe' : failure.happened });
+  };
 
   let gateway = preferredGateways.get(urls) ?? 0;
   for (let count = 0, leftMs = timeoutMs; !signal?.aborted; count++) {
@@ -210,7 +214,7 @@ async function call(settings: Settings, path: string, body: string | null): Prom
     if (outcome.retryAfterMs === undefined) {
       throw error;
     }
-    unknown = error.happened === 'maybe';
+    unknown ||= outcome.happened === 'maybe';
     preferredGateways.set(urls, gateway = (gateway + 1) % urls.length);
     const waitMs = outcome.retryAfterMs + Math.min(20 * 2 ** count, 1_000) * (0.5 + Math.random() / 2);
     if (waitMs >= remainingMs()) {
@@ -256,7 +260,7 @@ async function attempt(url: string, request: RequestInit, limitMs: number, signa
     const type = response.headers.get('Content-Type')?.split(';')[0];
     if (response.status === 200 && (type === 'application/x-ndjson' || type === 'application/octet-stream')) {
       streams = true;
-      const chunks = chunksOf(response.body!.getReader());
+      const chunks = chunksOf(response.body!.getReader(), response.headers);
       return { result: stream<unknown>(type === 'application/x-ndjson' ? itemsOf(chunks) : chunks, close, signal,
         errorOf) };
     }
@@ -358,9 +362,13 @@ class Unreadable {
   }
 }
 
-async function* chunksOf(reader: ReadableStreamDefaultReader<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* chunksOf(reader: ReadableStreamDefaultReader<Uint8Array>,
+    headers: Headers): AsyncGenerator<Uint8Array> {
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
     yield chunk.value;
+  }
+  if ('process' in globalThis && /close/i.test(headers.get('Connection') ?? '') && !headers.has('Content-Length')) {
+    throw new Error('after Connection: close, Node.js does not tell a cut from the end');
   }
 }
 

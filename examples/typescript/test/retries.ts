@@ -44,6 +44,14 @@ test('a rejection after a lost reply does not say that nothing has happened', as
   await assert.rejects(probe('doubt', options).add(1), { code: 'UNAUTHORIZED', happened: 'maybe' });
 });
 
+test("with a caller's key, which an earlier call may have had, only a refusal says that nothing happened", async t => {
+  for (const [number, happened] of [[110, 'maybe'], [202, 'maybe'], [500, 'no']]) {
+    const url = await proxy(t, (_, response) =>
+      response.writeHead(400, { 'Retry-After': '600' }).end(JSON.stringify({ code: 'ANY', number })));
+    await assert.rejects(probe('again', { urls: [url], key: 'earlier', attemptMs: 120_000 }).add(1), { happened });
+  }
+});
+
 test('a repeated call whose reply had a stream says that it has happened', async t => {
   const options = { urls: [await losingProxy(t), ...urls], attemptMs: 60_000 };
   await assert.rejects(probe('had', options).addAndWatch(), { code: 'REPLY_HAD_STREAMS', happened: 'yes' });

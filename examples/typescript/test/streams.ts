@@ -43,6 +43,15 @@ test('an unfinished last line is no item, also if a proxy ends the response', as
   assert.deepEqual(items, [12]);
 });
 
+test('a stream is not taken for whole when a proxy cuts it after Connection: close', async t => {
+  const url = await proxy(t, (request, response) =>
+    response.writeHead(200, { ...LINES_TYPE, Connection: 'close' }).write('1\n', () => request.socket.end()));
+  await assert.rejects(all(await probe('closed', { urls: [url] }).watch()), { code: 'STREAM_BROKEN' });
+  const buffering = await proxy(t, (_, response) =>
+    response.writeHead(200, { ...LINES_TYPE, Connection: 'close', 'Content-Length': 2 }).end('1\n'));
+  assert.deepEqual(await all(await probe('closed', { urls: [buffering] }).watch()), [1]);
+});
+
 test('a line that is no JSON, or has no end, fails the stream', async t => {
   for (const text of ['{\n', 'x'.repeat(1_048_577)]) {
     const url = await proxy(t, (_, response) => response.writeHead(200, LINES_TYPE).write(text));
