@@ -144,6 +144,18 @@ public final class ActorCalls {
   }
 
   /**
+   * Checks that no method of an actor's class seems {@link Internal} while requests can call it.
+   *
+   * @param actor any actor, or null
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method
+   */
+  public static void checkInternalMarks(PartitionActor actor) {
+    if (actor instanceof ServiceActor service) {
+      service.checkInternalMarks();
+    }
+  }
+
+  /**
    * Returns the methods of an interface of tasks.
    *
    * @param tasks any class

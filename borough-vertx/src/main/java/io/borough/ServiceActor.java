@@ -48,6 +48,7 @@ public abstract class ServiceActor extends PartitionActor {
   public static final String METHOD = "borough-method";
 
   private ServiceInterface service; // null until the first call when the actor was deployed by its class alone
+  private boolean checked; // whether a call has found the class fit for the interface
 
   /** For subclasses. */
   protected ServiceActor() {}
@@ -62,7 +63,7 @@ public abstract class ServiceActor extends PartitionActor {
    *     more than one, or when Jackson cannot read an argument or a result
    */
   public static Class<?> serviceOf(Class<? extends ServiceActor> actor) {
-    return ServiceInterface.ofActor(actor).checkTypes().type();
+    return ServiceInterface.ofActor(actor).checkActor(actor).checkTypes().type();
   }
 
   /**
@@ -75,7 +76,7 @@ public abstract class ServiceActor extends PartitionActor {
    *     threads that the interface needs
    */
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
-    return ServiceInterface.ofActor(actor).checkThreads(ThreadingModel.VIRTUAL_THREAD).checkTypes()
+    return ServiceInterface.ofActor(actor).checkActor(actor).checkThreads(ThreadingModel.VIRTUAL_THREAD).checkTypes()
         .needsVirtualThreads() ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
   }
 
@@ -88,8 +89,14 @@ public abstract class ServiceActor extends PartitionActor {
   }
 
   final ServiceActor serving(ServiceInterface served) {
-    this.service = served.checkActor(getClass());
+    this.service = served;
     return this;
+  }
+
+  final void checkInternalMarks() {
+    if (ServiceInterface.hasMarks(getClass())) { // a class without them may be deployed though it is no service
+      (service != null ? service : ServiceInterface.ofActor(getClass())).checkActor(getClass());
+    }
   }
 
   /**
@@ -163,6 +170,10 @@ public abstract class ServiceActor extends PartitionActor {
   private ServiceInterface served() {
     if (service == null) {
       service = ServiceInterface.ofActor(getClass()).checkThreads(Vertx.currentContext().threadingModel());
+    }
+    if (!checked) { // a deployment may have had no actor to look at
+      checkInternalMarks();
+      checked = true;
     }
     return service;
   }

@@ -150,6 +150,11 @@ final class ServiceInterface {
     return this;
   }
 
+  /** Returns whether a method of an actor's class is marked {@link Internal}. */
+  static boolean hasMarks(Class<?> actor) {
+    return !MARKED_IN_CLASS.get(actor).isEmpty();
+  }
+
   /**
    * Returns the operations of an interface.
    *
@@ -309,7 +314,7 @@ final class ServiceInterface {
           + " interfaces that can be services: " + (services.isEmpty() ? String.join("; ", refusals)
               : "deployService names the one that it serves")));
     }
-    return services.get(0).checkActor(actor);
+    return services.get(0);
   }
 
   private boolean isPlain() {

@@ -30,6 +30,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   private static final Option<MultiMap> HEADERS = SCHEMA.headers("headers");
 
   private Principal principal; // no row of the schema: JSON may come from a caller, and goes into logs
+  private boolean principalSet;
 
   /** Makes the default options. */
   public RequestOptions() {
@@ -44,6 +45,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   public RequestOptions(RequestOptions other) {
     super(other);
     principal = other.principal;
+    principalSet = other.principalSet;
   }
 
   /**
@@ -114,15 +116,21 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
     return principal;
   }
 
+  /** {@return whether the request gets the principal of its turn or route; true until {@link #setPrincipal}} */
+  public boolean inheritsPrincipal() {
+    return !principalSet;
+  }
+
   /**
    * Sets on whose behalf the request is made: see {@link io.borough.Call#principal}. The options' JSON neither has nor
    * sets it. The request fails with {@code UNSUPPORTED} below feature level 11.
    *
-   * @param principal null for that of the turn or the route that makes the request, if there is one
+   * @param principal null for nobody, also in a turn or a route that has a principal
    * @return this
    */
   public RequestOptions setPrincipal(Principal principal) {
     this.principal = principal;
+    principalSet = true;
     return this;
   }
 

@@ -54,8 +54,9 @@ public final class BoroughWeb {
    * });
    * }</pre>
    *
-   * <p>That holds until the response has ended, and for as long as a WebSocket lasts. Use {@link #requestOptions} for a
-   * later call, and for one after a future that requests share: it continues on the context that has made it.
+   * <p>That holds until the response has ended, and without end on the context of a WebSocket. Use {@link
+   * #requestOptions} for a later call, and for one after a future that requests share: it continues on the context that
+   * has made it, and so <b>for that request's user</b>.
    *
    * @param routing the request
    * @param principal null for nobody

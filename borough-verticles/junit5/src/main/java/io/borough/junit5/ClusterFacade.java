@@ -62,7 +62,7 @@ final class ClusterFacade implements InvocationHandler {
         return invoke(facade, method, arguments);
       }
       RequestOptions options = new RequestOptions(arguments.length == 3 ? (RequestOptions) arguments[2] : requests);
-      options.setPrincipal(options.getPrincipal() == null ? principal : options.getPrincipal());
+      options.setPrincipal(options.inheritsPrincipal() ? principal : options.getPrincipal());
       return method.getName().equals("request") ? client.request((String) arguments[0], (Payload) arguments[1], options)
           : client.service((Class<?>) arguments[0], (String) arguments[1], options);
     };

@@ -1,5 +1,6 @@
 package io.borough.verticles.schema;
 
+import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -117,15 +118,19 @@ public final class SchemaGate {
     Context context = actors.context();
     return CallerContext.later(context, Future.succeededFuture())
         .<PartitionActor>map(now -> actors.actor().get())
-        .compose(actor -> context.executeBlocking(() -> {
-          actors.learnState(actor);
-          return ActorSchemas.of(actor, settings);
-        }, false))
-        .otherwise(cause -> { // a supplier may need what the application sets up later
-          LOG.warn("The schema of {} is not checked, because no actor could be created and described: {}",
-              actors.pattern(), Failures.messageOf(cause));
-          return null;
-        });
+        .compose(actor -> {
+          ActorCalls.checkInternalMarks(actor); // fails the deployment
+          return context.executeBlocking(() -> {
+            actors.learnState(actor);
+            return ActorSchemas.of(actor, settings);
+          }, false).recover(cause -> unchecked(actors, cause));
+        }, cause -> unchecked(actors, cause)); // a supplier may need what the application sets up later
+  }
+
+  private static Future<ActorSchema> unchecked(Actors actors, Throwable cause) {
+    LOG.warn("The schema of {} is not checked, because no actor could be created and described: {}", actors.pattern(),
+        Failures.messageOf(cause));
+    return Future.succeededFuture();
   }
 
   /** Begins the check of what the node starts with. When this completes, that code is either released or held. */

@@ -182,9 +182,9 @@ public final class ClusterClient {
     }
   }
 
-  /** Returns the options with the principal of the calling turn or route, unless they name one. */
+  /** Returns the options with the principal of the calling turn or route, unless theirs is set. */
   private static RequestOptions withPrincipal(RequestOptions given, CallOrigin origin) {
-    Principal caller = given.getPrincipal() != null ? null
+    Principal caller = !given.inheritsPrincipal() ? null
         : origin != null ? origin.principal() : ContextPrincipal.current();
     return caller == null ? given : new RequestOptions(given).setPrincipal(caller);
   }

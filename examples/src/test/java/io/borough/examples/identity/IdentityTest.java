@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -298,6 +299,31 @@ class IdentityTest {
   }
 
   @Test
+  void theOptionsOfAnAnonymousRequestBorrowNoUserFromAnOpenOne() {
+    Vertx vertx = cluster.node(0).vertx();
+    Promise<Future<Void>> cached = Promise.promise();
+    Promise<Void> answered = Promise.promise();
+    Router router = router();
+    router.route("/first").handler(routing -> {
+      cached.complete(vertx.timer(1));
+      answered.future().onComplete(now -> routing.end("first"));
+    });
+    router.route().handler(routing -> cached.future().result()
+        .compose(loaded -> cluster.borough()
+            .service(Witness.class, "witness/open", BoroughWeb.requestOptions(routing).setTimeoutMs(60_000)).read())
+        .onComplete(routing::end, routing::fail));
+    HttpServer server = listen(router);
+    HttpClientAgent client = vertx.createHttpClient();
+
+    Future<String> first = get(client, server, "/first?user=ada");
+    await(cached.future());
+    String second = await(get(client, server, "/"));
+    answered.complete();
+    await(first.compose(ended -> client.close()).compose(closed -> server.close()));
+    assertThat(second).isEqualTo("nobody");
+  }
+
+  @Test
   void aWebSocketKeepsItsPrincipalAndReachesNoInternalMethod() {
     Witness shared = witness("witness/socket");
     Router router = router();
@@ -352,6 +378,14 @@ class IdentityTest {
     }
   }
 
+  static final class OnlyClassMarked extends ServiceActor implements Unmarked {
+    @Internal
+    @Override
+    public Future<Void> paid() {
+      return Future.succeededFuture();
+    }
+  }
+
   @Test
   void aMarkIsInheritedAndOneThatWouldHaveNoEffectIsRefused(Borough borough) {
     await(borough.deployService("redeclared", Redeclared.class, MarkedActor::new, new DeploymentOptions()));
@@ -359,8 +393,18 @@ class IdentityTest {
 
     assertThatThrownBy(() -> borough.service(Unreachable.class, "p")).hasMessageContaining("@Internal and @Shared");
     assertThatThrownBy(() -> borough.service(AtCaller.class, "p")).hasMessageContaining("runs at its caller: paid");
-    await(borough.deployService("unmarked", Unmarked.class, MarkedActor::new, new DeploymentOptions()));
-    assertThat(failureOf(borough.service(Unmarked.class, "unmarked").paid())).contains("counts only in the interface");
+    assertThat(List.of(borough.deployService("unmarked", Unmarked.class, MarkedActor::new, new DeploymentOptions()),
+        borough.deployActor("byClass", OnlyClassMarked::new, new DeploymentOptions())))
+        .allSatisfy(deployed -> assertThat(failureOf(deployed)).contains("Unmarked", "on paid, which counts only in"));
+  }
+
+  @Test
+  void anActorWithAMarkThatItsDeploymentCouldNotSeeFailsEveryCall(Borough borough) {
+    AtomicBoolean ready = new AtomicBoolean();
+    await(borough.deployService("unseen", Unmarked.class, () -> ready.get() ? new MarkedActor() : null,
+        new DeploymentOptions()));
+    ready.set(true);
+    assertThat(failureOf(borough.service(Unmarked.class, "unseen").paid())).contains("counts only in the interface");
   }
 
   private Witness witness(String partition) {
