@@ -1,21 +1,26 @@
 package io.borough.web;
 
+import io.borough.Borough;
 import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.http.ErrorResponse;
+import io.borough.impl.http.ServiceRoute;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Handlers for the router of an application. Needs vertx-web. */
 public final class BoroughWeb {
@@ -94,6 +99,53 @@ public final class BoroughWeb {
     }
     return new RequestOptions().setRequestId(ids.isEmpty() ? null : ids.get(0))
         .setPrincipal(ContextPrincipal.of(routing.request()));
+  }
+
+  /**
+   * Returns a handler that {@linkplain #setPrincipal(RoutingContext, String) names the user} whom a handler before it
+   * has authenticated, by {@code routing.user().subject()}. A request without a user is nobody's.
+   *
+   * @return a handler that any number of routers may share
+   */
+  public static Handler<RoutingContext> principalHandler() {
+    return routing -> {
+      setPrincipal(routing, routing.user() == null ? null : Principal.of(routing.user().subject()));
+      routing.next();
+    };
+  }
+
+  /**
+   * Returns a handler that calls the method which the path parameter {@code method} names, with the {@link
+   * #requestOptions request's options}. Bodies and results are those of the gateway's route for a method.
+   *
+   * <pre>{@code
+   * router.post("/wallet/:method").handler(BodyHandler.create(false).setBodyLimit(4_096))
+   *     .handler(BoroughWeb.serviceHandler(borough, Wallet.class, routing -> "wallet/" + routing.user().subject()));
+   * }</pre>
+   *
+   * <p>A request needs the content type {@code application/json} or an {@code Idempotency-Key}, which a form of another
+   * site cannot send. A method that returns a stream is {@code UNSUPPORTED}. Failures go to the {@link
+   * #failureHandler()}.
+   *
+   * @param borough any node or client
+   * @param service has the methods that may be called, apart from internal ones. It may be a part of what the
+   *     partition's actor serves, such as a parent of its interface
+   * @param partition chooses the partition of a request
+   * @return a handler for a POST route, after a {@code BodyHandler}
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
+   */
+  public static Handler<RoutingContext> serviceHandler(Borough borough, Class<?> service,
+      Function<RoutingContext, String> partition) {
+    ServiceRoute route = new ServiceRoute(Objects.requireNonNull(borough, "borough"), service);
+    Objects.requireNonNull(partition, "partition");
+    return routing -> {
+      String method = routing.pathParam("method");
+      if (method == null || !routing.body().available() || routing.request().method() != HttpMethod.POST) {
+        throw new IllegalStateException("a service's route needs POST, the path parameter :method, and a BodyHandler");
+      }
+      route.call(routing.request(), partition.apply(routing), method, routing.body().buffer(), requestOptions(routing))
+          .onFailure(routing::fail);
+    };
   }
 
   private static void answer(RoutingContext routing) {

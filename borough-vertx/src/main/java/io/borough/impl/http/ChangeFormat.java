@@ -30,6 +30,11 @@ public abstract class ChangeFormat {
     return options;
   }
 
+  /** Returns whether a write shows its request's id, which may be another user's {@code Idempotency-Key}. */
+  boolean showsRequestIds() {
+    return true;
+  }
+
   /** Appends the object of a change up to its value, and returns that value, or null when none follows. */
   abstract JsonField begin(Buffer out, Change change);
 

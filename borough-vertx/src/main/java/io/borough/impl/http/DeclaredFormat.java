@@ -29,6 +29,11 @@ final class DeclaredFormat<K, V> extends ChangeFormat {
   }
 
   @Override
+  boolean showsRequestIds() {
+    return false;
+  }
+
+  @Override
   ChangeOptions narrow(ChangeOptions options) {
     return feed.narrow(options);
   }

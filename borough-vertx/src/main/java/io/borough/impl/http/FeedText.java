@@ -112,7 +112,7 @@ final class FeedText {
     if (change.time() != null) {
       out.appendString(",\"time\":\"" + change.time() + "\"");
     }
-    if (change.requestId() != null) {
+    if (change.requestId() != null && format.showsRequestIds()) {
       out.appendString(",\"requestId\":");
       JsonField.appendString(out, change.requestId());
     }

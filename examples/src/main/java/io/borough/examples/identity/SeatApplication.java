@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.AuthenticationHandler;
+import io.vertx.ext.web.handler.BodyHandler;
 
 /** Deploys the seats, and serves them to users who have logged in. */
 public final class SeatApplication {
@@ -29,12 +30,13 @@ public final class SeatApplication {
     Router router = Router.router(vertx);
     router.route().failureHandler(BoroughWeb.failureHandler());
     // snippet: identity-routes
-    router.route().handler(login).handler(routing -> {
-      BoroughWeb.setPrincipal(routing, routing.user().subject());
-      routing.next();
-    });
+    router.route().handler(BodyHandler.create(false)).handler(login).handler(BoroughWeb.principalHandler());
     router.post("/seats/:id/hold").respond(routing ->
         borough.service(Seat.class, "seat/" + routing.pathParam("id"), BoroughWeb.requestOptions(routing)).hold());
+    // end
+    // snippet: identity-service
+    router.post("/api/seats/:id/:method")
+        .handler(BoroughWeb.serviceHandler(borough, Seat.class, routing -> "seat/" + routing.pathParam("id")));
     // end
     return router;
   }

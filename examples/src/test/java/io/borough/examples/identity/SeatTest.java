@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Principal;
+import io.borough.Shared;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import io.borough.web.BoroughWeb;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.auth.User;
+import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -73,6 +77,46 @@ class SeatTest {
     assertThat(hold(port, "User", "ada", "Idempotency-Key", "\"\"").body()).contains("is empty");
     assertThat(hold(port, "User", "ada", "Idempotency-Key", "a", "Idempotency-Key", "b").body()).contains("twice");
     assertThat(await(cluster.borough().service(Seat.class, "seat/9").holder())).isEqualTo("ada");
+  }
+
+  /** A part of the seats' interface. */
+  interface Holder {
+    @Shared
+    Future<String> holder();
+
+    Future<ReadStream<String>> holders();
+  }
+
+  @Test
+  void oneRouteServesThePublicMethodsOfAnInterface(BoroughCluster cluster) throws Exception {
+    Vertx vertx = cluster.node(0).vertx();
+    Router router = SeatApplication.router(vertx, cluster.borough(),
+        SimpleAuthenticationHandler.create().authenticate(routing -> Future.succeededFuture(User.fromName("bob"))));
+    router.post("/part/:method").handler(BoroughWeb.serviceHandler(cluster.borough(), Holder.class, web -> "seat/10"));
+    String server = "http://127.0.0.1:"
+        + await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
+    String seat = server + "/api/seats/10/";
+    String[] json = {"Content-Type", "application/json; charset=utf-8"};
+
+    assertThat(post(seat + "hold", "", "Content-Type", "text/plain")).startsWith("400").contains("Idempotency-Key");
+    assertThat(post(server + "/part/hold", "", json)).startsWith("501").contains("[holder, holders]");
+    assertThat(post(server + "/part/holders", "", json)).contains("UNSUPPORTED", "a stream");
+    assertThat(post(seat + "hold", "7", json)).startsWith("400").contains("an array of the arguments");
+    assertThat(post(seat + "hold", "[", json)).startsWith("400").contains("not JSON");
+    assertThat(post(seat + "hold", "[7]", json)).startsWith("400").contains("UNREADABLE_ARGUMENTS");
+
+    assertThat(post(seat + "hold", "", "Idempotency-Key", "k")).isEqualTo("204 ");
+    assertThat(post(seat + "hold", "", "Idempotency-Key", "k")).isEqualTo("204 ");
+    assertThat(post(seat + "hold", "[]", json)).startsWith("409").contains("HELD");
+    assertThat(post(seat + "lapse", "", json)).startsWith("501").doesNotContain("lapse");
+    assertThat(post(server + "/part/holder", "", json)).isEqualTo("200 [\"bob\"]");
+  }
+
+  private static String post(String url, String body, String... headers) throws Exception {
+    HttpResponse<String> response = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build().send(
+        HttpRequest.newBuilder(URI.create(url)).headers(headers).POST(HttpRequest.BodyPublishers.ofString(body))
+            .build(), HttpResponse.BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body();
   }
 
   private static HttpResponse<String> hold(int port, String... headers) throws Exception {

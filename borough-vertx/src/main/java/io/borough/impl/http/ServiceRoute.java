@@ -1,0 +1,97 @@
+package io.borough.impl.http;
+
+import io.borough.ActorCalls;
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.codec.BodyCodec;
+import io.borough.codec.JsonText;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.impl.client.service.ServiceDescription;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.streams.ReadStream;
+import java.lang.reflect.ParameterizedType;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Calls the methods of one interface for requests to an application's own server, with the gateway's bodies. */
+public final class ServiceRoute {
+  private static final String JSON = "application/json";
+
+  private final Borough borough;
+  private final Class<?> service;
+  private final Map<String, List<ActorCalls.ServedMethod>> methods;
+
+  /** Creates the route; throws {@code INVALID_ARGUMENT} when the interface cannot be a service. */
+  public ServiceRoute(Borough borough, Class<?> service) {
+    this.borough = borough;
+    this.service = service;
+    this.methods = ActorCalls.methodsOf(service).stream()
+        .collect(Collectors.groupingBy(ActorCalls.ServedMethod::name, TreeMap::new, Collectors.toList()));
+  }
+
+  /**
+   * Makes the call, and sends its result.
+   *
+   * @param body null or empty for no arguments
+   * @return fails, as the method throws, with what the caller has to send as the response
+   */
+  public Future<Void> call(HttpServerRequest request, String partition, String method, Buffer body,
+      RequestOptions options) {
+    List<ActorCalls.ServedMethod> overloads = methods.get(method);
+    if (overloads == null) {
+      throw new HandlerException(501, "UNKNOWN_METHOD", "the path names none of the methods " + methods.keySet());
+    } else if (overloads.stream().anyMatch(ServiceRoute::streams)) {
+      throw ErrorCode.UNSUPPORTED.failure("the method " + method + " returns a stream, and needs a route of its own");
+    }
+    String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+    // A page of another origin can send a visitor's cookies, but neither of these headers.
+    if (options.getRequestId().isEmpty() && (type == null || !type.split(";", 2)[0].strip().equalsIgnoreCase(JSON))) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("a call needs Content-Type: " + JSON + ", or an Idempotency-Key");
+    }
+    Payload call = Payload.of(arguments(body));
+    call.headers().set(ServiceActor.METHOD, method);
+    boolean shared = ServiceDescription.isShared(service, method);
+    return borough.request(partition, call, new RequestOptions(options).setRead(shared))
+        .recover(cause -> shared && ActorCalls.answersNoRead(cause)
+            ? borough.request(partition, call, options) : Future.failedFuture(cause))
+        .compose(reply -> send(request.response(), reply));
+  }
+
+  private static boolean streams(ActorCalls.ServedMethod method) {
+    return method.result() instanceof ParameterizedType type && type.getRawType() == ReadStream.class;
+  }
+
+  private static JsonText arguments(Buffer body) {
+    if (body == null || body.length() == 0) {
+      return null;
+    }
+    JsonText json;
+    try {
+      json = JsonText.compact(body);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the body is not JSON: " + Failures.messageOf(e));
+    }
+    if (!json.isObject() && !json.isArray()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the body is neither a JSON object nor an array of the arguments");
+    }
+    return json;
+  }
+
+  private static Future<Void> send(HttpServerResponse response, Payload reply) {
+    if (response.ended() || response.closed()) {
+      return Future.succeededFuture();
+    }
+    return reply.rawBody() == null ? response.setStatusCode(204).end()
+        : response.putHeader(HttpHeaders.CONTENT_TYPE, JSON).end(BodyCodec.encode(reply.rawBody()).bytes());
+  }
+}
