@@ -456,7 +456,7 @@ public interface Borough {
 
   /**
    * Registers each method of an interface as a durable {@link #task task}, which turns start by {@link
-   * Turn#startTask(String, Class, Function)}.
+   * Turn#callTask}.
    *
    * <pre>{@code
    * borough.tasks(Payments.class, task -> new HttpPayments(task.id()), new TaskOptions());

@@ -35,7 +35,7 @@ final class RecordedTask<R> implements StartedTask<R> {
   /** Starts the task that a function calls. */
   static <T, R> StartedTask<R> start(Turn turn, String key, Class<T> tasks, Function<T, Future<R>> call) {
     if (!(turn instanceof TypedTasks starter && turn instanceof TurnWrites writes)) {
-      throw Unimplemented.failure(turn, "startTask");
+      throw Unimplemented.failure(turn, "callTask");
     }
     record Start(Type result, Payload request) {}
     Start start = RecordedCall.refusing(writes, () -> {

@@ -4,7 +4,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A task that a turn is about to {@link Turn#startTask(String, Class, java.util.function.Function) start}. Until the
+ * A task that a turn is about to {@link Turn#callTask start}. Until the
  * turn ends, it can be given two <i>callbacks</i>: methods of the partition's own service, usually {@link Internal}
  * ones. The task's end calls one of them in a turn that <b>takes effect once</b>, and that has {@link
  * Turn#taskResult}. When that turn fails or refuses, it is tried again as a timer's is, without the task's function.

@@ -310,7 +310,7 @@ public interface Turn extends ReadTurn {
    * Payload)}.
    *
    * <pre>{@code
-   * turn().startTask("payment", Payments.class, payments -> payments.charge(card, cents))
+   * turn().callTask("payment", Payments.class, payments -> payments.charge(card, cents))
    *     .onSuccess(Order.class, Order::paid)
    *     .onFailure(Order.class, Order::declined);
    * }</pre>
@@ -326,7 +326,7 @@ public interface Turn extends ReadTurn {
    * @throws io.borough.error.RejectedException also {@code INVALID_ARGUMENT} when the call breaks these rules, and
    *     {@code UNSUPPORTED} below feature level 11
    */
-  default <T, R> StartedTask<R> startTask(String key, Class<T> tasks, Function<T, Future<R>> call) {
+  default <T, R> StartedTask<R> callTask(String key, Class<T> tasks, Function<T, Future<R>> call) {
     return RecordedTask.start(this, key, tasks, call);
   }
 

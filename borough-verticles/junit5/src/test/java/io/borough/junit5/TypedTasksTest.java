@@ -200,7 +200,7 @@ class TypedTasksTest {
   }
 
   private static void charge(Turn turn) {
-    turn.startTask("seat", Bank.class, bank -> bank.charge(PRICE))
+    turn.callTask("seat", Bank.class, bank -> bank.charge(PRICE))
         .onSuccess(Till.class, (till, receipt) -> till.paid(receipt, 7))
         .onFailure(Till.class, (till, failure) -> till.failed(failure, "charge"));
   }
@@ -209,10 +209,10 @@ class TypedTasksTest {
   void aResultReachesItsCallbackWithTheBoundArguments(Borough borough, TestClock clock) {
     begin(borough, "till/results", turn -> {
       charge(turn);
-      turn.startTask("send", Bank.class, bank -> bank.send(Long.MAX_VALUE)).onSuccess(Till.class, Till::sent);
-      turn.startTask("mail", Mail.class, mail -> mail.send("ada")).onSuccess(Till.class, till -> till.note("mailed"));
-      turn.startTask("silent", Mail.class, mail -> mail.send("bob"));
-      var cancelled = turn.startTask("cancelled", Mail.class, mail -> mail.send("eve"));
+      turn.callTask("send", Bank.class, bank -> bank.send(Long.MAX_VALUE)).onSuccess(Till.class, Till::sent);
+      turn.callTask("mail", Mail.class, mail -> mail.send("ada")).onSuccess(Till.class, till -> till.note("mailed"));
+      turn.callTask("silent", Mail.class, mail -> mail.send("bob"));
+      var cancelled = turn.callTask("cancelled", Mail.class, mail -> mail.send("eve"));
       turn.cancelTask("cancelled");
       cancelled.onSuccess(Till.class, till -> till.note("cancelled"));
     });
@@ -227,8 +227,8 @@ class TypedTasksTest {
   @Test
   void eachFinalFailureReachesItsCallback(Borough borough, TestClock clock) {
     begin(borough, "till/failures", turn -> List.of(
-        turn.startTask("a", Bank.class, bank -> bank.charge(PRICE.negate())),
-        turn.startTask("b", Bank.class, bank -> bank.send(0)), turn.startTask("c", Bank.class, Bank::print))
+        turn.callTask("a", Bank.class, bank -> bank.charge(PRICE.negate())),
+        turn.callTask("b", Bank.class, bank -> bank.send(0)), turn.callTask("c", Bank.class, Bank::print))
         .forEach(task -> task.onFailure(Till.class, (till, failure) -> till.failed(failure, "it"))));
     clock.advance(HOUR);
 
@@ -239,8 +239,8 @@ class TypedTasksTest {
   @Test
   void anOutcomeWithoutACallbackStaysListed(Borough borough, TestClock clock) {
     begin(borough, "till/careless", turn -> {
-      turn.startTask("a", Bank.class, bank -> bank.charge(PRICE));
-      turn.startTask("b", Bank.class, bank -> bank.charge(PRICE.negate()))
+      turn.callTask("a", Bank.class, bank -> bank.charge(PRICE));
+      turn.callTask("b", Bank.class, bank -> bank.charge(PRICE.negate()))
           .onSuccess(Till.class, till -> till.note("never"));
     });
     clock.advance(HOUR, HOUR);
@@ -256,13 +256,13 @@ class TypedTasksTest {
 
   @Test
   void aStartThatBreaksARuleFailsItsTurnEvenIfThatCatches(Borough borough) {
-    Function<Turn, StartedTask<Long>> send = turn -> turn.startTask("k", Bank.class, bank -> bank.send(1));
+    Function<Turn, StartedTask<Long>> send = turn -> turn.callTask("k", Bank.class, bank -> bank.send(1));
     Function<Turn, StartedTask<Receipt>> charge =
-        turn -> turn.startTask("k", Bank.class, bank -> bank.charge(PRICE));
+        turn -> turn.callTask("k", Bank.class, bank -> bank.charge(PRICE));
     Map.<String, Consumer<Turn>>of(
-        "no implementation of the tasks", turn -> turn.startTask("k", RenamedBank.class, b -> b.collect(PRICE, null)),
+        "no implementation of the tasks", turn -> turn.callTask("k", RenamedBank.class, b -> b.collect(PRICE, null)),
         "no function for tasks named", turn -> turn.startTask("k", "Bank.send", null),
-        "the future of Bank.send", turn -> turn.startTask("k", Bank.class, bank -> bank.send(1).map("text")),
+        "the future of Bank.send", turn -> turn.callTask("k", Bank.class, bank -> bank.send(1).map("text")),
         "Till.sent does not get it", turn -> send.apply(turn).onSuccess(Till.class, (till, n) -> till.sent(n * 100)),
         "Till.note does not get it", turn -> charge.apply(turn).onSuccess(Till.class, (till, r) -> till.note("" + r)),
         "has met null", turn -> charge.apply(turn).onSuccess(Till.class, (till, r) -> till.note(r.id())),

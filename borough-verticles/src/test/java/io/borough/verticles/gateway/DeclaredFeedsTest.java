@@ -256,6 +256,9 @@ class DeclaredFeedsTest {
           .isEqualTo(json("{'kind':'clear','gte':'800000000000000200','lt':'800000000000000400'}"));
       assertThat(changes(page)).isEqualTo(json("{'kind':'clear','gte':''}"));
       assertThat(changes(page)).isEqualTo(json("{'kind':'dropped'}"));
+      TURNS.put("own", event -> event.seats.put(8L, Seat.HELD));
+      await(node.request("event/web", Payload.of("own"), new RequestOptions(PATIENT).setRequestId("private")));
+      assertThat(page.nextLine()).contains("\"key\":8").doesNotContain("private");
     }
   }
 

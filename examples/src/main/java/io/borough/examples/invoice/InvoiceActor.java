@@ -14,7 +14,7 @@ public final class InvoiceActor extends ServiceActor implements Invoice {
   public Future<Void> pay(long cents) {
     if (status.get().equals("open")) { // a second start would be another task, with another id
       status.set("paying");
-      turn().startTask("payment", Billing.class, billing -> billing.charge(cents))
+      turn().callTask("payment", Billing.class, billing -> billing.charge(cents))
           .onSuccess(Invoice.class, Invoice::paid)
           .onFailure(Invoice.class, (invoice, failure) -> invoice.failed(failure, cents));
     }

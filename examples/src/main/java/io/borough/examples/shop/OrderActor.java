@@ -38,7 +38,7 @@ public final class OrderActor extends ServiceActor implements Order {
     if (status.get() == Status.LAPSED) {
       return release(Status.LAPSED);
     }
-    turn().startTask("payment", Payments.class, bank -> bank.charge(purchase.get().card(), purchase.get().cents()))
+    turn().callTask("payment", Payments.class, bank -> bank.charge(purchase.get().card(), purchase.get().cents()))
         .onSuccess(Order.class, Order::paid).onFailure(Order.class, Order::declined);
     return become(Status.PAYING);
   }
@@ -48,7 +48,7 @@ public final class OrderActor extends ServiceActor implements Order {
     if (status.get() != Status.LAPSED) {
       return become(Status.PAID);
     }
-    turn().startTask("payment", Payments.class, bank -> bank.refund(receipt)).onSuccess(Order.class, Order::refunded);
+    turn().callTask("payment", Payments.class, bank -> bank.refund(receipt)).onSuccess(Order.class, Order::refunded);
     return Future.succeededFuture();
   }
 

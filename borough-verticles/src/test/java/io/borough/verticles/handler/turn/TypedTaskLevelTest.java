@@ -32,7 +32,7 @@ class TypedTaskLevelTest {
     ActorNode node = new ActorNode(vertx, () -> new PartitionActor() {
       @Override
       public Future<Payload> turn(Turn turn) {
-        refusals.add(catchThrowable(() -> turn.startTask("k", Mail.class, Mail::send)));
+        refusals.add(catchThrowable(() -> turn.callTask("k", Mail.class, Mail::send)));
         return Future.succeededFuture();
       }
     });
