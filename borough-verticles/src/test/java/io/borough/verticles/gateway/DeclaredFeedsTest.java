@@ -258,7 +258,7 @@ class DeclaredFeedsTest {
       assertThat(changes(page)).isEqualTo(json("{'kind':'dropped'}"));
       TURNS.put("own", event -> event.seats.put(8L, Seat.HELD));
       await(node.request("event/web", Payload.of("own"), new RequestOptions(PATIENT).setRequestId("private")));
-      assertThat(page.nextLine()).contains("\"key\":8").doesNotContain("private");
+      assertThat(page.next().encode()).contains("\"key\":8").doesNotContain("private");
     }
   }
 
