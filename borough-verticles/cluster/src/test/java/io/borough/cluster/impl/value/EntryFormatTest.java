@@ -32,6 +32,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -191,7 +192,7 @@ class EntryFormatTest {
   void whatCouldNotBeReadBackIsRefusedByItsClass() {
     assertRefused(() -> format.value(null), "value is null");
     assertRefused(() -> format.value(new Object()), "java.lang.Object is not Serializable");
-    assertRefused(() -> format.value(new Box(Thread.currentThread())), "$Box", "java.lang.Thread is not Serializable");
+    assertRefused(() -> format.value(new Box(Optional.empty())), "$Box", "java.util.Optional is not Serializable");
     assertRefused(() -> format.value(new Box(new AtomicInteger())), "$Box", "AtomicInteger is not allowed");
     assertRefused(() -> format.value(new WithoutConstructor(1)), "$WithoutConstructor", "lacks the constructor");
     assertRefused(() -> format.value(new JsonObject().put("a", List.of(Double.NaN))), "JsonObject", "NaN");
