@@ -14,17 +14,16 @@ public interface Order {
   /** Places the order. It then reserves its pieces, and charges the card. */
   Future<Void> place(Purchase purchase);
 
-  /** Returns how far the order has come; null before it is placed. If its buyer is known, only the buyer may ask. */
+  /** Returns how far the order has come; null before it is placed. */
   @Shared
   Future<Status> status();
+
+  /** Lets an open order lapse now. Only its buyer may do that, and the token named {@code support}. */
+  Future<Void> cancel();
 
   /** Takes the stock's answer. */
   @Internal
   Future<Void> reserved();
-
-  /** Takes the stock's refusal. */
-  @Internal
-  Future<Void> soldOut();
 
   /** Takes the receipt of the charge. */
   @Internal
@@ -34,9 +33,9 @@ public interface Order {
   @Internal
   Future<Void> declined();
 
-  /** Runs when a late charge was paid back. */
+  /** Stores the status: the whole step after the stock's refusal, and after a refund. */
   @Internal
-  Future<Void> refunded();
+  Future<Void> become(Status next);
 
   /** Runs when the order's timer is due. */
   @Internal

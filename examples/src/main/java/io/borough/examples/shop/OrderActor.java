@@ -4,6 +4,7 @@ import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.vertx.core.Future;
+import java.util.List;
 
 /** An order in its partition. Each turn takes one step, and asks for the next. */
 public final class OrderActor extends ServiceActor implements Order {
@@ -21,16 +22,11 @@ public final class OrderActor extends ServiceActor implements Order {
     purchase.set(wanted);
     buyer.set(caller());
     turn().send(Stock.class, "stock/" + wanted.product(), stock -> stock.reserve(wanted.count()))
-        .onRefusal(Order.class, Order::soldOut);
+        .onRefusal(Order.class, order -> order.become(Status.SOLD_OUT));
     turn().setTimer("lapse", wanted.patience(), Order.class, Order::lapse);
     return become(Status.RESERVING);
   }
   // end
-
-  @Override
-  public Future<Void> soldOut() {
-    return become(Status.SOLD_OUT);
-  }
 
   // snippet: shop-pay
   @Override
@@ -48,7 +44,8 @@ public final class OrderActor extends ServiceActor implements Order {
     if (status.get() != Status.LAPSED) {
       return become(Status.PAID);
     }
-    turn().callTask("payment", Payments.class, bank -> bank.refund(receipt)).onSuccess(Order.class, Order::refunded);
+    turn().callTask("payment", Payments.class, bank -> bank.refund(receipt))
+        .onSuccess(Order.class, order -> order.become(Status.REFUNDED));
     return Future.succeededFuture();
   }
 
@@ -57,11 +54,6 @@ public final class OrderActor extends ServiceActor implements Order {
     return status.get() == Status.LAPSED ? Future.succeededFuture() : release(Status.DECLINED);
   }
   // end
-
-  @Override
-  public Future<Void> refunded() {
-    return become(Status.REFUNDED);
-  }
 
   // snippet: shop-lapse
   @Override
@@ -79,7 +71,8 @@ public final class OrderActor extends ServiceActor implements Order {
   }
   // end
 
-  private Future<Void> become(Status next) {
+  @Override
+  public Future<Void> become(Status next) {
     status.set(next);
     summary.set(new Summary(purchase.get().product(), purchase.get().count(), purchase.get().cents(), next));
     return Future.succeededFuture();
@@ -87,10 +80,15 @@ public final class OrderActor extends ServiceActor implements Order {
 
   @Override
   public Future<Status> status() {
-    if (!buyer.get().isEmpty() && !buyer.get().equals(caller())) {
-      throw new HandlerException(403, "NOT_YOURS", "the order is another buyer's");
-    }
     return Future.succeededFuture(status.get());
+  }
+
+  @Override
+  public Future<Void> cancel() {
+    if (status.get() == null || !List.of(buyer.get(), "support").contains(caller())) {
+      throw new HandlerException(404, "NO_ORDER", "you have no such order");
+    }
+    return lapse();
   }
 
   private String caller() {

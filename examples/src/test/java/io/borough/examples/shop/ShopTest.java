@@ -96,14 +96,15 @@ class ShopTest {
   }
 
   @Test
-  void onlyItsBuyerSeesAnOrderAndNobodyCallsItsCallbacks(BoroughCluster cluster) {
+  void onlyItsBuyerCancelsAnOrderAndNobodyCallsItsCallbacks(BoroughCluster cluster) {
     Order own = cluster.as("ada").service(Order.class, "order/ada");
     own.place(new Purchase("gold", 1, "good", 1, PATIENCE)).await();
     cluster.awaitDrained();
 
     assertThatThrownBy(() -> own.reserved().await()).hasMessageContaining("has no method reserved");
-    assertThatThrownBy(() -> cluster.as("bob").service(Order.class, "order/ada").status().await())
-        .hasMessageContaining("another buyer's");
+    assertThatThrownBy(() -> cluster.as("bob").service(Order.class, "order/ada").cancel().await())
+        .hasMessageContaining("no such order");
+    own.cancel().await();
     assertThat(own.status().await()).isEqualTo(Status.SOLD_OUT);
   }
 
