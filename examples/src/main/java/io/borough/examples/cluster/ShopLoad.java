@@ -5,6 +5,7 @@ import io.borough.examples.shop.Order;
 import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.shop.OrderActor;
 import io.borough.examples.shop.OrderSearch;
+import io.borough.examples.shop.Payments;
 import io.borough.examples.shop.Stock;
 import io.borough.examples.shop.StockActor;
 import io.borough.options.RequestOptions;
@@ -23,8 +24,7 @@ import java.util.List;
 final class ShopLoad {
   /** The flags of {@code borough node} that deploy the shop. */
   static final List<String> NODE_FLAGS = List.of(
-      "--task", "charge=" + CardPayment.class.getName(),
-      "--task", "refund=" + CardPayment.class.getName(),
+      "--tasks", Payments.class.getName() + "=" + CardPayment.class.getName(),
       "--actor", "order/*=" + OrderActor.class.getName(),
       "--actor", "stock/*=" + StockActor.class.getName(),
       "--actor", "warehouse=" + WarehouseActor.class.getName());

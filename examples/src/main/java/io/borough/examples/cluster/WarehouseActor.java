@@ -1,12 +1,11 @@
 package io.borough.examples.cluster;
 
-import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.Value;
+import io.borough.examples.shop.Payments;
 import io.borough.examples.shop.Stock;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 
@@ -31,8 +30,7 @@ public final class WarehouseActor extends ServiceActor implements Warehouse {
   @Override
   public Future<Void> restock() {
     PRODUCTS.forEach(product -> deliver(product, PIECES));
-    turn().startTask("carrier-" + deliveries.get(), "charge",
-        Payload.of(JsonObject.of("card", CardPayment.SLOW, "cents", 2_500)));
+    turn().callTask("carrier-" + deliveries.get(), Payments.class, bank -> bank.charge(CardPayment.SLOW, 2_500));
     return Future.succeededFuture();
   }
 

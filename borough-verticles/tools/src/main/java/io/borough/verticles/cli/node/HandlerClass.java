@@ -58,8 +58,13 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
 
   @Override
   public T get() {
+    return create();
+  }
+
+  /** Returns a new instance; the arguments are those of the parameters with which the class was loaded. */
+  T create(Object... arguments) {
     try {
-      return constructor.newInstance();
+      return constructor.newInstance(arguments);
     } catch (InvocationTargetException e) {
       throw new IllegalStateException("its constructor failed: " + e.getCause(), e.getCause());
     } catch (ReflectiveOperationException e) { // load() has checked the constructor
@@ -73,25 +78,40 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
    * @param flag the flag with its value
    * @param parent what the class must extend
    * @param classPath of the loader, for the failure
+   * @param parameters of its constructor
    */
-  static <T> HandlerClass<T> load(String flag, String name, Class<T> parent, ClassLoader loader, String classPath)
-      throws CommandException {
+  static <T> HandlerClass<T> load(String flag, String name, Class<T> parent, ClassLoader loader, String classPath,
+      Class<?>... parameters) throws CommandException {
     try {
-      Class<?> type = Class.forName(name, true, loader);
+      Class<?> type = find(flag, name, loader, classPath);
       if (!parent.isAssignableFrom(type)) {
         throw refused(flag, "is not a " + parent.getName());
       }
       if (!Modifier.isPublic(type.getModifiers()) || Modifier.isAbstract(type.getModifiers())) {
         throw refused(flag, "must be public and not abstract");
       }
-      return new HandlerClass<>(type.asSubclass(parent).getConstructor(), ThreadingModel.EVENT_LOOP, null);
+      return new HandlerClass<>(type.asSubclass(parent).getConstructor(parameters), ThreadingModel.EVENT_LOOP, null);
+    } catch (NoSuchMethodException e) {
+      throw refused(flag, "has no public constructor "
+          + (parameters.length == 0 ? "without parameters" : "that takes a " + parameters[0].getName()));
+    } catch (LinkageError e) { // a constructor names a missing class
+      throw unloadable(flag, classPath, e);
+    }
+  }
+
+  /** Returns the class or interface of a name. */
+  static Class<?> find(String flag, String name, ClassLoader loader, String classPath) throws CommandException {
+    try {
+      return Class.forName(name, true, loader);
     } catch (ClassNotFoundException e) {
       throw refused(flag, "is not found; --classpath is \"" + classPath + "\"");
-    } catch (NoSuchMethodException e) {
-      throw refused(flag, "has no public constructor without parameters");
     } catch (LinkageError e) { // a missing class, or one compiled for a newer Java
-      throw refused(flag, "cannot be loaded by --classpath \"" + classPath + "\": " + e);
+      throw unloadable(flag, classPath, e);
     }
+  }
+
+  private static CommandException unloadable(String flag, String classPath, LinkageError cause) {
+    return refused(flag, "cannot be loaded by --classpath \"" + classPath + "\": " + cause);
   }
 
   /**

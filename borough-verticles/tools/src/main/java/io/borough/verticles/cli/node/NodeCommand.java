@@ -3,10 +3,12 @@ package io.borough.verticles.cli.node;
 import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.RequestVerticle;
+import io.borough.Task;
 import io.borough.TaskFunction;
 import io.borough.error.RejectedException;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.node.NodeProcess.Deployment;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
@@ -59,6 +61,11 @@ public final class NodeCommand implements Callable<Integer> {
   })
   private Map<String, String> tasks = Map.of();
 
+  @Option(names = "--tasks", paramLabel = "INTERFACE=CLASS", description = {
+    "An interface of tasks, and its implementation with a public constructor that takes the Task. May be repeated."
+  })
+  private Map<String, String> typedTasks = Map.of();
+
   @Option(names = "--classpath", paramLabel = "JARS", description = {
     "The jars or folders that contain the handlers' classes, separated by ':'."
   })
@@ -83,6 +90,11 @@ public final class NodeCommand implements Callable<Integer> {
         return each.getKey();
       })));
     }
+    for (Map.Entry<String, String> each : typedTasks.entrySet()) {
+      String flag = "--tasks " + each.getKey() + "=" + each.getValue();
+      Class<?> type = HandlerClass.find(flag, each.getKey(), loader, classPath);
+      deployments.add(tasksOf(flag, type, each.getValue(), loader));
+    }
     for (String name : handlers) {
       String flag = "--handler " + name;
       int split = name.lastIndexOf('='); // a pattern may have one too, a class cannot
@@ -105,6 +117,14 @@ public final class NodeCommand implements Callable<Integer> {
       }
     }
     return new NodeProcess(create(options), deployments, console).run();
+  }
+
+  private <T> Deployment tasksOf(String flag, Class<T> type, String name, ClassLoader loader) throws CommandException {
+    HandlerClass<T> implementation = HandlerClass.load(flag, name, type, loader, classPath, Task.class);
+    return new Deployment(flag, node -> Future.succeededFuture().map(now -> {
+      node.tasks(type, task -> implementation.create(task), new TaskOptions());
+      return type.getName();
+    }));
   }
 
   private ActorOptions withVersion(String pattern, ActorOptions options) throws CommandException {

@@ -46,6 +46,21 @@ class NodeCommandTest {
     node.started = Future.failedFuture(ErrorCode.NO_RING.failure("the end of this test"));
   }
 
+  /** An implementation of tasks that cannot learn its task. */
+  public static final class Errand implements Runnable {
+    @Override
+    public void run() {}
+  }
+
+  @Test
+  void tasksThatCannotBeLoadedAreRefusedByTheirFlag() {
+    String errand = "=" + Errand.class.getName();
+
+    assertThat(run("--tasks", "com.shop.Missing" + errand).err()).contains("--tasks com.shop.Missing", "not found");
+    assertThat(run("--tasks", "java.lang.Comparable" + errand).err()).contains("is not a java.lang.Comparable");
+    assertThat(run("--tasks", "java.lang.Runnable" + errand).err()).contains("that takes a io.borough.Task");
+  }
+
   @Test
   void everyFlagSetsItsOption() {
     run("--cluster", "c", "--host", "127.0.0.2", "--port", "5701", "--bus-port", "1", "--raft-port", "2",
