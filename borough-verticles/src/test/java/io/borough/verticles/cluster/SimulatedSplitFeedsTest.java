@@ -192,6 +192,7 @@ class SimulatedSplitFeedsTest {
     start(0);
     scenario.await(cluster.split(FIRST));
     cluster.awaitSettled();
+    cluster.runFor(Duration.ofSeconds(5)); // the leaderships are spread anew, and the request is not repeated
     SimulatedNode leader = cluster.leaderOf(FIRST);
     FeedScope whole = new FeedScope(FIRST, 0, -1, PREFIX, true, Buffer.buffer(), null, true, true);
     Future<?> head = leader.call(node ->

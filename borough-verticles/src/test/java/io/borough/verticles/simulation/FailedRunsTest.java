@@ -37,6 +37,7 @@ class FailedRunsTest {
   void aReplicaThatHasLostAWriteFailsTheCalmPhase() {
     assertThatThrownBy(() -> Simulation.run(cluster -> {
       SimulatedNode node = cluster.start(3).node(0);
+      new CalmPhase(cluster).verify(); // the checkpoint must have the shard's arc
       ShardStore store = node.shards().replicas().of(cluster.ring().shardOf("p").groupId()).store();
       Path earlier = cluster.folder().resolve("earlier");
       store.checkpoint(earlier);
