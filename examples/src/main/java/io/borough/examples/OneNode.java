@@ -3,11 +3,13 @@ package io.borough.examples;
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -35,6 +37,16 @@ public final class OneNode {
       // end
     } finally {
       delete(folder);
+    }
+  }
+
+  /** Does the same for a program that needs a Vert.x of its own, which is closed afterwards. */
+  public static <T> T run(BiFunction<Vertx, Borough, Future<T>> program) throws IOException {
+    Vertx vertx = Vertx.vertx();
+    try {
+      return run(borough -> program.apply(vertx, borough));
+    } finally {
+      vertx.close().await();
     }
   }
 

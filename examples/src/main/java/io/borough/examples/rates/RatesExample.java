@@ -7,7 +7,6 @@ import io.borough.examples.OneNode;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -35,21 +34,16 @@ public final class RatesExample {
 
   /** Imports a day, lets the poller run for two seconds, and prints both rates. */
   public static void main(String[] arguments) throws IOException {
-    Vertx vertx = Vertx.vertx();
     LocalDate day = LocalDate.of(2024, 1, 2);
-    try {
-      OneNode.run(borough -> {
-        RatesExample example = new RatesExample(borough, BoroughSharedData.create(vertx, borough));
-        return example.deploy(() -> Future.succeededFuture(new BigDecimal("1.08")))
-            .compose(deployed -> example.importDays(Map.of(day, new BigDecimal("1.10"))))
-            .compose(imported -> vertx.timer(2_000))
-            .compose(waited -> Future.all(example.rates.closing(day), example.rates.present()))
-            .onSuccess(both -> System.out.println(day + ": " + both.resultAt(0) + ", now: " + both.resultAt(1)))
-            .eventually(example.shared::close);
-      });
-    } finally {
-      vertx.close().await();
-    }
+    OneNode.run((vertx, borough) -> {
+      RatesExample example = new RatesExample(borough, BoroughSharedData.create(vertx, borough));
+      return example.deploy(() -> Future.succeededFuture(new BigDecimal("1.08")))
+          .compose(deployed -> example.importDays(Map.of(day, new BigDecimal("1.10"))))
+          .compose(imported -> vertx.timer(2_000))
+          .compose(waited -> Future.all(example.rates.closing(day), example.rates.present()))
+          .onSuccess(both -> System.out.println(day + ": " + both.resultAt(0) + ", now: " + both.resultAt(1)))
+          .eventually(example.shared::close);
+    });
   }
 
   /** Deploys the service, the nightly job and the singleton, which asks the bank for its rate. */

@@ -33,8 +33,7 @@ public final class RoomServer {
 
   /** Serves rooms at http://127.0.0.1:8080 until the process ends. */
   public static void main(String[] arguments) throws IOException {
-    Vertx vertx = Vertx.vertx();
-    OneNode.run(borough -> run(vertx, borough, 8080).compose(server -> Promise.promise().future()));
+    OneNode.run((vertx, borough) -> run(vertx, borough, 8080).compose(server -> Promise.promise().future()));
   }
 
   /** Serves rooms at a port of this machine, or at a free one for 0. Every data node needs the service. */

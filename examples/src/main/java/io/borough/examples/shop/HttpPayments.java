@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** One attempt of a task, as a request to the payment provider. */
-record HttpPayments(URI provider, String taskId) implements Payments {
+public record HttpPayments(URI provider, String taskId) implements Payments {
   private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @Override

@@ -7,9 +7,9 @@ import io.vertx.core.Future;
 import java.time.Duration;
 
 /** An order in the partition {@code order/ID}. */
-public interface Order {
-  /** The value that the order's actor writes, and that the shop's view and feed read. */
-  ValueDeclaration<Summary> SUMMARY = ValueDeclaration.of("summary", Summary.class, null);
+public interface Order extends Checkout {
+  /** The value that the order's actor writes, and that the shop's view and feed read. It is blank at first. */
+  ValueDeclaration<Summary> SUMMARY = ValueDeclaration.of("summary", Summary.class, new Summary(null, 0, 0, null));
 
   /** Places the order. It then reserves its pieces, and charges the card. */
   Future<Void> place(Purchase purchase);
@@ -29,17 +29,13 @@ public interface Order {
   @Internal
   Future<Void> paid(Payments.Receipt receipt);
 
-  /** Runs when the card was declined. */
-  @Internal
-  Future<Void> declined();
-
   /** Stores the status: the whole step after the stock's refusal, and after a refund. */
   @Internal
   Future<Void> become(Status next);
 
-  /** Runs when the order's timer is due. */
+  /** Ends an order that is still open: when its timer is due, and when its card was declined. */
   @Internal
-  Future<Void> lapse();
+  Future<Void> end(Status why);
 
   /** What a customer buys, and how long the order may take. */
   record Purchase(String product, int count, String card, long cents, Duration patience) {

@@ -4,26 +4,35 @@ import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 
 /** An order in its partition. Each turn takes one step, and asks for the next. */
 public final class OrderActor extends ServiceActor implements Order {
   private final Value<Purchase> purchase = declareValue("purchase", Purchase.class, null);
-  private final Value<Status> status = declareValue("status", Status.class, null);
   private final Value<String> buyer = declareValue("buyer", String.class, "");
   private final Value<Summary> summary = declareValue(SUMMARY);
+
+  @Override
+  public Future<Void> buy(Choice choice) {
+    if (!turn().partition().matches("order/\\P{Cc}{1,40}")) {
+      throw new HandlerException(400, "BAD_REFERENCE", "a reference is one line of 1 to 40 characters");
+    }
+    long cents = choice.count() * CENTS.get(choice.product());
+    return place(new Purchase(choice.product(), choice.count(), choice.card(), cents, Duration.ofMinutes(15)));
+  }
 
   // snippet: shop-place
   @Override
   public Future<Void> place(Purchase wanted) {
-    if (status.get() != null) {
+    if (summary.get().status() != null) {
       throw new HandlerException(409, "PLACED", "the order was placed before");
     }
     purchase.set(wanted);
     buyer.set(caller());
     turn().send(Stock.class, "stock/" + wanted.product(), stock -> stock.reserve(wanted.count()))
         .onRefusal(Order.class, order -> order.become(Status.SOLD_OUT));
-    turn().setTimer("lapse", wanted.patience(), Order.class, Order::lapse);
+    turn().setTimer("lapse", wanted.patience(), Order.class, order -> order.end(Status.LAPSED));
     return become(Status.RESERVING);
   }
   // end
@@ -31,36 +40,31 @@ public final class OrderActor extends ServiceActor implements Order {
   // snippet: shop-pay
   @Override
   public Future<Void> reserved() {
-    if (status.get() == Status.LAPSED) {
+    if (summary.get().status() == Status.LAPSED) {
       return release(Status.LAPSED);
     }
     turn().callTask("payment", Payments.class, bank -> bank.charge(purchase.get().card(), purchase.get().cents()))
-        .onSuccess(Order.class, Order::paid).onFailure(Order.class, Order::declined);
+        .onSuccess(Order.class, Order::paid).onFailure(Order.class, order -> order.end(Status.DECLINED));
     return become(Status.PAYING);
   }
 
   @Override
   public Future<Void> paid(Payments.Receipt receipt) {
-    if (status.get() != Status.LAPSED) {
+    if (summary.get().status() != Status.LAPSED) {
       return become(Status.PAID);
     }
     turn().callTask("payment", Payments.class, bank -> bank.refund(receipt))
         .onSuccess(Order.class, order -> order.become(Status.REFUNDED));
     return Future.succeededFuture();
   }
-
-  @Override
-  public Future<Void> declined() {
-    return status.get() == Status.LAPSED ? Future.succeededFuture() : release(Status.DECLINED);
-  }
   // end
 
   // snippet: shop-lapse
   @Override
-  public Future<Void> lapse() {
-    return switch (status.get()) {
-      case RESERVING -> become(Status.LAPSED); // the stock's answer is still to come
-      case PAYING -> release(Status.LAPSED); // the task continues, because it may have charged the card
+  public Future<Void> end(Status why) {
+    return switch (summary.get().status()) {
+      case RESERVING -> become(why); // the stock's answer is still to come
+      case PAYING -> release(why); // a running task continues, because it may have charged the card
       default -> Future.succeededFuture();
     };
   }
@@ -73,22 +77,21 @@ public final class OrderActor extends ServiceActor implements Order {
 
   @Override
   public Future<Void> become(Status next) {
-    status.set(next);
     summary.set(new Summary(purchase.get().product(), purchase.get().count(), purchase.get().cents(), next));
     return Future.succeededFuture();
   }
 
   @Override
   public Future<Status> status() {
-    return Future.succeededFuture(status.get());
+    return Future.succeededFuture(summary.get().status());
   }
 
   @Override
   public Future<Void> cancel() {
-    if (status.get() == null || !List.of(buyer.get(), "support").contains(caller())) {
+    if (summary.get().status() == null || !List.of(buyer.get(), "support").contains(caller())) {
       throw new HandlerException(404, "NO_ORDER", "you have no such order");
     }
-    return lapse();
+    return end(Status.LAPSED);
   }
 
   private String caller() {

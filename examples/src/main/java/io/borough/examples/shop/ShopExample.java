@@ -5,9 +5,9 @@ import io.borough.examples.OneNode;
 import io.borough.examples.Polling;
 import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.shop.Order.Status;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -23,14 +23,9 @@ public final class ShopExample {
    * @param arguments none
    */
   public static void main(String[] arguments) throws IOException {
-    Vertx vertx = Vertx.vertx();
-    try {
-      URI provider = new PaymentProvider(card -> Future.succeededFuture(card.equals("good"))).listen(vertx).await();
-      List<Status> orders = OneNode.run(borough -> run(borough, provider));
-      System.out.println(orders);
-    } finally {
-      vertx.close().await();
-    }
+    PaymentProvider provider = new PaymentProvider(card -> Future.succeededFuture(card.equals("good")));
+    List<Status> orders = OneNode.run((vertx, borough) -> provider.listen(vertx).compose(at -> run(borough, at)));
+    System.out.println(orders);
   }
 
   /**
@@ -49,7 +44,8 @@ public final class ShopExample {
 
   /** Gives a data node the shop's services and tasks. */
   public static Future<?> deploy(Borough borough, URI provider) {
-    Payments.register(borough, provider);
+    borough.tasks(Payments.class, task -> new HttpPayments(provider, task.id()),
+        new TaskOptions().setMaxAttempts(Integer.MAX_VALUE)); // a failed attempt may have charged the card
     return borough.deployService("order/*", Order.class, OrderActor::new, new DeploymentOptions())
         .compose(deployed -> borough.deployService("stock/*", Stock.class, StockActor::new, new DeploymentOptions()));
   }

@@ -1,5 +1,6 @@
 package io.borough.examples.faults;
 
+import io.borough.examples.shop.HttpPayments;
 import io.borough.examples.shop.Payments;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.node.PreparedNode;
@@ -14,7 +15,8 @@ public final class SagaNode {
 
   public static void main(String[] arguments) {
     PreparedNode.run(node -> {
-      Payments.register(node, URI.create(System.getenv(PROVIDER)));
+      node.tasks(Payments.class, task -> new HttpPayments(URI.create(System.getenv(PROVIDER)), task.id()),
+          new TaskOptions().setMaxAttempts(Integer.MAX_VALUE));
       node.task("step", new TaskOptions(), Steps.Actor::charge);
     }, arguments);
   }

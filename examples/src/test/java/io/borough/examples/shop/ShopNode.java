@@ -1,5 +1,6 @@
 package io.borough.examples.shop;
 
+import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.node.PreparedNode;
 import io.vertx.core.Vertx;
 import java.net.URI;
@@ -13,8 +14,9 @@ public final class ShopNode {
 
   public static void main(String[] arguments) {
     PreparedNode.run(node -> {
-      Payments.register(node, URI.create(System.getenv(PROVIDER)));
-      System.err.println(PORT_LINE + ShopServer.listen(Vertx.vertx(), node, 0).await().actualPort());
+      node.tasks(Payments.class, task -> new HttpPayments(URI.create(System.getenv(PROVIDER)), task.id()),
+          new TaskOptions().setMaxAttempts(Integer.MAX_VALUE));
+      System.err.println(PORT_LINE + new ShopServer(Vertx.vertx(), node).listen(0).await().actualPort());
     }, arguments);
   }
 }

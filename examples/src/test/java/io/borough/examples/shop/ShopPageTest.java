@@ -85,7 +85,7 @@ class ShopPageTest {
         .withMain(ShopNode.class)
         .given(Map.of(ShopNode.PROVIDER, provider.toString())).launch("--base", cluster.options(1).getBase().get(0));
     addNode(provider);
-    survivorsPage = await(ShopServer.listen(vertx, PatientCalls.of(survivor), 0)).actualPort();
+    survivorsPage = await(new ShopServer(vertx, PatientCalls.of(survivor)).listen(0)).actualPort();
     browser = Browser.start();
     doomed.awaitReady();
     Awaitility.await().atMost(2, TimeUnit.MINUTES)
@@ -129,15 +129,22 @@ class ShopPageTest {
   @Test
   void badRequestsAreRefusedAndTheFeedHasNoCard() {
     openShop("http://127.0.0.1:" + survivorsPage);
-    String status = "return fetch(arguments[0], arguments[1] ? { method: 'POST', body: new URLSearchParams("
-        + "arguments[1]) } : {}).then(response => response.status)";
+    String status = "return fetch(arguments[0], arguments[1] ? { method: 'POST', body: arguments[1], headers: "
+        + "{ 'Content-Type': 'application/json' } } : {}).then(response => response.status)";
     for (String query : List.of("", "status=PAYING", "status=PAID&cursor=*")) {
       assertThat(browser.script(status, Long.class, "/orders?" + query)).as(query).isEqualTo(400);
     }
-    for (String form : List.of("product=tea&count=1&card=good", "reference=a&product=gold&count=1&card=good",
-        "reference=a&product=tea&count=1.5&card=good", "reference=a%0Ab&product=tea&count=1&card=good")) {
-      assertThat(browser.script(status, Long.class, "/orders", form)).as(form).isEqualTo(400);
+    String order = "/partitions/order%2Fa/requests/";
+    String choice = "{\"product\":\"tea\",\"count\":1,\"card\":\"good\"}";
+    for (String bad : List.of("{}", choice.replace("tea", "gold"), choice.replace("1", "1.5"),
+        choice.replace("1", "1000"), choice.replace("good", "no good"))) {
+      assertThat(browser.script(status, Long.class, order + "buy", bad)).as(bad).isEqualTo(400);
     }
+    assertThat(browser.script(status, Long.class, "/partitions/order%2Fa%0Ab/requests/buy", choice)).isEqualTo(400);
+    assertThat(browser.script(status, Long.class, "/partitions/order%2F/requests/buy", choice)).isEqualTo(404);
+    assertThat(browser.script(status, Long.class, "/partitions/stock%2Ftea/requests/add", "[1]")).isEqualTo(404);
+    assertThat(browser.script(status, Long.class, order + "place",
+        choice.replace("}", ",\"cents\":1,\"patience\":\"PT1M\"}"))).as("an own price").isEqualTo(501);
 
     browser.script("return new Promise(open => Object.assign(new EventSource('/changes'), "
         + "{ onopen: () => open(), onmessage: event => document.querySelector('h1').append(event.data) }))",

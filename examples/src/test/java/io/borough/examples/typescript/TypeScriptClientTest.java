@@ -4,17 +4,26 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.Borough;
 import io.borough.examples.cart.Cart;
 import io.borough.examples.cart.CartActor;
 import io.borough.examples.room.Room;
 import io.borough.examples.room.RoomActor;
+import io.borough.examples.shop.Checkout;
+import io.borough.examples.shop.OrderActor;
+import io.borough.examples.shop.ShopServer;
+import io.borough.examples.shop.StockActor;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
+import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +64,7 @@ class TypeScriptClientTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     project = new NodeProject(folder.resolve("project"));
-    for (Class<?> service : List.of(Probe.class, Cart.class, Room.class)) {
+    for (Class<?> service : List.of(Probe.class, Cart.class, Room.class, Checkout.class)) {
       project.generate(service);
     }
     Files.writeString(project.file("guide.ts"), guide());
@@ -70,7 +79,8 @@ class TypeScriptClientTest {
 
     cluster = new ForkedCluster(folder.resolve("cluster"), "--shards", "1",
         "--actor", "probe/*=" + ProbeActor.class.getName(), "--actor", "cart/*=" + CartActor.class.getName(),
-        "--actor", "room/*=" + RoomActor.class.getName()).onSockets();
+        "--actor", "room/*=" + RoomActor.class.getName(), "--actor", "order/*=" + OrderActor.class.getName(),
+        "--actor", "stock/*=" + StockActor.class.getName()).onSockets();
     cluster.start(Stream.generate(() -> cluster.make().askedWith(TOKEN)
         .given(Map.of("BOROUGH_HTTP_TOKEN", TOKEN, "BOROUGH_HTTP_CORS", site))).limit(3).toList());
   }
@@ -130,6 +140,18 @@ class TypeScriptClientTest {
   @Test
   void noNumberIsRoundedSilently() throws IOException {
     passes("numbers");
+  }
+
+  @Test
+  void theShopsOwnServerHasTheDocumentAndTheRouteThatTheClientNeeds() throws IOException {
+    Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
+    String shop = "http://127.0.0.1:" + await(new ShopServer(vertx, client).listen(0)).actualPort();
+
+    assertThat(new JsonObject(new HttpApi(shop).send("GET", "/openapi", null).body()))
+        .isEqualTo(new JsonObject(Files.readString(project.file("checkout.json"))));
+    passes("shop", shop);
+    assertThat(await(client.partition("order/tea for 2").get(Buffer.buffer(":summary"))).toJsonObject()
+        .getLong("cents")).as("the shop's price").isEqualTo(900);
   }
 
   @Test
