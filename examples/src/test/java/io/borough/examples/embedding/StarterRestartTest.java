@@ -84,6 +84,11 @@ class StarterRestartTest {
       assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     }
 
+    HttpApi.Answer call(int counter, String method, String arguments) {
+      return http.send("POST", "/partitions/counter%2Fc" + counter + "/requests/" + method, arguments,
+          "Content-Type", "application/json");
+    }
+
     void stop() throws InterruptedException {
       process.destroy();
       assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as("ended after SIGTERM").isTrue();
@@ -144,7 +149,7 @@ class StarterRestartTest {
       long count = counts.get(i).get();
       assertThat(failures).as("of %d served; the logs are in %s", served.get(), folder).isEmpty();
       for (Application each : applications) {
-        assertThat(each.http.send("GET", "/counters/c" + i, null).body()).isEqualTo(json(count));
+        assertThat(each.call(i, "count", "[]").body()).isEqualTo(json(count));
       }
     }
     System.out.printf("%d requests, the slowest in %d ms%n", served.get(), slowestMs.get());
@@ -183,7 +188,7 @@ class StarterRestartTest {
   private HttpApi.Answer add(int client) {
     HttpApi.Answer answer = null;
     for (int i = 0; i < applications.size(); i++) {
-      answer = applications.get((client + i) % applications.size()).http.send("POST", "/counters/c" + client, null);
+      answer = applications.get((client + i) % applications.size()).call(client, "add", "[1]");
       if (answer.status() != -1 || answer.body().contains("Timeout")) {
         break;
       }
@@ -192,6 +197,6 @@ class StarterRestartTest {
   }
 
   private static String json(long count) {
-    return Long.toString(count);
+    return "[" + count + "]";
   }
 }

@@ -9,7 +9,7 @@ public interface Counter {
   /** The stored count, which the actor writes and the feed follows. */
   ValueDeclaration<Long> COUNT = ValueDeclaration.of("count", Long.class, 0L);
 
-  /** Adds an amount of 1 to 1,000, and returns the new count. Takes effect once, also when a node fails meanwhile. */
+  /** Adds a positive amount, and returns the new count. Takes effect once, also when a node fails meanwhile. */
   Future<Long> add(long amount);
 
   /** Returns the count, which begins at 0. */

@@ -9,8 +9,6 @@ import io.vertx.core.Future;
 
 /** One counter. It runs on the node that leads its partition, one turn at a time. */
 public final class CounterActor extends ServiceActor implements Counter {
-  private static final long MAX_AMOUNT = 1_000;
-
   private final Value<Long> count = declareValue(COUNT);
 
   /** Deploys the counters. Every node does that, in production and in tests. */
@@ -20,8 +18,9 @@ public final class CounterActor extends ServiceActor implements Counter {
 
   @Override
   public Future<Long> add(long amount) {
-    if (amount < 1 || amount > MAX_AMOUNT) {
-      throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + MAX_AMOUNT);
+    long max = turn().principal() == null ? 1_000 : 1_000_000; // a user who has logged in may add more
+    if (amount < 1 || amount > max) {
+      throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + max);
     }
     count.set(count.get() + amount);
     return count();

@@ -1,9 +1,11 @@
 package com.example.counter;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.borough.Borough;
+import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
@@ -15,6 +17,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -46,21 +49,31 @@ class CounterTest {
   @Test
   void everyNodeServesEveryCounterAndARepeatedRequestCountsOnce(BoroughCluster cluster) throws Exception {
     HttpRequest feed = request(cluster.node(2), "/changes").build();
-    try (Stream<String> changes = HTTP.send(feed, HttpResponse.BodyHandlers.ofLines()).body()) {
-      assertEquals("1", post(cluster.node(0), "/counters/likes", "first").body());
-      assertEquals("1", post(cluster.node(1), "/counters/likes", "first").body());
-      assertEquals("11", post(cluster.node(1), "/counters/likes?amount=10", "second").body());
+    try (Stream<String> changes = HTTP.send(feed, BodyHandlers.ofLines()).body()) {
+      assertEquals("[1]", like(cluster.node(0), "[1]", "first").body());
+      assertEquals("[1]", like(cluster.node(1), "[1]", "first").body());
+      assertEquals("[11]", like(cluster.node(1), "[10]", "second").body());
       assertTrue(changes.anyMatch(line -> line.contains("\"value\":11")));
     }
 
-    HttpResponse<String> refused = post(cluster.node(2), "/counters/likes?amount=many", "third");
+    HttpResponse<String> refused = like(cluster.node(2), "[\"many\"]", "third");
     assertEquals(400, refused.statusCode());
-    assertTrue(refused.body().contains("BAD_AMOUNT"), refused.body());
+    assertTrue(refused.body().contains("UNREADABLE_ARGUMENTS"), refused.body());
+    String document = HTTP.send(request(cluster.node(0), "/openapi").build(), BodyHandlers.ofString()).body();
+    assertTrue(document.contains("/partitions/{partition}/requests/add"), document);
   }
 
-  private static HttpResponse<String> post(TestNode node, String path, String key) throws Exception {
-    return HTTP.send(request(node, path).header("Idempotency-Key", key).POST(BodyPublishers.noBody()).build(),
-        HttpResponse.BodyHandlers.ofString());
+  @Test
+  void onlyAKnownUserAddsMoreThanAThousand(Borough borough, BoroughCluster cluster) {
+    Counter anonymous = borough.service(Counter.class, "counter/votes");
+
+    assertEquals("BAD_AMOUNT", assertThrows(HandlerException.class, () -> anonymous.add(1_001).await()).reason());
+    assertEquals(1_001, cluster.as("ada").service(Counter.class, "counter/votes").add(1_001).await());
+  }
+
+  private static HttpResponse<String> like(TestNode node, String arguments, String key) throws Exception {
+    return HTTP.send(request(node, "/partitions/counter%2Flikes/requests/add").header("Idempotency-Key", key)
+        .POST(BodyPublishers.ofString(arguments)).build(), BodyHandlers.ofString());
   }
 
   private static HttpRequest.Builder request(TestNode node, String path) {
