@@ -3,6 +3,11 @@ package io.borough;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
@@ -21,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a service's methods send and answer. */
@@ -157,6 +163,50 @@ class ServiceInterfaceTest {
         .hasMessageContaining("Plane.move").hasMessageContaining("null is no int");
     assertThat(refusal("named", new JsonObject().put("x", "one"))).hasMessageContaining("one");
     assertThat(refusal("named", "text").status()).isEqualTo(400);
+  }
+
+  enum Colour { RED, BLUE }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+  @JsonSubTypes(@JsonSubTypes.Type(value = Dot.class, name = "dot"))
+  interface Shape {}
+
+  record Dot(@JsonProperty(required = true) int size, @JsonSetter(nulls = Nulls.FAIL) String name) implements Shape {}
+
+  record Line(List<Point> points, Colour colour, Shape end, int width) {
+    Line {
+      if (width < 0) {
+        throw new IllegalArgumentException("a width is not negative");
+      }
+    }
+  }
+
+  interface Pen {
+    Future<Void> draw(int page, Line line);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
+      {"width":-1}                                | value 2: a width is not negative
+      {"width":"wide"}                            | value 2, field width: "wide" is no int
+      {"width":{}}                                | value 2, field width: an object is no int
+      {"points":[{},{"x":1.5}]}                   | value 2, field points[1].x: 1.5 is no int
+      {"points":[7]}                              | value 2, field points[0]: 7 is no Point
+      {"points":true}                             | value 2, field points: true is no array
+      {"colour":"GREY"}                           | value 2, field colour: "GREY" is no Colour; there are [RED, BLUE]
+      {"end":{"type":"star"}}                     | value 2, field end: "star" is no type of Shape; there are [dot]
+      {"end":{}}                                  | value 2, field end: the object names no type of Shape
+      {"end":{"type":"dot","name":"a"}}           | value 2, field end.size: is missing
+      {"end":{"type":"dot","size":1,"name":null}} | value 2, field end.name: must not be null
+      []                                          | value 2: an array is no Line
+      """)
+  void aRefusedArgumentIsDescribedInTheTermsOfItsCaller(String line, String message) {
+    Payload request = Payload.of(new JsonArray("[1," + line + "]"));
+    request.headers().set(ServiceActor.METHOD, "draw");
+    Pen pen = (page, drawn) -> Future.succeededFuture();
+
+    assertThat(ServiceInterface.of(Pen.class).call(pen, request, false, false).cause())
+        .hasMessage("Pen.draw: " + message);
   }
 
   interface Generic<T> {

@@ -2,10 +2,12 @@ package io.borough.codec;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -145,9 +147,15 @@ final class JacksonObjects {
       Object[] values = new Object[types.length];
       for (int i = 0; i < types.length; i++) {
         parser.nextToken();
-        values[i] = read(mapper, parser, mapper.constructType(types[i]));
+        try {
+          values[i] = read(mapper, parser, mapper.constructType(types[i]));
+        } catch (JsonMappingException e) {
+          throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
+        }
       }
       return values;
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(e.getOriginalMessage(), e); // without a place in text that no caller has sent
     } catch (IOException e) {
       throw refused(e);
     }
