@@ -2,6 +2,8 @@ package io.borough.verticles.cli.node;
 
 import io.borough.PartitionActor;
 import io.borough.ServiceActor;
+import io.borough.Task;
+import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.service.DescribedActors;
 import io.borough.verticles.cli.shell.CommandException;
@@ -22,7 +24,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A user's class, loaded by the name that a flag gives: a request verticle, an actor, or the function of a task.
+ * A user's class, loaded by the name that a flag gives: a request verticle, an actor, or the code of tasks.
  *
  * @param <T> what the class extends
  */
@@ -61,8 +63,17 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
     return create();
   }
 
+  /** Returns the implementation for one attempt. A refusal by its constructor ends the task. */
+  T forTask(Task task) {
+    try {
+      return create(task);
+    } catch (IllegalStateException e) {
+      throw e.getCause() instanceof HandlerException refusal ? refusal : e;
+    }
+  }
+
   /** Returns a new instance; the arguments are those of the parameters with which the class was loaded. */
-  T create(Object... arguments) {
+  private T create(Object... arguments) {
     try {
       return constructor.newInstance(arguments);
     } catch (InvocationTargetException e) {

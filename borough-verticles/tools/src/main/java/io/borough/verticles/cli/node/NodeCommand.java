@@ -122,7 +122,7 @@ public final class NodeCommand implements Callable<Integer> {
   private <T> Deployment tasksOf(String flag, Class<T> type, String name, ClassLoader loader) throws CommandException {
     HandlerClass<T> implementation = HandlerClass.load(flag, name, type, loader, classPath, Task.class);
     return new Deployment(flag, node -> Future.succeededFuture().map(now -> {
-      node.tasks(type, task -> implementation.create(task), new TaskOptions());
+      node.tasks(type, implementation::forTask, new TaskOptions());
       return type.getName();
     }));
   }

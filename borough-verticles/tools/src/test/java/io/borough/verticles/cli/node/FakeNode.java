@@ -8,11 +8,13 @@ import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.Subscription;
+import io.borough.Task;
 import io.borough.Turn;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -26,6 +28,9 @@ import java.util.function.Supplier;
 final class FakeNode implements Borough {
   /** What was done, in order. */
   final List<String> done = new ArrayList<>();
+
+  /** The implementation of the tasks that were registered last. */
+  Function<Task, ?> tasks;
 
   Runnable onStart = () -> { };
   Future<Void> started = Future.succeededFuture();
@@ -81,6 +86,12 @@ final class FakeNode implements Borough {
     } catch (RuntimeException e) {
       return Future.failedFuture(e);
     }
+  }
+
+  @Override
+  public <T> Borough tasks(Class<T> type, Function<Task, ? extends T> implementation, TaskOptions options) {
+    tasks = implementation;
+    return this;
   }
 
   @Override

@@ -2,12 +2,15 @@ package io.borough.verticles.cli.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
+import io.borough.Task;
 import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.cli.BoroughCommand;
@@ -59,6 +62,25 @@ class NodeCommandTest {
     assertThat(run("--tasks", "com.shop.Missing" + errand).err()).contains("--tasks com.shop.Missing", "not found");
     assertThat(run("--tasks", "java.lang.Comparable" + errand).err()).contains("is not a java.lang.Comparable");
     assertThat(run("--tasks", "java.lang.Runnable" + errand).err()).contains("that takes a io.borough.Task");
+  }
+
+  /** An implementation of tasks that refuses each task before its method. */
+  public record Choosy(Task task) implements Runnable {
+    public Choosy {
+      throw new HandlerException(403, "NOT_ALLOWED", "not for this user");
+    }
+
+    @Override
+    public void run() {}
+  }
+
+  /** Any other exception would have the task tried again, unlike with {@code Borough.tasks}. */
+  @Test
+  void aRefusalByTheConstructorOfTasksStaysARefusal() {
+    node.started = Future.succeededFuture();
+    run("--tasks", "java.lang.Runnable=" + Choosy.class.getName(), "--handler", Broken.class.getName());
+
+    assertThatThrownBy(() -> node.tasks.apply(null)).isInstanceOf(HandlerException.class);
   }
 
   @Test
