@@ -155,7 +155,7 @@ class ClusterManagerTest {
       await(leaving.vertx().close());
       await(client.stop());
       String where = "127.0.0.1:" + dying.manager().getNodeInfo().port();
-      eventually(() -> Stream.of("at " + where + " is given up", "has not renewed").allMatch(text -> lines.stream()
+      eventually(() -> Stream.of("at " + where + " is removed", "has not renewed").allMatch(text -> lines.stream()
           .anyMatch(line -> line.startsWith("WARNING") && line.contains(dying.id()) && line.contains(text))));
       assertThat(survivor.manager().getNodes()).doesNotContain(leaving.id());
       assertThat(lines).noneMatch(line -> line.contains(leaving.id()));

@@ -150,7 +150,7 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
         ? !copy.replica().isSeed() : split.parent().equals(copy.replica().shard()) && isNarrower(copy, ring));
   }
 
-  /** Returns whether a copy has given up some of the partitions that a ring gives to its shard. */
+  /** Returns whether a copy no longer has some of the partitions that a ring gives to its shard. */
   private static boolean isNarrower(Copy copy, Ring ring) {
     ShardId shard = copy.replica().shard();
     return !shard.isSystem() && copy.replica().arc() != null && !copy.replica().arc().covers(ring.arcOf(shard));

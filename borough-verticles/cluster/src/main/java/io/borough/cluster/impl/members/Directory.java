@@ -58,7 +58,7 @@ final class Directory {
    * Decides which members are believed.
    *
    * @param doubting whether an entry may have lapsed because of an outage, and not because its member has died
-   * @return the members that are given up without having left, with their last values
+   * @return the members whose leases have ended before they left, with their last values
    */
   Map<String, Buffer> settle(boolean doubting) {
     Map<String, Buffer> lapsed = new HashMap<>();

@@ -78,7 +78,7 @@ final class Follower {
   void tick() {
     ticks++;
     if (feed != null && ++silentTicks > 2 * Member.TICKS_PER_LEASE) {
-      // the member's own renewals are missing: a feed ends without a word when the Vert.x of its node closes
+      // the member's own renewals are missing: a feed ends without an event when the Vert.x of its node closes
       feed.close();
       open();
     }

@@ -164,7 +164,7 @@ public final class Member {
       ticksOfDoubt = TICKS_PER_LEASE;
     }
     directory.settle(ticksOfDoubt > 0).forEach((node, value) -> LOG.log(Level.WARNING, "The member "
-        + MemberFormat.describe(node, value) + " is given up: its lease in " + partition.name() + " has ended"));
+        + MemberFormat.describe(node, value) + " is removed: its lease in " + partition.name() + " has ended"));
     routes.reportChanges();
     membersHandler.accept(directory.members());
   }
