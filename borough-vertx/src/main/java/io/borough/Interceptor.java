@@ -1,6 +1,9 @@
 package io.borough;
 
+import io.borough.error.HandlerException;
 import io.vertx.core.Future;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Code around every call of a node: see {@link Borough#interceptOutgoing} and {@link Borough#interceptIncoming}.
@@ -29,6 +32,33 @@ public interface Interceptor<C extends Invocation> {
    *     fails the call too
    */
   Future<?> intercept(C call, Next next);
+
+  /**
+   * Returns an interceptor that lets only known users call, and only where a rule allows it. It guards requests and
+   * reads, also those that a turn makes. Messages, timers and tasks pass.
+   *
+   * <pre>{@code
+   * borough.interceptIncoming(Interceptor.requireUser(call ->
+   *     !call.pattern().equals("wallet/*") || call.partition().equals("wallet/" + call.principal().name())));
+   * }</pre>
+   *
+   * @param allowed is asked only about calls that have a {@linkplain Invocation#principal principal}
+   * @return refuses a call without a principal with 401 {@code ANONYMOUS}, and one that the rule does not allow with
+   *     403 {@code NOT_ALLOWED}
+   */
+  static Interceptor<Invocation> requireUser(Predicate<Invocation> allowed) {
+    Objects.requireNonNull(allowed, "allowed");
+    return (call, next) -> switch (call.kind()) {
+      case MESSAGE, REFUSAL, TIMER, TASK, TASK_RESULT -> next.proceed();
+      case REQUEST, READ -> {
+        if (call.principal() == null) {
+          yield Future.failedFuture(new HandlerException(401, "ANONYMOUS", "log in first"));
+        }
+        yield allowed.test(call) ? next.proceed()
+            : Future.failedFuture(new HandlerException(403, "NOT_ALLOWED", "this user may not make this call"));
+      }
+    };
+  }
 
   /** The rest of a call. */
   @FunctionalInterface

@@ -5,6 +5,7 @@ import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.ServiceRoute;
@@ -12,7 +13,9 @@ import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
@@ -108,10 +111,7 @@ public final class BoroughWeb {
    * @return a handler that any number of routers may share
    */
   public static Handler<RoutingContext> principalHandler() {
-    return routing -> {
-      setPrincipal(routing, routing.user() == null ? null : Principal.of(routing.user().subject()));
-      routing.next();
-    };
+    return BoroughWeb::nameUser;
   }
 
   /**
@@ -124,8 +124,8 @@ public final class BoroughWeb {
    * }</pre>
    *
    * <p>A request needs the content type {@code application/json} or an {@code Idempotency-Key}, which a form of another
-   * site cannot send. A method that returns a stream is {@code UNSUPPORTED}. Failures go to the {@link
-   * #failureHandler()}.
+   * site cannot send. A method that returns a stream is {@code UNSUPPORTED}. A null for a record is {@code
+   * UNREADABLE_ARGUMENTS}, unless the parameter is an added one. Failures go to the {@link #failureHandler()}.
    *
    * @param borough any node or client
    * @param service has the methods that may be called, apart from internal ones. It may be a part of what the
@@ -146,6 +146,21 @@ public final class BoroughWeb {
       route.call(routing.request(), partition.apply(routing), method, routing.body().buffer(), requestOptions(routing))
           .onFailure(routing::fail);
     };
+  }
+
+  private static void nameUser(RoutingContext routing) {
+    Context own = Contexts.of(routing.request());
+    if (Vertx.currentContext() != own) { // the login has ended on another context, such as that of a database's client
+      own.runOnContext(back -> nameUser(routing));
+      return;
+    }
+    try {
+      setPrincipal(routing, routing.user() == null ? null : Principal.of(routing.user().subject()));
+    } catch (RuntimeException e) { // after runOnContext no router would catch it
+      routing.fail(e);
+      return;
+    }
+    routing.next();
   }
 
   private static void answer(RoutingContext routing) {

@@ -1,11 +1,13 @@
 package io.borough.impl.http;
 
 import io.borough.ActorCalls;
+import io.borough.AddedParameter;
 import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
@@ -16,9 +18,12 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -50,15 +55,21 @@ public final class ServiceRoute {
     List<ActorCalls.ServedMethod> overloads = methods.get(method);
     if (overloads == null) {
       throw new HandlerException(501, "UNKNOWN_METHOD", "the path names none of the methods " + methods.keySet());
-    } else if (overloads.stream().anyMatch(ServiceRoute::streams)) {
-      throw ErrorCode.UNSUPPORTED.failure("the method " + method + " returns a stream, and needs a route of its own");
     }
     String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
     // A page of another origin can send a visitor's cookies, but neither of these headers.
     if (options.getRequestId().isEmpty() && (type == null || !type.split(";", 2)[0].strip().equalsIgnoreCase(JSON))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("a call needs Content-Type: " + JSON + ", or an Idempotency-Key");
+    } else if (type != null && type.strip().toLowerCase(Locale.ROOT).startsWith("multipart/")) { // its body is not kept
+      throw ErrorCode.INVALID_ARGUMENT.failure("the body is multipart, and not JSON");
     }
-    Payload call = Payload.of(arguments(body));
+    JsonText arguments = arguments(body);
+    ActorCalls.ServedMethod chosen = choose(overloads, arguments);
+    if (rawOf(chosen.result()) == ReadStream.class) {
+      throw ErrorCode.UNSUPPORTED.failure("the method " + method + " returns a stream, and needs a route of its own");
+    }
+    requireRecords(chosen, arguments);
+    Payload call = Payload.of(chosen.arguments().isEmpty() ? null : arguments); // an actor may take {} as an argument
     call.headers().set(ServiceActor.METHOD, method);
     boolean shared = ServiceDescription.isShared(service, method);
     return borough.request(partition, call, new RequestOptions(options).setRead(shared))
@@ -67,8 +78,42 @@ public final class ServiceRoute {
         .compose(reply -> send(request.response(), reply));
   }
 
-  private static boolean streams(ActorCalls.ServedMethod method) {
-    return method.result() instanceof ParameterizedType type && type.getRawType() == ReadStream.class;
+  /** The actor chooses by the number of values too, but also among overloads that this interface lacks. */
+  private ActorCalls.ServedMethod choose(List<ActorCalls.ServedMethod> overloads, JsonText arguments) {
+    List<Integer> counts = overloads.stream().map(each -> each.arguments().size()).toList();
+    int count = JsonValues.count(arguments);
+    if (counts.contains(count)) {
+      return overloads.get(counts.indexOf(count));
+    } else if (counts.contains(0) && arguments.size() == 0) {
+      return overloads.get(counts.indexOf(0));
+    }
+    throw unreadable(overloads.get(0), "takes " + counts + " values as a JSON array, and got " + count);
+  }
+
+  /** Refuses a null in the place of a record, whose constructor checks all else that a caller may send. */
+  private void requireRecords(ActorCalls.ServedMethod method, JsonText arguments) {
+    if (arguments == null || !arguments.isArray()
+        || method.arguments().stream().noneMatch(type -> rawOf(type).isRecord())) {
+      return;
+    }
+    JsonArray values = (JsonArray) arguments.tree();
+    for (int i = 0; i < values.size(); i++) {
+      Class<?> type = rawOf(method.arguments().get(i));
+      if (type.isRecord() && values.hasNull(i)
+          && !method.declaration().getParameters()[i].isAnnotationPresent(AddedParameter.class)) {
+        throw unreadable(method, "value " + (i + 1) + ": null is no " + type.getSimpleName());
+      }
+    }
+  }
+
+  private HandlerException unreadable(ActorCalls.ServedMethod method, String why) {
+    return new HandlerException(400, "UNREADABLE_ARGUMENTS",
+        service.getSimpleName() + "." + method.name() + ": " + why);
+  }
+
+  private static Class<?> rawOf(Type type) {
+    return type instanceof ParameterizedType generic ? rawOf(generic.getRawType())
+        : type instanceof Class<?> plain ? plain : Object.class;
   }
 
   private static JsonText arguments(Buffer body) {

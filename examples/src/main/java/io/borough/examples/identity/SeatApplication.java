@@ -1,8 +1,7 @@
 package io.borough.examples.identity;
 
 import io.borough.Borough;
-import io.borough.Invocation.Kind;
-import io.borough.error.HandlerException;
+import io.borough.Interceptor;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -15,12 +14,11 @@ import io.vertx.ext.web.handler.BodyHandler;
 public final class SeatApplication {
   private SeatApplication() {}
 
-  /** Deploys the seats, which only known users may change. */
+  /** Deploys the seats, which only known users may call. */
   public static Future<?> deploy(Borough borough) {
     // snippet: identity-required
-    borough.interceptIncoming((call, next) -> call.kind() == Kind.REQUEST && call.principal() == null
-        ? Future.failedFuture(new HandlerException(401, "ANONYMOUS", "log in first"))
-        : next.proceed());
+    borough.interceptIncoming(Interceptor.requireUser(call ->
+        !call.partition().startsWith("seat/staff-") || call.principal().claims().getBoolean("staff", false)));
     // end
     return borough.deployService("seat/*", Seat.class, SeatActor::new, new DeploymentOptions());
   }

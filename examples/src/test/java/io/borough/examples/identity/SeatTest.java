@@ -1,10 +1,13 @@
 package io.borough.examples.identity;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.AddedParameter;
 import io.borough.Borough;
 import io.borough.Principal;
+import io.borough.ServiceActor;
 import io.borough.Shared;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
@@ -13,6 +16,8 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.web.BoroughWeb;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -25,6 +30,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The code of docs/guide/identity.md. */
@@ -32,9 +38,12 @@ import org.junit.jupiter.api.Test;
 @SmokeTest
 @BoroughTest(callSeconds = 60)
 class SeatTest {
+  private static final String[] JSON = {"Content-Type", "application/json; charset=utf-8"};
+
   @Deploy
   static Future<?> deploy(Borough node) {
-    return SeatApplication.deploy(node);
+    return Future.all(SeatApplication.deploy(node),
+        node.deployService("till/*", Till.class, TillActor::new, new DeploymentOptions()));
   }
 
   @Test
@@ -59,7 +68,23 @@ class SeatTest {
     Seat anonymous = borough.service(Seat.class, "seat/8");
     assertThat(await(anonymous.hold().map("held").otherwise(Throwable::getMessage))).isEqualTo("log in first");
     await(seat.hold());
-    assertThat(await(anonymous.holder())).isEqualTo("ada");
+    assertThat(await(seat.holder())).isEqualTo("ada");
+    assertThat(await(anonymous.holder().otherwise(Throwable::getMessage))).isEqualTo("log in first");
+  }
+
+  /** The timer stores no claims, so the rule would refuse it. */
+  @Test
+  void aRuleGuardsRequestsAndReadsAndLetsTimersPass(Borough borough, BoroughCluster cluster) {
+    Seat other = cluster.as("ada").service(Seat.class, "seat/staff-1");
+    Seat own = borough.service(Seat.class, "seat/staff-1",
+        new RequestOptions().setPrincipal(Principal.of("cy", JsonObject.of("staff", true))));
+
+    assertThat(failure(other.hold())).hasMessageContaining("may not");
+    await(own.hold());
+    assertThat(failure(other.holder())).hasMessageContaining("may not");
+    cluster.clock().advance(Duration.ofMinutes(11));
+    cluster.awaitDrained();
+    assertThat(await(own.holder())).isEmpty();
   }
 
   @Test
@@ -76,7 +101,7 @@ class SeatTest {
     assertThat(hold(port, "User", "eve", "Idempotency-Key", "k").body()).contains("REQUEST_ID_REUSED");
     assertThat(hold(port, "User", "ada", "Idempotency-Key", "\"\"").body()).contains("is empty");
     assertThat(hold(port, "User", "ada", "Idempotency-Key", "a", "Idempotency-Key", "b").body()).contains("twice");
-    assertThat(await(cluster.borough().service(Seat.class, "seat/9").holder())).isEqualTo("ada");
+    assertThat(await(cluster.as("bob").service(Seat.class, "seat/9").holder())).isEqualTo("ada");
   }
 
   /** A part of the seats' interface. */
@@ -96,20 +121,106 @@ class SeatTest {
     String server = "http://127.0.0.1:"
         + await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
     String seat = server + "/api/seats/10/";
-    String[] json = {"Content-Type", "application/json; charset=utf-8"};
 
     assertThat(post(seat + "hold", "", "Content-Type", "text/plain")).startsWith("400").contains("Idempotency-Key");
-    assertThat(post(server + "/part/hold", "", json)).startsWith("501").contains("[holder, holders]");
-    assertThat(post(server + "/part/holders", "", json)).contains("UNSUPPORTED", "a stream");
-    assertThat(post(seat + "hold", "7", json)).startsWith("400").contains("an array of the arguments");
-    assertThat(post(seat + "hold", "[", json)).startsWith("400").contains("not JSON");
-    assertThat(post(seat + "hold", "[7]", json)).startsWith("400").contains("UNREADABLE_ARGUMENTS");
+    assertThat(post(server + "/part/hold", "", JSON)).startsWith("501").contains("[holder, holders]");
+    assertThat(post(server + "/part/holders", "", JSON)).contains("UNSUPPORTED", "a stream");
+    assertThat(post(seat + "hold", "7", JSON)).startsWith("400").contains("an array of the arguments");
+    assertThat(post(seat + "hold", "[", JSON)).startsWith("400").contains("not JSON");
+    assertThat(post(seat + "hold", "[7]", JSON)).startsWith("400").contains("UNREADABLE_ARGUMENTS");
 
     assertThat(post(seat + "hold", "", "Idempotency-Key", "k")).isEqualTo("204 ");
     assertThat(post(seat + "hold", "", "Idempotency-Key", "k")).isEqualTo("204 ");
-    assertThat(post(seat + "hold", "[]", json)).startsWith("409").contains("HELD");
-    assertThat(post(seat + "lapse", "", json)).startsWith("501").doesNotContain("lapse");
-    assertThat(post(server + "/part/holder", "", json)).isEqualTo("200 [\"bob\"]");
+    assertThat(post(seat + "hold", "[]", JSON)).startsWith("409").contains("HELD");
+    assertThat(post(seat + "lapse", "", JSON)).startsWith("501").doesNotContain("lapse");
+    assertThat(post(server + "/part/holder", "", JSON)).isEqualTo("200 [\"bob\"]");
+  }
+
+  record Item(String name) {}
+
+  /** What customers may call of a till. */
+  interface Customer {
+    Future<String> buy(Item item);
+
+    Future<String> buy(Item item, Item another, @AddedParameter Item gift);
+
+    Future<String> clear();
+  }
+
+  interface Till extends Customer {
+    Future<String> buy(Item item, Item another, Item gift, long cents);
+
+    Future<String> clear(Item item);
+  }
+
+  static final class TillActor extends ServiceActor implements Till {
+    @Override
+    public Future<String> buy(Item item) {
+      return Future.succeededFuture(turn().principal().name() + " buys " + item.name());
+    }
+
+    @Override
+    public Future<String> buy(Item item, Item another, Item gift) {
+      return buy(gift == null ? another : gift);
+    }
+
+    @Override
+    public Future<String> buy(Item item, Item another, Item gift, long cents) {
+      return Future.succeededFuture("at the caller's price");
+    }
+
+    @Override
+    public Future<String> clear() {
+      return Future.succeededFuture("all");
+    }
+
+    @Override
+    public Future<String> clear(Item item) {
+      return Future.succeededFuture("one");
+    }
+  }
+
+  /** Returns the path of a till's methods, behind a login that knows everybody as bob. */
+  private static String till(BoroughCluster cluster, Supplier<Future<?>> lookUp) {
+    Vertx vertx = cluster.node(0).vertx();
+    Router router = SeatApplication.router(vertx, cluster.borough(),
+        SimpleAuthenticationHandler.create().authenticate(routing -> lookUp.get().map(User.fromName("bob"))));
+    router.post("/till/:method").handler(BoroughWeb.serviceHandler(cluster.borough(), Customer.class, web -> "till/1"));
+    return "http://127.0.0.1:"
+        + await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort() + "/till/";
+  }
+
+  @Test
+  void anOverloadThatTheServedPartLacksIsNotReached(BoroughCluster cluster) throws Exception {
+    String till = till(cluster, Future::succeededFuture);
+
+    assertThat(post(till + "buy", "[{},{},{},1]", JSON)).startsWith("400").contains("UNREADABLE_ARGUMENTS");
+    assertThat(post(till + "clear", "{\"name\":\"tea\"}", JSON)).startsWith("400").contains("UNREADABLE_ARGUMENTS");
+    assertThat(post(till + "clear", "{}", JSON)).isEqualTo("200 [\"all\"]");
+  }
+
+  @Test
+  void aRecordIsNullOnlyWhereTheDocumentOffersThat(BoroughCluster cluster) throws Exception {
+    String till = till(cluster, Future::succeededFuture);
+
+    assertThat(post(till + "buy", "[null]", JSON)).startsWith("400").contains("UNREADABLE_ARGUMENTS", "is no Item");
+    assertThat(post(till + "buy", "[{},{\"name\":\"tea\"},null]", JSON)).isEqualTo("200 [\"bob buys tea\"]");
+  }
+
+  /** A BodyHandler keeps no such body, so the call would run without it. */
+  @Test
+  void aMultipartBodyIsRefused(BoroughCluster cluster) throws Exception {
+    assertThat(post(till(cluster, Future::succeededFuture) + "clear",
+        "--b\r\nContent-Disposition: form-data; name=\"name\"\r\n\r\ntea\r\n--b--\r\n",
+        "Content-Type", "multipart/form-data; boundary=b", "Idempotency-Key", "form")).startsWith("400");
+  }
+
+  @Test
+  void aLoginMayCompleteOnAnotherContext(BoroughCluster cluster) throws Exception {
+    Context ofDatabase = cluster.node(0).vertx().getOrCreateContext();
+    String till = till(cluster, () -> ofDatabase.executeBlocking(() -> "bob"));
+
+    assertThat(post(till + "buy", "{\"name\":\"tea\"}", JSON)).isEqualTo("200 [\"bob buys tea\"]");
   }
 
   private static String post(String url, String body, String... headers) throws Exception {
