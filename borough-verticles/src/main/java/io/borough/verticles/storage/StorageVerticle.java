@@ -81,6 +81,7 @@ public final class StorageVerticle extends VerticleBase {
   private final StoreQueries requests;
   private final long firstScrubMs;
   private final Map<ShardId, List<Inbound<ReadRequest>>> gathered = new LinkedHashMap<>(); // of the batch, by shard
+  private final List<Inbound<MarksRequest>> gatheredMarks = new ArrayList<>(); // likewise, of all shards
   private WorkerExecutor readers;
   private WorkerExecutor scanners;
   private WorkerExecutor compactors;
@@ -152,7 +153,7 @@ public final class StorageVerticle extends VerticleBase {
         .on(StoredReplyRequest.class, byReader(requests::storedReply))
         .on(StoredTimerRequest.class, byReader(requests::storedTimer))
         .on(DueTimersRequest.class, byReader(requests::dueTimers)) // no timer waits for a slow scan
-        .on(MarksRequest.class, byReader(requests::marks))
+        .on(MarksRequest.class, gatheredMarks::add)
         .on(BatchesRequest.class, byReader(requests::batches))
         .on(QueuesRequest.class, byReader(requests::queues))
         .on(DueMessagesRequest.class, byReader(requests::dueMessages))
@@ -169,18 +170,23 @@ public final class StorageVerticle extends VerticleBase {
   }
 
   private void readGathered() {
+    if (!gatheredMarks.isEmpty()) {
+      List<Inbound<MarksRequest>> marks = List.copyOf(gatheredMarks);
+      gatheredMarks.clear();
+      read(marks, some -> some.forEach(requests::marks));
+    }
     if (!gathered.isEmpty()) {
       Map<ShardId, List<Inbound<ReadRequest>>> batch = new LinkedHashMap<>(gathered);
       gathered.clear(); // first: a read that throws fails its batch, and must not be read again with the next
-      batch.forEach(this::read);
+      batch.forEach((shard, reads) -> read(reads, some -> requests.read(shard, some)));
     }
   }
 
-  /** Splits the reads of a shard into tasks, so that several workers read at once. */
-  private void read(ShardId shard, List<Inbound<ReadRequest>> reads) {
+  /** Splits reads into tasks, so that several workers read at once. */
+  private <M extends WireMessage> void read(List<Inbound<M>> reads, Consumer<List<Inbound<M>>> task) {
     for (int from = 0; from < reads.size(); from += ReadBounds.READS_A_TASK) {
-      List<Inbound<ReadRequest>> some = reads.subList(from, Math.min(reads.size(), from + ReadBounds.READS_A_TASK));
-      work(readers, some, () -> requests.read(shard, some));
+      List<Inbound<M>> some = reads.subList(from, Math.min(reads.size(), from + ReadBounds.READS_A_TASK));
+      work(readers, some, () -> task.accept(some));
     }
   }
 
