@@ -26,6 +26,7 @@ public sealed interface RaftMessages extends RecordMessage {
    */
   record WriteRequest(ShardId shard, WriteId id, byte[] command, long turn, long nextMs) implements RaftMessages {
     private static final long LEADER = -1;
+    private static final long RIDER = -2;
 
     /** A direct write. */
     public WriteRequest(ShardId shard, WriteId id, byte[] command) {
@@ -40,9 +41,18 @@ public sealed interface RaftMessages extends RecordMessage {
       return new WriteRequest(shard, null, command, LEADER, 0);
     }
 
-    /** Returns whether the write was made by {@link #ofLeader}. */
+    /** Returns a write as {@link #ofLeader} does, which waits for a moment to share the entry of another write. */
+    public static WriteRequest rider(ShardId shard, byte[] command) {
+      return new WriteRequest(shard, null, command, RIDER, 0);
+    }
+
+    /** Returns whether the write was made by {@link #ofLeader} or {@link #rider}. */
     public boolean isOfLeader() {
-      return turn == LEADER;
+      return turn == LEADER || isRider();
+    }
+
+    public boolean isRider() {
+      return turn == RIDER;
     }
 
     @Override

@@ -16,7 +16,8 @@ import java.util.Set;
 
 /**
  * Stores what has become of delivered messages: removes those that have arrived, and notes failures with their pauses.
- * It gathers outcomes for a moment, so that they share entries of the log, and no lone turn waits behind one of them.
+ * It gathers outcomes for a moment, so that they share entries of the log. A few removals ride in the entry of
+ * another write, so that no lone turn waits behind them.
  *
  * <p>Thread: the event loop. Bounds: the active queues, and one round of writes.
  */
@@ -24,6 +25,7 @@ final class OutcomeWriter {
   private static final long GATHER_MS = 20;
   private static final long AGAIN_MS = 250; // after a write has failed
   private static final int ROUND_WRITES = 1_024;
+  private static final int MAX_RIDERS = 64; // more are worth an entry, and other queues may wait for their places
 
   private final LedTerm led;
   private final ActiveQueues active;
@@ -59,14 +61,15 @@ final class OutcomeWriter {
     for (Iterator<Queue> each = waiting.iterator(); each.hasNext() && round.size() < ROUND_WRITES; each.remove()) {
       round.add(each.next());
     }
-    Future.join(round.stream().map(this::write).toList()).onComplete(done -> {
+    boolean rides = round.size() <= MAX_RIDERS;
+    Future.join(round.stream().map(queue -> write(queue, rides)).toList()).onComplete(done -> {
       busy = false;
       plan(done.failed() ? AGAIN_MS : waiting.size() >= ROUND_WRITES ? 1 : GATHER_MS);
       written.run();
     });
   }
 
-  private Future<Void> write(Queue queue) {
+  private Future<Void> write(Queue queue, boolean rides) {
     QueueName name = queue.name();
     long upTo = queue.arrived();
     DeliveryFailure failure = queue.failure();
@@ -78,7 +81,9 @@ final class OutcomeWriter {
       long pauseMs = failure.refusal() != null ? 0 : StoredTimer.pauseMs(failure.failures() - 1, led.random());
       changes.add(new OutboxChange.NoteFailure(name.receiver(), failure.number(), failure.toBuffer(), pauseMs));
     }
-    return led.write(name.sender(), changes).andThen(done -> {
+    Future<Void> applied = rides && failure == null ? led.writeAsRider(name.sender(), changes)
+        : led.write(name.sender(), changes);
+    return applied.andThen(done -> {
       if (done.succeeded()) {
         active.stored(queue, upTo, failure);
       } else {

@@ -128,6 +128,11 @@ public final class LedTerm {
     return ask(requestOf(partition, changes)).mapEmpty();
   }
 
+  /** Writes changes as {@link #write} does, in the entry of another write if one comes soon. */
+  public Future<Void> writeAsRider(String partition, List<Command.Mutation> changes) {
+    return ask(WriteRequest.rider(shard(), commandOf(partition, changes))).mapEmpty();
+  }
+
   /** Repeats a write of changes that may be applied twice. Succeeds when they are applied, or after the term. */
   public Future<Void> writeUntilApplied(String partition, List<Command.Mutation> changes) {
     Promise<Void> ended = Promise.promise();
@@ -136,7 +141,11 @@ public final class LedTerm {
   }
 
   private WriteRequest requestOf(String partition, List<Command.Mutation> changes) {
-    return WriteRequest.ofLeader(shard(), new Command(partition, term, List.of(), changes).toBytes());
+    return WriteRequest.ofLeader(shard(), commandOf(partition, changes));
+  }
+
+  private byte[] commandOf(String partition, List<Command.Mutation> changes) {
+    return new Command(partition, term, List.of(), changes).toBytes();
   }
 
   private void repeat(WriteRequest request, int failures, Promise<Void> ended) {

@@ -38,6 +38,8 @@ import java.util.function.LongSupplier;
  * apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes, commands and bytes of an entry,
  * entries in flight.
  *
+ * <p>{@linkplain WriteRequest#rider Riders} alone begin no entry until the second call of {@link #expire}.
+ *
  * <p>One partition may take all the capacity for waiting writes while no other needs any. When there is none, a write
  * takes the place of the last write of a partition that has more: see {@link WriteShares}.
  *
@@ -47,6 +49,7 @@ public final class CommandBatcher {
   private static final long LARGE_ENTRY_BYTES = 256 * 1024;
   /** A write that is this close to its deadline does not wait for others. */
   private static final long URGENT_MS = 500;
+  private static final int RIDER_SWEEPS = 2; // the first may come at once
   /** How many times larger than the largest entry the store's write batch of an entry may be. */
   private static final int MAX_GROWTH = 8;
   private static final int READ_ENTRY_BYTES = 64; // so that an entry of the log has some 65,000 of them read at most
@@ -71,6 +74,8 @@ public final class CommandBatcher {
   private int allowedLevel = FeatureLevel.BASE; // by the clock, which is asked once for the writes of one flush
   private long queuedBytes;
   private long queuedWrites; // so far: the number of the last write
+  private int riders; // among the queued writes
+  private int riderSweeps; // the calls of expire since there were none
   private boolean hurried;
 
   /** Makes a batcher without writes, whose entries never wait for more writes. */
@@ -281,6 +286,10 @@ public final class CommandBatcher {
   private void count(Waiting write, int change) {
     queuedBytes += (long) change * write.bytes();
     shares.count(write.partition(), change, write.bytes());
+    if (write.write().message().isRider()) {
+      riderSweeps = riders == 0 ? 0 : riderSweeps;
+      riders += change;
+    }
   }
 
   private BoroughException overloaded() {
@@ -326,6 +335,9 @@ public final class CommandBatcher {
    * share an entry.
    */
   private boolean mayBegin() {
+    if (riders == queue.size() && riderSweeps < RIDER_SWEEPS && !hurried && !isFullEnough()) {
+      return false;
+    }
     return openEntries.isEmpty() ? hurried || !gathering.waits(queue.size()) || isFullEnough()
         : openEntries.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
   }
@@ -390,6 +402,7 @@ public final class CommandBatcher {
     List<Waiting> waiting = new ArrayList<>(queue);
     queue.clear();
     queuedBytes = 0;
+    riders = 0;
     shares.clear();
     waiting.forEach(each -> refusal.accept(each.write()));
   }
@@ -400,8 +413,9 @@ public final class CommandBatcher {
     openEntries.clear();
   }
 
-  /** Fails the writes whose deadline has passed. */
+  /** Fails the writes whose deadline has passed. Called at short intervals while the batcher is not idle. */
   public void expire() {
+    riderSweeps = Math.min(RIDER_SWEEPS, riderSweeps + 1);
     for (Iterator<Waiting> all = queue.iterator(); all.hasNext();) {
       Waiting next = all.next();
       if (next.write().expiresWithin(RaftReplica.REPLY_MARGIN_MS)) {

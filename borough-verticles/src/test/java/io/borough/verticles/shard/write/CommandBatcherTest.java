@@ -10,6 +10,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.Arc;
@@ -97,6 +98,52 @@ class CommandBatcherTest {
   /** A lone write must not wait for company. */
   @Test
   void aloneAWriteGoesAtOnce() {
+    add(1, 5_000);
+    commit.flush();
+    assertThat(proposed).hasSize(1);
+  }
+
+  private void addRider() {
+    Command removal = Command.of("p", new OutboxChange.RemoveArrived("r", 1));
+    commit.add(new TestInbound<>(WriteRequest.rider(ShardId.of(1), removal.toBytes()), busId("a"),
+        ticker.nanos() + TimeUnit.SECONDS.toNanos(5), Promise.promise(), ticker));
+    commit.flush();
+  }
+
+  @Test
+  void aRiderWaitsForTheEntryOfAnotherWrite() {
+    addRider();
+    assertThat(proposed).isEmpty();
+    add(1, 5_000);
+    commit.flush();
+    assertThat(proposed).map(InFlightEntry::writeCount).containsExactly(2);
+  }
+
+  @Test
+  void eachRiderWithoutAnotherWriteGoesAtItsSecondSweep() {
+    for (int entry = 0; entry < 2; entry++) {
+      addRider();
+      commit.expire();
+      assertThat(proposed).hasSize(entry);
+      commit.expire();
+      apply(entry, 1);
+    }
+  }
+
+  @Test
+  void ridersHoldUpNeitherAHandOverNorTheQueue() {
+    addRider();
+    addRider(); // half of the queue
+    apply(0, 1, 2);
+    addRider();
+    commit.setHurried(true);
+    assertThat(proposed).hasSize(2);
+  }
+
+  @Test
+  void aWriteDoesNotWaitInThePlaceOfARefusedRider() {
+    addRider();
+    commit.failQueued(write -> { });
     add(1, 5_000);
     commit.flush();
     assertThat(proposed).hasSize(1);
