@@ -4,7 +4,6 @@ import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
-import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
@@ -119,10 +118,10 @@ public interface ShardStore {
   /**
    * Sets who is told of new messages. A message that a read after this call does not find is told. Any thread.
    *
-   * @param listener called on the thread that applies an entry, when its changes can be read, with the queues that have
-   *     grown; with none when the messages are delayed. It must neither block nor throw. Null for none
+   * @param listener called on the thread that applies an entry, when its changes can be read, with the messages that it
+   *     has queued; with none when they are delayed. It must neither block nor throw. Null for none
    */
-  void onMessages(Consumer<List<QueueName>> listener);
+  void onMessages(Consumer<List<NewMessage>> listener);
 
   /** Returns the totals of the queues that have tasks, by the names of the queues. Any thread. */
   Map<String, TaskTotals> taskTotals();

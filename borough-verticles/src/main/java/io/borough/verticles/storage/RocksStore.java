@@ -11,7 +11,6 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.FeedMessages.FeedScope;
-import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadResult;
@@ -22,6 +21,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
@@ -87,7 +87,7 @@ final class RocksStore implements ShardStore {
   private volatile StoreCompactor compactor; // of the database
   private volatile BoroughException failure; // once set, nothing is applied or read any more
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
-  private volatile Consumer<List<QueueName>> onMessages; // null for none
+  private volatile Consumer<List<NewMessage>> onMessages; // null for none
   private volatile Consumer<Map<String, TaskPosition>> onTasks; // null for none
   private volatile Deadline holdEnd; // null until a hold is applied
   private boolean closed;
@@ -338,14 +338,14 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
-  public void onMessages(Consumer<List<QueueName>> listener) {
+  public void onMessages(Consumer<List<NewMessage>> listener) {
     onMessages = listener;
   }
 
-  private void messagesAdded(List<QueueName> grown) {
-    Consumer<List<QueueName>> listener = onMessages;
+  private void messagesAdded(List<NewMessage> added) {
+    Consumer<List<NewMessage>> listener = onMessages;
     if (listener != null) {
-      listener.accept(grown);
+      listener.accept(added);
     }
   }
 

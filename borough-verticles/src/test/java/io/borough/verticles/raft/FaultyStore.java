@@ -5,10 +5,10 @@ import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
-import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
@@ -84,7 +84,7 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   }
 
   @Override
-  public void onMessages(Consumer<List<QueueName>> listener) {
+  public void onMessages(Consumer<List<NewMessage>> listener) {
     store.onMessages(listener);
   }
 

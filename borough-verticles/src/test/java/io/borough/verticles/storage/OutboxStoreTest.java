@@ -11,6 +11,7 @@ import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.OutboxListMessages.ListedMessage;
 import io.borough.impl.message.OutboxListMessages.ListedOutbox;
@@ -20,6 +21,7 @@ import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.PendingMessages.PendingCount;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
@@ -29,6 +31,7 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.FileProblem;
+import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.storage.format.KeySpace;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -39,6 +42,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.Options;
@@ -89,6 +93,35 @@ class OutboxStoreTest extends OpenStore {
             "09" + name + "= 01" + revision + "0000000000000003",
             "0a" + name + "0001 72 = 02" + revision + "0000000000000103 0000000000000400 0000000000000400 00000001 66",
             "15 0000000000000102" + name + "0001 72 0000000000000401 =").map(each -> each.replace(" ", "")).toList());
+  }
+
+  @Test
+  void eachQueuedMessageIsReportedWithItsPredecessor() {
+    List<NewMessage> reported = new ArrayList<>();
+    store.onMessages(reported::addAll);
+    apply(1, send("p", "r"), send("p", "r"));
+    apply(1, send("p", "r").with(new OutboxCondition.HoldsAtMost(0).toCondition()), send("p", "r"), send("p", "q"));
+    apply(1, Command.of("p", new OutboxChange.RemoveArrived("r", 3 * 1_024)), send("p", "r"));
+
+    assertThat(reported).containsExactly(reported("r", 1, 0), reported("r", 2, 1), reported("r", 3, 2),
+        reported("q", 4, 0), reported("r", 6, 0));
+  }
+
+  private static NewMessage reported(String receiver, long revision, long formerRevision) {
+    return new NewMessage(receiver, new QueuedMessage("p", revision * 1_024, MESSAGE, null), formerRevision * 1_024);
+  }
+
+  @Test
+  void moreQueuesThanStayInMemoryAreCountedAndRemoved() {
+    List<String> senders = IntStream.range(0, 3_000).mapToObj(i -> "p" + i).toList();
+    Command[] sends = senders.stream().map(sender -> send(sender, "r")).toArray(Command[]::new);
+    apply(1, sends);
+    apply(1, sends);
+    apply(1, senders.stream().map(sender -> Command.of(sender, new OutboxChange.RemoveArrived("r", 3_000 * 1_024)))
+        .toArray(Command[]::new));
+
+    assertThat(store.outboxTotals().queued()).isEqualTo(3_000);
+    assertThat(problemsOf(checkpoint("many"))).isEmpty();
   }
 
   @Test

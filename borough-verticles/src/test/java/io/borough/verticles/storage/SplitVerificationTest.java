@@ -78,6 +78,18 @@ class SplitVerificationTest extends OpenStore {
     assertThat(problems()).isEmpty();
   }
 
+  /** The applier has the last queues and counts in memory. */
+  @Test
+  void aPartitionThatReturnsAfterATrimHasAnEmptyOutbox() {
+    apply(LogEntry.trim(LEVEL, 1, LOWER, 99));
+    apply(LogEntry.setArc(LEVEL, 1, new Arc(0, -1, 9, List.of(), List.of())));
+
+    apply(1, Command.of(UPPER_NAME, new OutboxChange.Send("r", OutboxStoreTest.MESSAGE, 0)));
+
+    assertThat(store.outboxTotals().queued()).isEqualTo(3);
+    assertThat(problems()).isEmpty();
+  }
+
   @Test
   void aRestoreCompletesATrimThatHasBegunAndCannotWidenItsStore() throws IOException {
     apply(LogEntry.trim(LEVEL, 1, LOWER, 1));

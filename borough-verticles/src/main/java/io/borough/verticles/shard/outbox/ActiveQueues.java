@@ -10,6 +10,7 @@ import io.borough.impl.message.OutboxMessages.ReceiverCursors;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.statemachine.NewMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,8 +23,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The queues of one shard whose messages are being delivered, by receiver, and the receivers by their shard. It holds
- * no message. A queue leaves when it is empty or paused, and the store knows what has become of its messages.
+ * The queues of one shard whose messages are being delivered, by receiver, and the receivers by their shard. A queue
+ * leaves when it is empty or paused, and the store knows what has become of its messages.
+ *
+ * <p>A queue holds its <i>tail</i>: the last messages that the store has reported, without a gap. Each read empties the
+ * tail, and so does a stored failure. So failures and pauses come from the store alone.
  *
  * <p>Each receiver and each of their shards has a bound of its own. So neither a slow receiver nor a shard without a
  * leader takes the places of others.
@@ -46,9 +50,16 @@ final class ActiveQueues {
   private final Map<String, Receiver> receivers = new HashMap<>();
   private final Map<ShardId, Destination> destinations = new HashMap<>();
   private long left; // how many queues have left
+  private long freeTailBytes;
 
-  ActiveQueues(Supplier<Ring> ring) {
+  /**
+   * Creates a set without queues.
+   *
+   * @param tailBytes the most bytes of all tails
+   */
+  ActiveQueues(Supplier<Ring> ring, long tailBytes) {
     this.ring = ring;
+    this.freeTailBytes = tailBytes;
   }
 
   /** The receivers of one shard. */
@@ -67,6 +78,9 @@ final class ActiveQueues {
     private long arrived; // the number of the last message that is known to have arrived
     private long removed; // the number up to which the store has removed them
     private DeliveryFailure failure; // of the next message, until the store has it
+    private List<QueuedMessage> tail = List.of();
+    private long beforeTail; // the predecessor of the tail's first message
+    private long tailBytes;
 
     private Queue(Receiver receiver, String sender) {
       this.receiver = receiver;
@@ -113,13 +127,11 @@ final class ActiveQueues {
       return name;
     }
 
-    /** Returns where the next queues are to be read. A queue that grows from now on is unread again. */
-    ReceiverCursors beginRead(int maxQueues) {
-      open = new ArrayList<>();
+    private void open(int maxQueues) {
+      open = new ArrayList<>(Math.min(maxQueues, unread.size()));
       for (Iterator<Queue> each = unread.iterator(); each.hasNext() && open.size() < maxQueues; each.remove()) {
         open.add(each.next());
       }
-      return new ReceiverCursors(name, open.stream().map(each -> new QueueCursor(each.sender, each.arrived)).toList());
     }
 
     /** Notes which queues have more than was read: first those that were not reached, so that all have their turn. */
@@ -171,17 +183,50 @@ final class ActiveQueues {
 
   /** Notes that a queue may have messages that were not read. Returns false when there is no capacity for it. */
   boolean add(QueueName name) {
+    return activate(name) != null;
+  }
+
+  /** Notes a message as {@link #add(QueueName)} notes its queue. The store reports each one, in their order. */
+  boolean add(NewMessage added) {
+    QueuedMessage message = added.message();
+    Queue queue = activate(new QueueName(message.sender(), added.receiver()));
+    if (queue == null) {
+      return false;
+    }
+    int bytes = message.bytes();
+    if (bytes > freeTailBytes) {
+      emptyTail(queue); // it would not be the queue's end any more
+    } else {
+      if (queue.tail.isEmpty()) {
+        queue.tail = new ArrayList<>(1);
+        queue.beforeTail = added.predecessor();
+      }
+      queue.tail.add(message);
+      queue.tailBytes += bytes;
+      freeTailBytes -= bytes;
+    }
+    return true;
+  }
+
+  private void emptyTail(Queue queue) {
+    freeTailBytes += queue.tailBytes;
+    queue.tailBytes = 0;
+    queue.tail = List.of();
+  }
+
+  /** Makes a queue unread. Returns null when there is no capacity for it. */
+  private Queue activate(QueueName name) {
     Receiver receiver = receivers.get(name.receiver());
     Queue queue = receiver == null ? null : receiver.queues.get(name.sender());
     if (queue == null) {
       if (ring.get() == null) {
-        return false;
+        return null;
       }
       Destination destination = receiver != null ? receiver.destination
           : destinationAt(PartitionHash.of(name.receiver()));
       if (destination.queues >= ALL_QUEUES / dataShards()
           || receiver != null && receiver.queues.size() >= RECEIVER_QUEUES) {
-        return false;
+        return null;
       }
       receiver = receivers.computeIfAbsent(name.receiver(), partition -> new Receiver(partition, destination));
       queue = new Queue(receiver, name.sender());
@@ -190,7 +235,7 @@ final class ActiveQueues {
     }
     receiver.noteUnread(queue);
     schedule(receiver);
-    return true;
+    return queue;
   }
 
   private Destination destinationAt(long point) {
@@ -225,6 +270,41 @@ final class ActiveQueues {
       }
     }
     return taken;
+  }
+
+  /**
+   * Reads all unread queues of an open receiver from their tails. Returns null when the store must be read: a tail does
+   * not begin where the arrived messages end, or the messages exceed one delivery.
+   */
+  List<QueuedMessage> readTails(Receiver receiver, int maxMessages, long maxBytes) {
+    int count = 0;
+    long bytes = 0;
+    for (Queue queue : receiver.unread) {
+      count += queue.tail.size();
+      bytes += queue.tailBytes;
+      if (queue.tail.isEmpty() || queue.beforeTail > queue.arrived || count > maxMessages || bytes > maxBytes) {
+        return null;
+      }
+    }
+    receiver.open(maxMessages);
+    List<QueuedMessage> messages = new ArrayList<>(count);
+    for (Queue queue : receiver.open) {
+      for (QueuedMessage message : queue.tail) {
+        if (message.number() > queue.arrived) { // a read of the store may have found it before it was reported
+          messages.add(message);
+        }
+      }
+      emptyTail(queue);
+    }
+    return messages;
+  }
+
+  /** Returns where the store has an open receiver's next messages. A queue that grows from now on is unread again. */
+  ReceiverCursors beginRead(Receiver receiver, int maxQueues) {
+    receiver.open(maxQueues);
+    receiver.open.forEach(this::emptyTail);
+    return new ReceiverCursors(receiver.name,
+        receiver.open.stream().map(each -> new QueueCursor(each.sender, each.arrived)).toList());
   }
 
   /** Ends the read or the delivery of an open receiver. */
@@ -262,6 +342,7 @@ final class ActiveQueues {
     queue.removed = upTo;
     if (failure != null) {
       queue.failure = null;
+      emptyTail(queue); // it may have the message without its failure and its pause
       queue.receiver.noteUnread(queue);
       schedule(queue.receiver);
     }

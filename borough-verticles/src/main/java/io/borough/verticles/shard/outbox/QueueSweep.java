@@ -5,6 +5,7 @@ import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
 import io.borough.verticles.shard.term.LedTerm;
+import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.List;
 
@@ -39,9 +40,9 @@ final class QueueSweep {
     this.found = found;
   }
 
-  /** Makes a queue active: now, or in a sweep when there is capacity. */
-  void add(QueueName queue) {
-    missed |= !active.add(queue);
+  /** Makes the queue of a message active: now, or in a sweep when there is capacity. */
+  void add(NewMessage message) {
+    missed |= !active.add(message);
   }
 
   /** Plans a sweep for the end of a pause. */
@@ -73,7 +74,7 @@ final class QueueSweep {
       if (queue.pausedUntilMs() > nowMs) {
         at(queue.pausedUntilMs());
       } else {
-        add(queue.name());
+        missed |= !active.add(queue.name());
       }
     }
     if (page.size() < PAGE) {

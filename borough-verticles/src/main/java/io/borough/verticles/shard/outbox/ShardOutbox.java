@@ -8,17 +8,18 @@ import io.borough.impl.message.OutboxMessages.Batch;
 import io.borough.impl.message.OutboxMessages.Batches;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.Delivered;
-import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.verticles.shard.outbox.ActiveQueues.Receiver;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
+import io.borough.verticles.statemachine.NewMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Delivers the messages of one shard during one term. The store reports each queue that grows, and a {@link QueueSweep}
- * finds the others.
+ * Delivers the messages of one shard during one term. The store reports each new message, and a {@link QueueSweep}
+ * finds the other queues.
  *
  * <p>A receiver has one delivery open, with the next messages of all its queues in this shard. So a slow receiver takes
  * one place however many messages wait for it, and a busy one gets large batches, whose turns are pipelined.
@@ -30,6 +31,7 @@ final class ShardOutbox implements TermDriver.Work {
   private static final long BATCH_BYTES = 256 << 10;
   private static final int READ_RECEIVERS = 256;
   private static final long READ_BYTES = 1 << 20;
+  private static final long TAIL_BYTES = 1 << 20; // new messages that wait in memory, so that no read is needed
   private static final int BATCH_SHARE = 16; // of the free bytes, so that slow receivers leave some to the others
   private static final Backoff AGAIN = new Backoff(20, 1_000); // after a delivery without any outcome
 
@@ -50,12 +52,12 @@ final class ShardOutbox implements TermDriver.Work {
     this.routes = routes;
     this.courier = courier;
     this.metrics = metrics;
-    this.active = new ActiveQueues(routes::ring);
+    this.active = new ActiveQueues(routes::ring, Math.min(TAIL_BYTES, freeBytes / 4));
     this.sweep = new QueueSweep(led, active, this::proceed);
     this.outcomes = new OutcomeWriter(led, active, this::poll);
     this.delayed = new DelayedMessages(led);
     this.survey = new QueueSurvey(led);
-    led.store().onMessages(grown -> eventLoop.execute(() -> added(grown))); // before the first sweep reads
+    led.store().onMessages(queued -> eventLoop.execute(() -> added(queued))); // before the first sweep reads
   }
 
   @Override
@@ -82,27 +84,46 @@ final class ShardOutbox implements TermDriver.Work {
     proceed();
   }
 
-  private void added(List<QueueName> grown) {
+  private void added(List<NewMessage> queued) {
     if (led.isCurrent()) {
-      grown.forEach(sweep::add);
+      queued.forEach(sweep::add);
       delayed.poll();
       proceed();
     }
   }
 
-  /** Reads the batches of the receivers that are ready, and delivers them. */
+  /** Delivers the next messages of the receivers that are ready, from memory or else from the store. */
   private void proceed() {
-    if (reading || freeBytes <= 0 || routes.isResting()) {
-      return;
+    while (!reading && freeBytes > 0 && !routes.isResting()) {
+      List<Receiver> ready = active.takeReady(READ_RECEIVERS);
+      if (ready.isEmpty()) {
+        return;
+      }
+      reading = true; // also meanwhile: a delivery may end at once
+      List<Receiver> unknown = new ArrayList<>();
+      for (Receiver receiver : ready) {
+        List<QueuedMessage> messages = active.readTails(receiver, BATCH_MESSAGES, batchBytes());
+        if (messages == null) {
+          unknown.add(receiver);
+        } else {
+          deliver(receiver, messages);
+        }
+      }
+      reading = !unknown.isEmpty();
+      if (reading) {
+        read(unknown);
+      }
     }
-    List<Receiver> receivers = active.takeReady(READ_RECEIVERS);
-    if (receivers.isEmpty()) {
-      return;
-    }
-    reading = true;
+  }
+
+  private long batchBytes() {
+    return Math.max(1, Math.min(BATCH_BYTES, freeBytes / BATCH_SHARE));
+  }
+
+  private void read(List<Receiver> receivers) {
     BatchesRequest request = new BatchesRequest(led.shard(),
-        receivers.stream().map(each -> each.beginRead(BATCH_MESSAGES)).toList(), led.timersMs(), BATCH_MESSAGES,
-        Math.max(1, Math.min(BATCH_BYTES, freeBytes / BATCH_SHARE)), Math.min(READ_BYTES, freeBytes));
+        receivers.stream().map(each -> active.beginRead(each, BATCH_MESSAGES)).toList(), led.timersMs(), BATCH_MESSAGES,
+        batchBytes(), Math.min(READ_BYTES, freeBytes));
     led.<Batches>ask(request).onComplete(read -> {
       for (int i = 0; i < receivers.size(); i++) {
         if (read.succeeded()) {
@@ -120,7 +141,10 @@ final class ShardOutbox implements TermDriver.Work {
   private void deliver(Receiver receiver, Batch batch) {
     receiver.endRead(batch);
     batch.queues().stream().filter(page -> page.pausedUntilMs() != 0).forEach(page -> sweep.at(page.pausedUntilMs()));
-    List<QueuedMessage> messages = batch.queues().stream().flatMap(page -> page.messages().stream()).toList();
+    deliver(receiver, batch.queues().stream().flatMap(page -> page.messages().stream()).toList());
+  }
+
+  private void deliver(Receiver receiver, List<QueuedMessage> messages) {
     if (messages.isEmpty()) {
       active.release(receiver);
       return;

@@ -55,6 +55,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final ExpiryIndex replies;
   private final ExpiryIndex timers;
   private final ExpiryIndex delayedMessages;
+  private final OutboxRecords outboxRecords;
   private final Map<String, TaskTotals> taskTotals;
   private final Arc arc;
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
@@ -73,8 +74,8 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private boolean isOurs; // whether the shard holds that partition
 
   private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
-      ReplyTable sessionReplies, ErasureTable erasures, ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals,
-      Arc arc, int bytes) {
+      ReplyTable sessionReplies, ErasureTable erasures, ExpiryIndex.All indexes, OutboxRecords outboxRecords,
+      Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
     this.db = db;
     this.term = term;
     this.timeMs = timeMs;
@@ -86,6 +87,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     this.replies = indexes.replies();
     this.timers = indexes.timers();
     this.delayedMessages = indexes.messages();
+    this.outboxRecords = outboxRecords;
     this.taskTotals = taskTotals;
     this.arc = arc;
     this.revision = revision;
@@ -110,9 +112,10 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    */
   static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
       long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ErasureTable erasures,
-      ExpiryIndex.All indexes, Map<String, TaskTotals> taskTotals, Arc arc) throws RocksDBException {
+      ExpiryIndex.All indexes, OutboxRecords outboxRecords, Map<String, TaskTotals> taskTotals, Arc arc)
+      throws RocksDBException {
     CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, erasures,
-        indexes, taskTotals, arc, entry.length + METADATA_BYTES);
+        indexes, outboxRecords, taskTotals, arc, entry.length + METADATA_BYTES);
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
@@ -299,7 +302,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   OutboxApplier outboxes() throws RocksDBException {
     if (outboxes == null) {
-      outboxes = new OutboxApplier(db, batch, delayedMessages, timersMs);
+      outboxes = new OutboxApplier(db, batch, outboxRecords, delayedMessages, timersMs);
     }
     return outboxes;
   }

@@ -7,7 +7,6 @@ import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
-import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
@@ -18,6 +17,7 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.statemachine.Untrimmed;
@@ -55,6 +55,7 @@ public final class EntryApplier {
   private final ErasureTable erasures;
   private final AppliedDigestChain digests = new AppliedDigestChain();
   private final ExpiryIndex.All indexes;
+  private final OutboxRecords outboxRecords = new OutboxRecords();
   private final ArcApplier arcs;
   private int format; // of the database
   private volatile AppliedState applied;
@@ -218,11 +219,11 @@ public final class EntryApplier {
    *
    * @param entry the bytes of {@code decoded}
    * @param history gets the entry's record after the write, if the entry has taken a revision
-   * @param onMessages called after the write, if the entry has added messages, with the queues that have grown
+   * @param onMessages called after the write, if the entry has added messages, with those that it has queued
    * @param onTasks called after the write, if the entry has queued tasks, with the first new position of each queue
    */
   public List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index,
-      FeedWindow history, Consumer<List<QueueName>> onMessages, Consumer<Map<String, TaskPosition>> onTasks)
+      FeedWindow history, Consumer<List<NewMessage>> onMessages, Consumer<Map<String, TaskPosition>> onTasks)
       throws RocksDBException {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
@@ -231,8 +232,8 @@ public final class EntryApplier {
     indexes.begin();
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
-        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, erasures, indexes, taskTotals,
-        arcs.arc());
+        LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, erasures, indexes,
+        outboxRecords, taskTotals, arcs.arc());
     long before = applied.revision();
     FeedRecord.Builder recorded = history.isRecording() ? new FeedRecord.Builder(before, commands.size()) : null;
     applier.recordIn(recorded);
@@ -292,6 +293,7 @@ public final class EntryApplier {
     if (decoded.kind() == LogEntry.TRIM) {
       indexes.entries().written(db);
       delayedMessages().written(db);
+      outboxRecords.clear();
     }
     digests.applied(applied, next);
     applied = next;
@@ -320,13 +322,13 @@ public final class EntryApplier {
     return new CommandResult(counts ? Status.APPLIED : Status.REFUSED, 0);
   }
 
-  private void outboxesWritten(RocksDB db, OutboxApplier changes, Consumer<List<QueueName>> onMessages)
+  private void outboxesWritten(RocksDB db, OutboxApplier changes, Consumer<List<NewMessage>> onMessages)
       throws RocksDBException {
     boolean hasMoreDelayed = changes.totals().delayed() > outboxTotals.delayed();
     delayedMessages().written(db);
     outboxTotals = changes.totals();
-    if (hasMoreDelayed || !changes.grown().isEmpty()) {
-      onMessages.accept(changes.grown());
+    if (hasMoreDelayed || !changes.added().isEmpty()) {
+      onMessages.accept(changes.added());
     }
   }
 

@@ -3,7 +3,8 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
-import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
@@ -15,18 +16,15 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
  * Applies the {@link OutboxChange}s of one log entry, and checks its {@link OutboxCondition}s. Each sees the changes
- * before it. A record that the entry changes often, such as a busy queue's, is written once. One thread.
+ * before it. One thread.
  */
 final class OutboxApplier {
   private static final Buffer NO_FAILURE = Buffer.buffer();
@@ -35,9 +33,8 @@ final class OutboxApplier {
   private final RawWriteBatch batch;
   private final ExpiryIndex delayedIndex;
   private final long timersMs;
-  private final Map<ByteBuffer, byte[]> read = new HashMap<>(); // null for absent records
-  private final Map<ByteBuffer, byte[]> changed = new LinkedHashMap<>(); // null for removed records
-  private final List<QueueName> grown = new ArrayList<>();
+  private final OutboxRecords records;
+  private final List<NewMessage> added = new ArrayList<>();
   private long queued;
   private long delayed;
   private long dead;
@@ -50,8 +47,10 @@ final class OutboxApplier {
    *
    * @param timersMs the time by which timers run
    */
-  OutboxApplier(RocksDB db, RawWriteBatch batch, ExpiryIndex delayedIndex, long timersMs) throws RocksDBException {
-    OutboxTotals before = OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY));
+  OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex, long timersMs)
+      throws RocksDBException {
+    OutboxTotals before = OutboxLayout.totalsOf(records.get(db, OutboxLayout.TOTALS_KEY));
+    this.records = records;
     this.db = db;
     this.batch = batch;
     this.delayedIndex = delayedIndex;
@@ -117,10 +116,11 @@ final class OutboxApplier {
         : new Queue(former.first(), number, former.pausedUntilMs(), former.failure());
     set(key, longer.toValue(revision));
     queued++;
-    grown.add(new QueueName(KeyLayout.partition(prefix), receiver));
+    added.add(new NewMessage(receiver, new QueuedMessage(KeyLayout.partition(prefix), number, message, null),
+        former == null ? 0 : former.last()));
   }
 
-  /** The leader removes only what it has read from the store, so no message of this entry is among them. */
+  /** The leader removes only what the store has written, so no message of this entry is among them. */
   private void removeArrived(OutboxChange.RemoveArrived arrived) throws RocksDBException {
     byte[] key = OutboxLayout.queue(prefix, arrived.receiver());
     Queue queue = queue(key);
@@ -196,11 +196,11 @@ final class OutboxApplier {
     byte[] first = KeySpace.DEAD_LETTER.key(prefix);
     Set<ByteBuffer> letters = new HashSet<>();
     RangeIterator.forEach(db, first, each -> letters.add(ByteBuffer.wrap(each.key())));
-    changed.forEach((key, value) -> {
+    records.forEachChange((key, value) -> {
       if (value == null) {
-        letters.remove(key);
-      } else if (Arrays.mismatch(first, key.array()) == first.length) {
-        letters.add(key);
+        letters.remove(ByteBuffer.wrap(key));
+      } else if (Arrays.mismatch(first, key) == first.length) {
+        letters.add(ByteBuffer.wrap(key));
       }
     });
     if (!letters.isEmpty()) {
@@ -241,37 +241,25 @@ final class OutboxApplier {
   }
 
   private byte[] get(byte[] key) throws RocksDBException {
-    ByteBuffer wrapped = ByteBuffer.wrap(key);
-    if (changed.containsKey(wrapped)) {
-      return changed.get(wrapped);
-    } else if (!read.containsKey(wrapped)) {
-      read.put(wrapped, db.get(key));
-    }
-    return read.get(wrapped);
+    return records.get(db, key);
   }
 
   private void set(byte[] key, byte[] value) {
-    changed.put(ByteBuffer.wrap(key), value);
+    records.set(key, value);
   }
 
   /** Adds the changed records and the shard's totals to the batch. */
   void finish() {
-    changed.forEach((key, value) -> {
-      if (value == null) {
-        batch.delete(key.array());
-      } else {
-        batch.put(key.array(), value);
-      }
-    });
-    batch.put(OutboxLayout.TOTALS_KEY, OutboxLayout.totalsValue(totals()));
+    set(OutboxLayout.TOTALS_KEY, OutboxLayout.totalsValue(totals()));
+    records.finish(batch);
   }
 
   OutboxTotals totals() {
     return new OutboxTotals(queued, delayed, dead);
   }
 
-  /** Returns the queue of each message that the entry has queued. */
-  List<QueueName> grown() {
-    return grown;
+  /** Returns the messages that the entry has queued, in their order. */
+  List<NewMessage> added() {
+    return added;
   }
 }
