@@ -134,6 +134,7 @@ public final class RatisServer implements AutoCloseable {
     StreamSplitter splitter = new StreamSplitter(setup.peerId(), SerialExecutor::new);
     Parameters parameters = parameters(setup, List.of(openOnly, serialized, votes, peersOnly), splitter);
     ThrottledGrpc.use(parameters, rate, resumer, heldBack, streams);
+    RatisTimers.switchOff(setup.peerId());
     RaftServer server = null;
     try {
       server = RaftServer.newBuilder().setThreadGroup(RatisPatches.THREADS)
@@ -148,6 +149,7 @@ public final class RatisServer implements AutoCloseable {
       server.start();
       return new RatisServer(server, folders, prepared, openOnly, streams, splitter);
     } catch (IOException | RuntimeException e) {
+      RatisTimers.forget(setup.peerId());
       closeQuietly(server);
       throw startFailure(setup.host(), setup.raftPort(), e);
     }
@@ -371,6 +373,7 @@ public final class RatisServer implements AutoCloseable {
     } finally {
       streams.close();
       splitter.close();
+      RatisTimers.forget(server.getId().toString());
     }
   }
 

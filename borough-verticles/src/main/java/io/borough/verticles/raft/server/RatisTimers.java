@@ -1,0 +1,60 @@
+package io.borough.verticles.raft.server;
+
+import io.borough.verticles.logging.EscapingLogger;
+import java.lang.reflect.Field;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.metrics.MetricRegistryInfo;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.metrics.impl.MetricRegistriesImpl;
+import org.apache.ratis.metrics.impl.MetricRegistryFactoryImpl;
+import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
+import org.slf4j.Logger;
+
+/**
+ * Switches off the timers of Ratis's metrics, which Borough does not read. Each entry would pass some ten of them on
+ * each replica, and each keeps a thousand samples in order. Counters and gauges stay, and so do the timers of a server
+ * that the application runs itself. Thread: any.
+ */
+final class RatisTimers {
+  private static final Logger LOG = EscapingLogger.of(RatisTimers.class);
+  private static final Set<String> UNTIMED = ConcurrentHashMap.newKeySet(); // the peer ids of running servers
+
+  static {
+    try {
+      Field factory = MetricRegistriesImpl.class.getDeclaredField("factory");
+      factory.setAccessible(true);
+      factory.set(MetricRegistries.global(), new Factory());
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) { // the application has other metrics
+      LOG.debug("Ratis keeps its timers", e);
+    }
+  }
+
+  private RatisTimers() {}
+
+  /** Leaves the groups that a server opens from now on without timers. */
+  static void switchOff(String peerId) {
+    UNTIMED.add(peerId);
+  }
+
+  /** Forgets a server that has closed. */
+  static void forget(String peerId) {
+    UNTIMED.remove(peerId);
+  }
+
+  private static final class Factory extends MetricRegistryFactoryImpl {
+    @Override
+    public RatisMetricRegistryImpl create(MetricRegistryInfo info) {
+      if (UNTIMED.stream().noneMatch(peerId -> info.getPrefix().startsWith(peerId + "@"))) {
+        return super.create(info);
+      }
+      return new RatisMetricRegistryImpl(info) {
+        @Override
+        public Timekeeper timer(String name) {
+          return () -> () -> 0;
+        }
+      };
+    }
+  }
+}
