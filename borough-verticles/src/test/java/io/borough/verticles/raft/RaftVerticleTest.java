@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,6 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftVerticleTest {
   private static final UUID GROUP = UUID.fromString("6a1f1c1e-93f5-4c0e-8b1d-0c8f6b7a0001");
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /** Ratis's thread of a leader ends only after its election timeout, which is long in some other classes. */
+  private static final Set<Thread> EARLIER = Thread.getAllStackTraces().keySet();
 
   private static final List<CompletableFuture<Void>> ENDING = new ArrayList<>();
   private static final AtomicInteger TESTS = new AtomicInteger();
@@ -291,7 +294,8 @@ class RaftVerticleTest {
   }
 
   private static List<String> threadsOf(String peerId) {
-    return Thread.getAllStackTraces().keySet().stream().map(Thread::getName)
+    return Thread.getAllStackTraces().keySet().stream().filter(thread -> !EARLIER.contains(thread))
+        .map(Thread::getName)
         .filter(name -> name.startsWith(peerId) || name.startsWith("borough-raft-" + peerId)).toList();
   }
 
