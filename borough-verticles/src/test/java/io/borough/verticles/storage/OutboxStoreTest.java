@@ -102,9 +102,11 @@ class OutboxStoreTest extends OpenStore {
     apply(1, send("p", "r"), send("p", "r"));
     apply(1, send("p", "r").with(new OutboxCondition.HoldsAtMost(0).toCondition()), send("p", "r"), send("p", "q"));
     apply(1, Command.of("p", new OutboxChange.RemoveArrived("r", 3 * 1_024)), send("p", "r"));
+    apply(1, Command.of("p", new OutboxChange.RemoveArrived("q", 4 * 1_024)));
+    apply(1, send("p", "q"));
 
     assertThat(reported).containsExactly(reported("r", 1, 0), reported("r", 2, 1), reported("r", 3, 2),
-        reported("q", 4, 0), reported("r", 6, 0));
+        reported("q", 4, 0), reported("r", 6, 0), reported("q", 8, 0));
   }
 
   private static NewMessage reported(String receiver, long revision, long formerRevision) {
