@@ -50,6 +50,7 @@ class TurnsWalkTest {
   private static final Buffer KEY = Buffer.buffer("count");
   private static final Buffer OUT_OF_ORDER = Buffer.buffer("out of order");
   private static final int CALLERS = 4;
+  private static final int BUSY_CALLERS = 12;
   private static final int REQUESTS = 6; // of each caller in a walk
   private static final int WALKS = 25; // on one cluster
   private static final int FAULTY_STEPS = 150; // afterwards everything ends
@@ -57,6 +58,7 @@ class TurnsWalkTest {
   private static final long TIMEOUT_MS = 100_000; // so that every outcome becomes known
 
   private final List<Vertx> pausing = new ArrayList<>(); // the node of each long turn
+  private boolean busy;
   private boolean longTurns;
   private int readsBeside;
 
@@ -138,6 +140,13 @@ class TurnsWalkTest {
     assertThat(readsBeside).isPositive();
   }
 
+  /** The chain of so many callers stays open between their requests. */
+  @Test
+  void everyRequestOfABusyPartitionCountsOnce() {
+    busy = true;
+    walk(Integer.getInteger("borough.walks", WALKS));
+  }
+
   /** Some faults need a chance of one in a thousand. */
   @Test
   @LongTest
@@ -153,7 +162,7 @@ class TurnsWalkTest {
         cluster.options(options -> options.setShards(1).setRequestTimeoutMs(TIMEOUT_MS))
             .onStart(node -> node.borough().deployActor("walk/*", Counter::new, actors)).start(3);
         cluster.await(cluster.addClient().started());
-        IntStream.range(0, WALKS).forEach(i -> new Walk(cluster, "walk/" + i).run());
+        IntStream.range(0, WALKS).forEach(i -> new Walk(cluster, "walk/" + i, busy).run());
         cluster.nodes().forEach(node -> cluster.await(node.started()));
         new CalmPhase(cluster).verify();
       });
@@ -164,6 +173,7 @@ class TurnsWalkTest {
   private static final class Walk {
     private final SimulatedCluster cluster;
     private final String partition;
+    private final boolean busy; // with more callers, most of whose requests only count
     private final RandomGenerator random;
     private final List<SimulatedNode> callers; // these never crash
     private final Map<String, Long> replies = new TreeMap<>(); // the value before each request that has counted
@@ -172,7 +182,8 @@ class TurnsWalkTest {
     private int timers;
     private long acknowledged; // the highest value that a caller knows of
 
-    Walk(SimulatedCluster cluster, String partition) {
+    Walk(SimulatedCluster cluster, String partition, boolean busy) {
+      this.busy = busy;
       this.cluster = cluster;
       this.partition = partition;
       this.random = cluster.world().fork();
@@ -184,7 +195,7 @@ class TurnsWalkTest {
           (reply instanceof HandlerReply || reply instanceof WriteReply) && random.nextInt(10) == 0));
       cluster.logs().setRefusals(0.1);
       Future<?> calls = Future.all(Stream.generate(() -> any(callers).call(node -> call(node, REQUESTS)))
-          .limit(CALLERS).toList());
+          .limit(busy ? BUSY_CALLERS : CALLERS).toList());
       for (int step = 0; step < FAULTY_STEPS && !calls.isComplete(); step++) {
         disturb(any(cluster.nodes()), Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(60) : 0));
         cluster.runFor(Duration.ofMillis(random.nextInt(20)));
@@ -241,7 +252,7 @@ class TurnsWalkTest {
       String id = "request " + ++requests;
       RequestOptions options = new RequestOptions().setTimeoutMs(TIMEOUT_MS)
           .setRequestId(random.nextInt(3) == 0 ? id : RequestOptions.DEFAULT_REQUEST_ID);
-      Future<?> answered = switch (random.nextInt(13)) {
+      Future<?> answered = switch (random.nextInt(busy ? 100 : 13)) {
         case 0 -> ask(node, "look", options, acknowledged);
         case 1, 2 -> ask(node, "look", new RequestOptions().setTimeoutMs(TIMEOUT_MS).setRead(true), acknowledged);
         case 3 -> ask(node, "refuse", options, 0).transform(ended ->

@@ -41,9 +41,10 @@ public sealed interface DeadlockMessages extends RecordMessage {
   /**
    * Asks this node's Raft group whether a direct write is held back for a turn; answered with {@link HeldWriteReply}.
    *
+   * @param id null for any write
    * @param withdrawal null to ask only; otherwise the text with which the write fails as {@code WOULD_DEADLOCK}
    */
-  record HeldWriteRequest(ShardId shard, String partition, WriteId id, @Nullable String withdrawal)
+  record HeldWriteRequest(ShardId shard, String partition, @Nullable WriteId id, @Nullable String withdrawal)
       implements DeadlockMessages {}
 
   /** Tells whether a direct write was held back when the {@link HeldWriteRequest} came. */

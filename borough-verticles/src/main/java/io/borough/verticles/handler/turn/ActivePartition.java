@@ -194,7 +194,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     }
     readBetweenTurns();
     if (queue.peek() == null) {
-      turns.endChain();
+      turns.endIdleChain();
       if (unanswered == 0 && turns.isIdle()) {
         resting = true;
         if (watch != null) {

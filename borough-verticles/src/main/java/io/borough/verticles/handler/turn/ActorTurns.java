@@ -36,7 +36,8 @@ import java.util.function.Supplier;
  * The actor of one partition and its turns, which {@code ActivePartition} calls one after the other.
  *
  * <p>A turn that writes does not wait for the log: while other requests are queued, the next turn begins on the state
- * that the writes will leave. {@link TurnChain} says why that is sound.
+ * that the writes will leave. {@link TurnChain} says why that is sound. The chain of a busy partition <i>lingers</i>:
+ * it stays open without a queued request until its writes are applied, so that the next request need not wait for them.
  *
  * <p>An actor is deactivated when its node leads in another term, when one of its turns fails, and when a write of its
  * turns was not applied: its fields may then differ from the store.
@@ -44,6 +45,9 @@ import java.util.function.Supplier;
  * <p>Thread: the runner's context.
  */
 final class ActorTurns {
+  /** A partition is busy when it has lately had so many writes on their way. Others would store links for nothing. */
+  private static final int BUSY_WRITES = 4;
+
   private final TurnContext shared;
   private final String name;
   private final RequestQueue queue;
@@ -51,7 +55,9 @@ final class ActorTurns {
   private final PartitionViews views;
   private Activation active; // null when there is no actor
   private TurnChain chain; // null when the next turn begins another one
+  private boolean lingers; // no turn has followed the chain's last write, and none was queued for it
   private int unapplied; // turns whose writes were sent and not answered
+  private int peakUnapplied; // the most there were, less one for each later write
   private Future<?> written = Future.succeededFuture(); // the last of these writes
   private long writesSent;
 
@@ -141,8 +147,9 @@ final class ActorTurns {
   /** Begins a chain of turns when none is open, with an actor of the current term. */
   private Future<?> begun(TurnRequest request) {
     LeaderHint leader = request.leader();
+    lingers = false;
     if (chain != null) {
-      if (chain.leader().equals(leader) && hasActor()) {
+      if (chain.leader().equals(leader) && hasActor() && chain.isKeptFor(request)) {
         return Future.succeededFuture();
       }
       endChain();
@@ -339,7 +346,7 @@ final class ActorTurns {
   private void write(ActorCall call, TurnView view, PayloadParts reply) {
     TurnChain writing = openChain();
     TurnRequest request = call.request();
-    long nextMs = nextMs();
+    long nextMs = nextMs(request);
     Future<WriteReply> applied = writing.write(call, view, StoredReply.of(request.message(), call.streamsRead(),
         reply, request.inbound().remainingMs()), nextMs);
     sent(writing, nextMs, call.observer().committing(applied), done -> {
@@ -361,9 +368,12 @@ final class ActorTurns {
   }
 
   /** Returns how long the partition is kept for the next turn; 0 when the next write ends the chain. */
-  private long nextMs() {
+  private long nextMs(TurnRequest writing) {
     TurnRequest following = queue.peekExclusive();
-    return following == null || chain.isFull() ? 0 : following.openMs();
+    if (following == null && peakUnapplied < BUSY_WRITES || chain.isFull()) {
+      return 0;
+    }
+    return (following == null ? writing : following).openMs();
   }
 
   /** Notes a turn's write, whose outcome decides about the turns after it. */
@@ -372,13 +382,18 @@ final class ActorTurns {
     if (nextMs == 0) {
       chain = null;
     }
+    lingers = chain != null && queue.peekExclusive() == null;
     unapplied++;
+    peakUnapplied = Math.max(unapplied, peakUnapplied - 1);
     writesSent++;
     written = applied;
     views.proposed(applied);
     applied.onComplete(done -> {
       if (--unapplied == 0) {
         written = Future.succeededFuture();
+        if (lingers) {
+          endChain();
+        }
       }
       if (done.failed()) {
         broken(writing);
@@ -419,7 +434,7 @@ final class ActorTurns {
     if (following != null) {
       queue.add(following);
     }
-    long nextMs = nextMs();
+    long nextMs = nextMs(call.request());
     sent(writing, nextMs, call.observer().committing(turn.write(writing, nextMs)), applied -> {
       if (applied.succeeded()) {
         turn.end(applied.result().revision());
@@ -438,8 +453,15 @@ final class ActorTurns {
     turn.fail(failure, queue);
   }
 
+  /** Ends the chain, for which no request is queued, unless it lingers. An undeployed context may never end it. */
+  void endIdleChain() {
+    if (!lingers || !hasActor()) {
+      endChain();
+    }
+  }
+
   /** Lets direct writes to the partition through. */
-  void endChain() {
+  private void endChain() {
     if (chain != null) {
       chain.abandon();
       chain = null;

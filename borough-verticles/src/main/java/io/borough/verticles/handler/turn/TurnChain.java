@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.client.request.RequestIds;
@@ -16,6 +17,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxChange.SetMark;
 import io.borough.impl.command.OutboxCondition.MarkIs;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Marks;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -63,7 +65,8 @@ import org.slf4j.Logger;
  */
 final class TurnChain {
   private static final Logger LOG = EscapingLogger.of(TurnChain.class);
-  private static final int MAX_TURNS = 256;
+  private static final int MAX_TURNS = 256; // for which a direct write waits, and whose writes are on their way
+  private static final int EXTEND_EVERY = 32; // writes
   private static final long MAX_BYTES = 4 << 20;
   private static final long MAX_NANOS = 250_000_000;
   private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
@@ -82,6 +85,8 @@ final class TurnChain {
   private final Set<String> changedTasks = new HashSet<>(); // likewise the keys of tasks
   private final Map<String, Long> marks = new HashMap<>(); // as they are after the chain's writes, by sender
   private int writes;
+  private int maxWrites = MAX_TURNS;
+  private Deadline kept; // until which the Raft group keeps the partition for the next turn
   private Condition link; // holds when the last write is applied
   private Future<WriteReply> lastWrite = Future.succeededFuture();
   private long otherBytes; // of the replies, timers, messages and tasks that are written
@@ -97,6 +102,7 @@ final class TurnChain {
     this.begunNanos = ticker.nanos();
     this.turn = begun.turn();
     this.start = begun;
+    this.kept = Deadline.after(ticker, begin.openMs());
   }
 
   /** Begins a chain when every former write to the partition is applied. */
@@ -138,8 +144,13 @@ final class TurnChain {
 
   /** Returns whether the next write must end the chain, so that direct writes get their time. */
   boolean isFull() {
-    return writes >= MAX_TURNS - 1 || pending.bytes() + otherBytes >= MAX_BYTES
+    return writes >= maxWrites - 1 || pending.bytes() + otherBytes >= MAX_BYTES
         || ticker.nanos() - begunNanos > MAX_NANOS;
+  }
+
+  /** Returns whether the partition is kept from direct writes for as long as a request's turn may take. */
+  boolean isKeptFor(TurnRequest request) {
+    return kept.remainingMs() >= request.workMs();
   }
 
   /** Returns when this node leads, and has applied what was committed before. */
@@ -259,6 +270,10 @@ final class TurnChain {
     }
     lastWrite = replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs),
         call.request().workMs());
+    kept = Deadline.after(ticker, nextMs);
+    if (writes % EXTEND_EVERY == 0 && nextMs != 0) {
+      extendAfter(lastWrite, writes);
+    }
     if (view != null && view.hasCommitHandlers()) {
       lastWrite.onFailure(cause -> {
         if (cause instanceof UnknownOutcomeException) {
@@ -267,6 +282,17 @@ final class TurnChain {
       });
     }
     return lastWrite;
+  }
+
+  /**
+   * Counts the chain's turns from a write on, if no direct write waits when that one is applied. A new chain would have
+   * to wait for the log. It is cheaper all the same when many keys are pending, because each scan copies them.
+   */
+  private void extendAfter(Future<WriteReply> write, int number) {
+    if (pending.written().size() < MAX_TURNS && !pending.hasCleared()) {
+      write.compose(applied -> replicas.findHeld(new HeldWriteRequest(leader.shard(), partition, null, null)))
+          .onSuccess(found -> maxWrites = found.held() ? maxWrites : number + MAX_TURNS);
+    }
   }
 
   /** Completes when this node's replica applies a write whose outcome was unknown. Fails if it does not in time. */

@@ -158,7 +158,8 @@ final class PartitionGates {
     HeldWriteRequest request = inbound.message();
     Gate gate = gates.get(request.partition());
     List<Inbound<WriteRequest>> copies = gate == null ? List.of()
-        : gate.writes.stream().filter(write -> request.id().isSameWrite(write.message().id())).toList();
+        : gate.writes.stream()
+            .filter(write -> request.id() == null || request.id().isSameWrite(write.message().id())).toList();
     if (request.withdrawal() != null) {
       for (Inbound<WriteRequest> write : copies) {
         gate.writes.remove(write);

@@ -13,6 +13,8 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
@@ -72,6 +74,7 @@ final class ActorNode implements AutoCloseable {
   final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
   final AtomicInteger storeReads = new AtomicInteger(); // by actors
   volatile long directWrite; // the number of the last one
+  volatile boolean holdsDirectWrite; // at the gate
   volatile boolean answersReads = true; // also those by which a turn without writes confirms the leadership
   volatile String stored; // the value of every key
   final DeploymentRegistry turns = new DeploymentRegistry(RunningTime.TICKER);
@@ -112,6 +115,7 @@ final class ActorNode implements AutoCloseable {
           closedGates.decrementAndGet();
           end.reply(new Ack());
         })
+        .on(HeldWriteRequest.class, asked -> asked.reply(new HeldWriteReply(holdsDirectWrite)))
         .on(ScanOpen.class, scans::add)
         .on(ReadRequest.class, this::answer)
         .on(WriteRequest.class, writes::add)

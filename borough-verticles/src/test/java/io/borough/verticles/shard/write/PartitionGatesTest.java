@@ -11,6 +11,8 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -96,6 +98,21 @@ class PartitionGatesTest {
     assertThat(turnOf(begin("other", 5_000))).isPositive();
     applyAll();
     assertThat(turnOf(turn)).isPositive();
+  }
+
+  @Test
+  void aChainLearnsWhetherAnyDirectWriteWaitsForIt() {
+    begin("p", 5_000);
+    write("other", 0, 0);
+    assertThat(holdsAnyWrite("p")).isFalse();
+    write("p", 0, 0);
+    assertThat(holdsAnyWrite("p")).isTrue();
+  }
+
+  private boolean holdsAnyWrite(String partition) {
+    Promise<WireMessage> answer = Promise.promise();
+    commit.findHeld(inbound(new HeldWriteRequest(SHARD, partition, null, null), answer, 5_000));
+    return ((HeldWriteReply) answer.future().result()).held();
   }
 
   @Test
