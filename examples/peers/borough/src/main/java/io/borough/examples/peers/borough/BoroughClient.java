@@ -2,6 +2,7 @@ package io.borough.examples.peers.borough;
 
 import io.borough.Borough;
 import io.borough.Payload;
+import io.borough.examples.peers.harness.Accounts;
 import io.borough.examples.peers.harness.Counters;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
@@ -16,12 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A CLIENT node: the store of one partition, and counters with a partition each. */
-final class BoroughClient extends BoroughStore implements Counters {
+/** A CLIENT node: the store of one partition, and counters and accounts with a partition each. */
+final class BoroughClient extends BoroughStore implements Counters, Accounts {
   private static final int READS_AT_ONCE = 256;
   private static final long POLL_MS = 200;
 
   private final List<String> addresses;
+  private final Transfers transfers = new Transfers(borough);
 
   BoroughClient(Transport transport, List<String> addresses) {
     super(start(transport, addresses), 1);
@@ -50,6 +52,16 @@ final class BoroughClient extends BoroughStore implements Counters {
       reads.forEach(read -> counts.add(CounterActor.countOf(read.await())));
     }
     return counts;
+  }
+
+  @Override
+  public CompletableFuture<?> transfer(String from, String to) {
+    return transfers.transfer(from, to);
+  }
+
+  @Override
+  public List<Long> balances(List<String> names) {
+    return stored(names); // an account keeps its balance as a counter does its count
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.borough.examples.peers.harness;
 
 import java.util.List;
 
-/** The client of a system: a {@link Store}, {@link Counters}, or both. */
+/** The client of a system: a {@link Store}, {@link Counters} with {@link Accounts}, or all of them. */
 public interface Client extends AutoCloseable {
   /** Waits until the system has all its replicas, where it serves before that. */
   default void awaitReplicas() throws InterruptedException {}

@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -17,9 +18,11 @@ import java.util.stream.IntStream;
  *
  * <ul>
  *   <li>{@code settle} waits until the system has all its replicas.
+ *   <li>{@code keys KEYS} says how many entries the puts choose from, and writes none.
  *   <li>{@code fill KEYS PARTITIONS} writes every entry.
  *   <li>{@code load WORK SECONDS PREFIX} is answered with a {@link Result}; the prefix is that of the counters' names.
  *   <li>{@code check} compares the counters with the increments, and is answered with their sum.
+ *   <li>{@code audit SECONDS} compares the balances with the transfers, and waits so long for their sum to be 0.
  *   <li>{@code followers} is answered with the indexes of the servers that follow.
  * </ul>
  *
@@ -36,11 +39,13 @@ public final class Driver {
 
   private final Client client;
   private final Ledger ledger; // null for a system without counters
+  private final Books books; // null for a system without accounts
   private Entries entries = new Entries(1);
 
   Driver(Client client) {
     this.client = client;
     this.ledger = client instanceof Counters counters ? new Ledger(counters) : null;
+    this.books = client instanceof Accounts accounts ? new Books(accounts) : null;
   }
 
   /** Runs it and ends the process. */
@@ -76,9 +81,11 @@ public final class Driver {
     try {
       return switch (words[0]) {
         case "settle" -> settle();
+        case "keys" -> keys(Integer.parseInt(words[1]));
         case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
         case "load" -> load(Work.parse(words[1]), Double.parseDouble(words[2]), words[3]).toLine();
         case "check" -> Long.toString(ledger().check());
+        case "audit" -> audit(Duration.ofSeconds(Long.parseLong(words[1])));
         case "followers" -> client.followers().stream().map(String::valueOf).collect(Collectors.joining(" "));
         default -> throw new IllegalArgumentException("no such command");
       };
@@ -89,6 +96,16 @@ public final class Driver {
 
   private String settle() throws InterruptedException {
     client.awaitReplicas();
+    return DONE;
+  }
+
+  private String keys(int count) {
+    entries = new Entries(count);
+    return DONE;
+  }
+
+  private String audit(Duration patience) throws Exception {
+    books().check(patience);
     return DONE;
   }
 
@@ -106,6 +123,7 @@ public final class Driver {
       case MIXED -> either(puts(store(work.partitions())), gets(store(work.partitions())));
       case CAS -> random -> count(store(1));
       case TURN -> turns(prefix, work.partitions());
+      case TRANSFER -> transfers(Accounts.PREFIX + prefix, work.partitions());
     };
     return work.fixedRate() ? new OpenLoop(load, work.amount(), Work.MAX_IN_FLIGHT).run(seconds)
         : new ClosedLoop(load, work.amount()).run(seconds);
@@ -138,6 +156,14 @@ public final class Driver {
     return random -> accounts.get(random.nextInt(counters)).increment();
   }
 
+  private Load transfers(String prefix, int count) {
+    List<Books.Account> accounts = IntStream.range(0, count).mapToObj(i -> books().account(prefix + i)).toList();
+    return random -> {
+      int from = random.nextInt(count);
+      return books.transfer(accounts.get(from), accounts.get((from + random.nextInt(1, count)) % count));
+    };
+  }
+
   private Store store(int partitions) {
     if (client instanceof Store store) {
       return partitions == 1 ? store : store.spread(partitions);
@@ -150,5 +176,12 @@ public final class Driver {
       throw new UnsupportedOperationException("the system has no counters");
     }
     return ledger;
+  }
+
+  private Books books() {
+    if (books == null) {
+      throw new UnsupportedOperationException("the system has no accounts");
+    }
+    return books;
   }
 }

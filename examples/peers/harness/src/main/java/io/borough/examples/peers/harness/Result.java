@@ -11,11 +11,12 @@ import java.util.TreeMap;
  * @param seconds how long that was
  * @param firstPerSecond the rate of the first {@link #WINDOW_SECONDS}; that of the whole run if it was shorter
  * @param lastPerSecond the same for the last seconds
+ * @param minutePerSecond the same for the first minute
  * @param p50Ms the median of their latencies; the others likewise
  * @param errors how many of each kind there were; they are not among the operations
  */
-public record Result(long operations, double seconds, double firstPerSecond, double lastPerSecond, double p50Ms,
-    double p99Ms, double p999Ms, Map<String, Long> errors) {
+public record Result(long operations, double seconds, double firstPerSecond, double lastPerSecond,
+    double minutePerSecond, double p50Ms, double p99Ms, double p999Ms, Map<String, Long> errors) {
   /** How long the first and the last part of a run are. */
   public static final int WINDOW_SECONDS = 10;
 
@@ -36,6 +37,7 @@ public record Result(long operations, double seconds, double firstPerSecond, dou
     StringJoiner line = new StringJoiner(" ")
         .add("operations=" + operations).add("seconds=" + seconds)
         .add("firstPerSecond=" + firstPerSecond).add("lastPerSecond=" + lastPerSecond)
+        .add("minutePerSecond=" + minutePerSecond)
         .add("p50Ms=" + p50Ms).add("p99Ms=" + p99Ms).add("p999Ms=" + p999Ms);
     errors.forEach((kind, count) -> line.add(ERROR + kind + "=" + count));
     return line.toString();
@@ -56,6 +58,7 @@ public record Result(long operations, double seconds, double firstPerSecond, dou
     });
     return new Result(Long.parseLong(values.get("operations")), Double.parseDouble(values.get("seconds")),
         Double.parseDouble(values.get("firstPerSecond")), Double.parseDouble(values.get("lastPerSecond")),
+        Double.parseDouble(values.get("minutePerSecond")),
         Double.parseDouble(values.get("p50Ms")), Double.parseDouble(values.get("p99Ms")),
         Double.parseDouble(values.get("p999Ms")), errors);
   }

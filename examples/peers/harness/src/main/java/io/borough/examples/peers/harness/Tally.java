@@ -10,6 +10,7 @@ final class Tally {
   static final long LATE_SECONDS = 30;
 
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(Result.WINDOW_SECONDS);
+  private static final long MINUTE_SECONDS = 60;
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final int DIGITS = 3;
 
@@ -20,6 +21,7 @@ final class Tally {
   private final LongAdder operations = new LongAdder();
   private final LongAdder first = new LongAdder();
   private final LongAdder last = new LongAdder();
+  private final LongAdder minute = new LongAdder();
   private final Errors errors = new Errors();
 
   Tally(long begins, double seconds) {
@@ -42,6 +44,9 @@ final class Tally {
     if (now - begins < WINDOW_NANOS) {
       first.increment();
     }
+    if (now - begins < TimeUnit.SECONDS.toNanos(MINUTE_SECONDS)) {
+      minute.increment();
+    }
     if (ends - now <= WINDOW_NANOS) {
       last.increment();
     }
@@ -52,8 +57,9 @@ final class Tally {
   }
 
   Result result() {
-    return new Result(operations.sum(), seconds, perSecond(first), perSecond(last), percentileMs(50), percentileMs(99),
-        percentileMs(99.9), errors.counts());
+    return new Result(operations.sum(), seconds, perSecond(first), perSecond(last),
+        minute.sum() / Math.min(seconds, MINUTE_SECONDS), percentileMs(50), percentileMs(99), percentileMs(99.9),
+        errors.counts());
   }
 
   private double perSecond(LongAdder window) {

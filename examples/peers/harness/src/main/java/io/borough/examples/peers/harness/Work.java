@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * @param operation what is done
  * @param amount how many operations are open at any time, or at a fixed rate how many begin in a second
  * @param fixedRate whether operations begin by the clock, and not when others end
- * @param partitions over how many partitions the keys are spread; for turns, how many counters there are
+ * @param partitions over how many partitions the keys are spread; for turns and transfers, how many actors there are
  */
 public record Work(Operation operation, int amount, boolean fixedRate, int partitions) {
   /** The most operations that are open at a time. */
@@ -19,7 +19,7 @@ public record Work(Operation operation, int amount, boolean fixedRate, int parti
   private static final int MAX_PER_SECOND = 1_000_000;
   private static final int MAX_PARTITIONS = 100_000;
   private static final Pattern FORM = Pattern.compile(
-      "(put|get|mixed|cas|turn)/(\\d{1,9})(/s)?(?:@(\\d{1,9}))?", Pattern.CASE_INSENSITIVE);
+      "(put|get|mixed|cas|turn|transfer)/(\\d{1,9})(/s)?(?:@(\\d{1,9}))?", Pattern.CASE_INSENSITIVE);
 
   /** What is done with a random key. */
   public enum Operation {
@@ -29,7 +29,9 @@ public record Work(Operation operation, int amount, boolean fixedRate, int parti
     /** Counts in one key, the same for all, by a get and a compare-and-put, again until that succeeds. */
     CAS,
     /** Asks an actor to increment its durable counter. */
-    TURN
+    TURN,
+    /** Asks an actor to debit its balance and to send the credit to another; ends when that is durable. */
+    TRANSFER
   }
 
   /**
@@ -46,6 +48,9 @@ public record Work(Operation operation, int amount, boolean fixedRate, int parti
       throw new IllegalArgumentException("a work has 1 to " + MAX_PARTITIONS + " partitions, and cas has one, not "
           + partitions);
     }
+    if (operation == Operation.TRANSFER && partitions < 2) {
+      throw new IllegalArgumentException("a transfer needs two accounts or more, as in transfer/64@1000");
+    }
   }
 
   /**
@@ -56,16 +61,16 @@ public record Work(Operation operation, int amount, boolean fixedRate, int parti
   public static Work parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          text + " is no work: it is put, get, mixed, cas or turn, as in put/64, turn/512@1000 or put/2000/s");
+      throw new IllegalArgumentException(text
+          + " is no work: it is put, get, mixed, cas, turn or transfer, as in put/64, turn/512@1000 or put/2000/s");
     }
     return new Work(Operation.valueOf(parts.group(1).toUpperCase(Locale.ROOT)), Integer.parseInt(parts.group(2)),
         parts.group(3) != null, parts.group(4) == null ? 1 : Integer.parseInt(parts.group(4)));
   }
 
-  /** Returns whether it needs {@link Counters}, and not a {@link Store}. */
-  public boolean isTurn() {
-    return operation == Operation.TURN;
+  /** Returns whether it needs {@link Counters} or {@link Accounts}, and not a {@link Store}. */
+  public boolean needsActors() {
+    return operation == Operation.TURN || operation == Operation.TRANSFER;
   }
 
   @Override

@@ -57,7 +57,8 @@ class ClosedLoopTest {
   /** The runner learns of a result by its line alone. */
   @Test
   void aResultIsReadAsItWasWritten() {
-    Result result = new Result(7, 2.5, 3, 2, 0.25, 1.5, 17, Map.of("TimeoutException:after_ms", 3L, "others", 1L));
+    Result result = new Result(7, 2.5, 3, 2, 2.8, 0.25, 1.5, 17,
+        Map.of("TimeoutException:after_ms", 3L, "others", 1L));
 
     assertEquals(result, Result.parse(result.toLine()));
   }

@@ -23,6 +23,17 @@ class TallyTest {
   }
 
   @Test
+  void theFirstMinuteOfALongerRunHasARateOfItsOwn() {
+    Tally tally = new Tally(BEGINS, 100);
+    for (int second = 30; second < 100; second++) {
+      tally.succeeded(BEGINS, BEGINS + second * SECOND);
+    }
+
+    assertEquals(0.5, tally.result().minutePerSecond());
+    assertEquals(0.7, tally.result().perSecond());
+  }
+
+  @Test
   void aReplyAfterTheEndCountsForLatencyAndNotForTheRate() {
     Tally tally = new Tally(BEGINS, 1);
     tally.succeeded(BEGINS, BEGINS + 3 * SECOND);

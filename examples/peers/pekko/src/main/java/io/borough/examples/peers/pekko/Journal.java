@@ -1,5 +1,7 @@
 package io.borough.examples.peers.pekko;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -20,6 +22,9 @@ record Journal(String jdbcUrl, int standbys) {
   private static final String EVENTS = """
       SELECT (SELECT coalesce(max(sequence_number), 0) FROM event_journal WHERE persistence_id = name)
       FROM unnest(?) WITH ORDINALITY AS counters(name, place) ORDER BY place""";
+  private static final String LAST_EVENTS = """
+      SELECT (SELECT event_payload FROM event_journal WHERE persistence_id = name ORDER BY sequence_number DESC LIMIT 1)
+      FROM unnest(?) WITH ORDINALITY AS accounts(name, place) ORDER BY place""";
 
   /** Returns whether commits are synced, and all standbys take part. */
   boolean isDurable() throws SQLException {
@@ -33,15 +38,31 @@ record Journal(String jdbcUrl, int standbys) {
 
   /** Returns the number of events of each counter. */
   List<Long> events(List<String> counters) throws SQLException {
+    return each(counters, EVENTS, row -> row.getLong(1));
+  }
+
+  /** Returns the last event of each account, which is its balance; 0 if it has none. */
+  List<Long> lastEvents(List<String> accounts) throws SQLException {
+    return each(accounts, LAST_EVENTS, row -> {
+      byte[] event = row.getBytes(1); // as Pekko's serializer of longs writes it
+      return event == null ? 0 : ByteBuffer.wrap(event).order(ByteOrder.LITTLE_ENDIAN).getLong();
+    });
+  }
+
+  private interface Column {
+    long of(ResultSet row) throws SQLException;
+  }
+
+  private List<Long> each(List<String> names, String sql, Column column) throws SQLException {
     try (Connection connection = DriverManager.getConnection(jdbcUrl);
-        PreparedStatement query = connection.prepareStatement(EVENTS)) {
-      query.setArray(1, connection.createArrayOf("varchar", counters.toArray()));
-      List<Long> events = new ArrayList<>();
+        PreparedStatement query = connection.prepareStatement(sql)) {
+      query.setArray(1, connection.createArrayOf("varchar", names.toArray()));
+      List<Long> values = new ArrayList<>();
       ResultSet rows = query.executeQuery();
       while (rows.next()) {
-        events.add(rows.getLong(1));
+        values.add(column.of(rows));
       }
-      return events;
+      return values;
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.borough.examples.peers.pekko;
 
 import com.typesafe.config.ConfigFactory;
+import io.borough.examples.peers.pekko.Messages.Credit;
 import io.borough.examples.peers.pekko.Messages.Increment;
+import io.borough.examples.peers.pekko.Messages.Transfer;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.ActorSystem;
@@ -11,15 +13,22 @@ import org.apache.pekko.cluster.sharding.ShardRegion;
 final class Member {
   /** The role of the members that run counters. */
   static final String SERVER = "server";
-  static final String ENTITY_TYPE = "counter";
+  static final String COUNTER_TYPE = "counter";
+  static final String ACCOUNT_TYPE = "account";
 
   private static final String CLUSTER = "peers";
   private static final int SHARDS = 30; // ten for each server, as Pekko's documentation advises
 
-  /** Finds the counter of a request, and its shard. */
+  /** Finds the counter or the account of a message, and its shard. */
   static final ShardRegion.MessageExtractor EXTRACTOR = new ShardRegion.HashCodeMessageExtractor(SHARDS) {
     @Override
     public String entityId(Object message) {
+      if (message instanceof Transfer transfer) {
+        return transfer.from();
+      }
+      if (message instanceof Credit credit) {
+        return credit.account();
+      }
       return message instanceof Increment increment ? increment.counter() : null;
     }
   };

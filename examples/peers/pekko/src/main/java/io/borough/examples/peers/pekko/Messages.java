@@ -7,11 +7,13 @@ import java.util.Arrays;
 import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** The request to a counter, its reply, and their binary form, which goes straight into the transport's buffers. */
+/** The requests, their reply, and their binary form, which goes straight into the transport's buffers. */
 public final class Messages extends SerializerWithStringManifest implements ByteBufferSerializer {
   private static final int IDENTIFIER = 7_001; // Pekko reserves 0 to 40
   private static final int MAX_BYTES = 256;
   private static final String INCREMENT = "i";
+  private static final String TRANSFER = "t";
+  private static final String CREDIT = "r";
   private static final String COUNTED = "c";
 
   /** Called by Pekko. */
@@ -20,7 +22,13 @@ public final class Messages extends SerializerWithStringManifest implements Byte
   /** Asks a counter to add one; the reply repeats the id. */
   record Increment(long id, String counter) {}
 
-  /** Says that an increment is durable. */
+  /** Asks an account to debit one and to send the credit. */
+  record Transfer(long id, String from, String to) {}
+
+  /** Asks an account to add one; the reply repeats the id of the transfer. */
+  record Credit(long id, String account) {}
+
+  /** Says that an increment or a credit is durable. */
   record Counted(long id, long count) {}
 
   @Override
@@ -30,13 +38,23 @@ public final class Messages extends SerializerWithStringManifest implements Byte
 
   @Override
   public String manifest(Object message) {
+    if (message instanceof Transfer) {
+      return TRANSFER;
+    }
+    if (message instanceof Credit) {
+      return CREDIT;
+    }
     return message instanceof Increment ? INCREMENT : COUNTED;
   }
 
   @Override
   public void toBinary(Object message, ByteBuffer buffer) {
     if (message instanceof Increment increment) {
-      buffer.putLong(increment.id()).put(increment.counter().getBytes(UTF_8));
+      putName(buffer.putLong(increment.id()), increment.counter());
+    } else if (message instanceof Transfer transfer) {
+      putName(putName(buffer.putLong(transfer.id()), transfer.from()), transfer.to());
+    } else if (message instanceof Credit credit) {
+      putName(buffer.putLong(credit.id()), credit.account());
     } else {
       Counted counted = (Counted) message;
       buffer.putLong(counted.id()).putLong(counted.count());
@@ -53,16 +71,27 @@ public final class Messages extends SerializerWithStringManifest implements Byte
   @Override
   public Object fromBinary(ByteBuffer buffer, String manifest) {
     long id = buffer.getLong();
-    if (manifest.equals(COUNTED)) {
-      return new Counted(id, buffer.getLong());
-    }
-    byte[] counter = new byte[buffer.remaining()];
-    buffer.get(counter);
-    return new Increment(id, new String(counter, UTF_8));
+    return switch (manifest) {
+      case INCREMENT -> new Increment(id, getName(buffer));
+      case TRANSFER -> new Transfer(id, getName(buffer), getName(buffer));
+      case CREDIT -> new Credit(id, getName(buffer));
+      default -> new Counted(id, buffer.getLong());
+    };
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
     return fromBinary(ByteBuffer.wrap(bytes), manifest);
+  }
+
+  private static ByteBuffer putName(ByteBuffer buffer, String name) {
+    byte[] bytes = name.getBytes(UTF_8);
+    return buffer.put((byte) bytes.length).put(bytes); // the driver's names are short
+  }
+
+  private static String getName(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.get()];
+    buffer.get(bytes);
+    return new String(bytes, UTF_8);
   }
 }

@@ -1,8 +1,10 @@
 package io.borough.examples.peers.pekko;
 
+import io.borough.examples.peers.harness.Accounts;
 import io.borough.examples.peers.harness.Counters;
 import io.borough.examples.peers.pekko.Messages.Counted;
 import io.borough.examples.peers.pekko.Messages.Increment;
+import io.borough.examples.peers.pekko.Messages.Transfer;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -18,17 +21,18 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 
 /**
- * A member without counters, whose proxy sends each request straight to its counter's server. One actor receives all
+ * A member without entities, whose proxies send each request straight to its entity's server. One actor receives all
  * replies, which spares the temporary actor and the timer of an {@code ask}. A lost request is never answered.
  */
-final class PekkoCounters implements Counters {
+final class PekkoCounters implements Counters, Accounts {
   private static final long POLL_MS = 200;
 
   private final Map<Long, CompletableFuture<Long>> open = new ConcurrentHashMap<>(); // bounded by the loops
   private final AtomicLong lastId = new AtomicLong();
   private final Journal journal;
   private final ActorSystem system;
-  private final ActorRef proxy;
+  private final ActorRef counters;
+  private final ActorRef accounts;
   private final ActorRef replies;
 
   PekkoCounters(List<String> servers, Journal journal) throws SQLException, InterruptedException {
@@ -37,25 +41,45 @@ final class PekkoCounters implements Counters {
       TimeUnit.MILLISECONDS.sleep(POLL_MS);
     }
     system = Member.start("client", 0, servers, journal.jdbcUrl());
-    proxy = ClusterSharding.get(system).startProxy(Member.ENTITY_TYPE, Optional.of(Member.SERVER), Member.EXTRACTOR);
+    ClusterSharding sharding = ClusterSharding.get(system);
+    counters = sharding.startProxy(Member.COUNTER_TYPE, Optional.of(Member.SERVER), Member.EXTRACTOR);
+    accounts = sharding.startProxy(Member.ACCOUNT_TYPE, Optional.of(Member.SERVER), Member.EXTRACTOR);
     replies = system.actorOf(Props.create(Replies.class, () -> new Replies(open)), "replies");
   }
 
   @Override
   public CompletableFuture<Long> increment(String name) {
+    return ask(id -> counters.tell(new Increment(id, name), replies));
+  }
+
+  @Override
+  public CompletableFuture<?> transfer(String from, String to) {
+    return ask(id -> accounts.tell(new Transfer(id, from, to), replies));
+  }
+
+  private CompletableFuture<Long> ask(LongConsumer send) {
     long id = lastId.incrementAndGet();
     CompletableFuture<Long> reply = new CompletableFuture<>();
     open.put(id, reply);
-    proxy.tell(new Increment(id, name), replies);
+    send.accept(id);
     return reply;
   }
 
   @Override
   public List<Long> stored(List<String> names) throws SQLException {
+    return durableJournal().events(names);
+  }
+
+  @Override
+  public List<Long> balances(List<String> names) throws SQLException {
+    return durableJournal().lastEvents(names);
+  }
+
+  private Journal durableJournal() throws SQLException {
     if (!journal.isDurable()) {
       throw new IllegalStateException("the database has lost a standby");
     }
-    return journal.events(names);
+    return journal;
   }
 
   @Override

@@ -10,7 +10,7 @@ import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 
-/** A member that runs its share of the counters. */
+/** A member that runs its share of the counters and accounts. */
 public final class PekkoServer {
   private PekkoServer() {}
 
@@ -28,7 +28,9 @@ public final class PekkoServer {
     if (servers.get(0).endsWith(":" + port)) {
       SchemaUtils.createIfNotExists(system).toCompletableFuture().get();
     }
-    ClusterSharding.get(system).start(Member.ENTITY_TYPE, Props.create(CounterEntity.class, CounterEntity::new),
+    ClusterSharding.get(system).start(Member.COUNTER_TYPE, Props.create(CounterEntity.class, CounterEntity::new),
+        ClusterShardingSettings.create(system), Member.EXTRACTOR);
+    ClusterSharding.get(system).start(Member.ACCOUNT_TYPE, Props.create(AccountEntity.class, AccountEntity::new),
         ClusterShardingSettings.create(system), Member.EXTRACTOR);
     CountDownLatch up = new CountDownLatch(1);
     Cluster.get(system).registerOnMemberUp(up::countDown);

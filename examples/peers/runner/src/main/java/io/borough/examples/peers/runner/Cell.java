@@ -7,12 +7,21 @@ import io.borough.examples.peers.harness.Result;
  *
  * @param serverCpuSeconds of all its servers, meanwhile
  * @param driverCpuSeconds of its driver
+ * @param compilerSeconds the part of both that went to the JIT compilers
  */
-record Cell(Result result, double serverCpuSeconds, double driverCpuSeconds) {
+record Cell(Result result, double serverCpuSeconds, double driverCpuSeconds, double compilerSeconds) {
   private static final double OPERATIONS_OF_COST = 100_000;
 
   double perSecond() {
     return result.perSecond();
+  }
+
+  double cpuSeconds() {
+    return serverCpuSeconds + driverCpuSeconds;
+  }
+
+  double compilersPercent() {
+    return compilerSeconds / cpuSeconds() * 100;
   }
 
   /** Seconds of the servers for 100,000 operations. */

@@ -19,6 +19,7 @@ final class Child {
   private static final int MAX_LINES = 64; // waiting to be read: there is one answer to each command
   private static final int LOG_LINES = 15;
   private static final long END_SECONDS = 10;
+  private static final long POLL_MS = 500;
 
   private final String name;
   private final Path log;
@@ -57,7 +58,17 @@ final class Child {
 
   /** Waits for the next line of its stdout. */
   String readLine(long seconds) throws InterruptedException {
-    Optional<String> line = lines.poll(seconds, TimeUnit.SECONDS);
+    return readLine(seconds, () -> {});
+  }
+
+  /** The same, and does something twice a second meanwhile. */
+  String readLine(long seconds, Runnable meanwhile) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    Optional<String> line = lines.poll(POLL_MS, TimeUnit.MILLISECONDS);
+    while (line == null && System.nanoTime() - deadline < 0) {
+      meanwhile.run();
+      line = lines.poll(POLL_MS, TimeUnit.MILLISECONDS);
+    }
     if (line == null) {
       throw new IllegalStateException(name + " has not answered for " + seconds + " s:\n" + lastLines());
     }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Reads what processes cost, with the processes that they have started, as PostgreSQL does for each connection. */
 final class Cost {
-  private static final double TICKS_PER_SECOND = 100; // of /proc on Linux
+  static final double TICKS_PER_SECOND = 100; // of /proc on Linux
   private static final int CHILDREN_USER_TICKS = 13; // cutime, counted from the field after the name; cstime follows
 
   private Cost() {}

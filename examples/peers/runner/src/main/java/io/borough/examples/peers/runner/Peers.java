@@ -1,6 +1,5 @@
 package io.borough.examples.peers.runner;
 
-import io.borough.examples.peers.harness.Result;
 import io.borough.examples.peers.harness.Work;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,18 +12,22 @@ import java.util.Map;
 
 /**
  * Measures systems side by side: all are up, one at a time is asked, and the order turns from round to round, so that
- * a machine that is faster now and slower then is so for all of them.
+ * a machine that is faster now and slower then is so for all of them. Before that, each is measured cold and
+ * alone.
  *
  * <p>Thread: the main one, which waits.
  */
 public final class Peers {
-  private static final double WARM_UP_SLICE_SECONDS = 2;
+  private static final double LAP_SECONDS = 10;
+  private static final double MIN_SLICE_SECONDS = 2;
 
   private final Settings settings;
+  private final Report report;
   private final Map<Setup, Running> running = new LinkedHashMap<>();
 
   private Peers(Settings settings) {
     this.settings = settings;
+    this.report = new Report(settings);
   }
 
   /** Runs it in the folder in which the modules are; {@code --help} tells the flags. */
@@ -43,11 +46,13 @@ public final class Peers {
 
   private void run() throws IOException, InterruptedException {
     checkPrograms();
+    inRounds(settings.coldRows(), this::measureCold);
     try (Children children = new Children(settings.data())) {
       start(children);
       warmUp();
-      Idle.awaitRest(List.copyOf(running.values()));
-      Report report = measure();
+      inRounds(settings.rows(), this::measure);
+      say("watches them idle");
+      report.add(Idle.watch(List.copyOf(running.values())));
       System.out.print("\n" + report.text());
       if (settings.json() != null) {
         Files.writeString(settings.json(), Json.of(report.toJson()) + "\n");
@@ -82,26 +87,45 @@ public final class Peers {
   }
 
   private List<Integer> partitionsToFill(Setup setup) {
-    return settings.rows().stream().filter(setup::supports).map(Row::work).filter(work -> !work.isTurn())
+    return settings.rows().stream().filter(setup::supports).map(Row::work).filter(work -> !work.needsActors())
         .map(work -> setup.kind() == Setup.Kind.BOROUGH ? work.partitions() : 1).distinct().toList();
   }
 
   /** A work of the warm-up, and the system that does it. */
   private record Exercise(Contender system, Work work) {}
 
-  /** All setups in turn, a slice each, so that each gets the same time; each goes round its own works. */
+  /** One setup after the other: compilers that go on while another is driven would make its time look shorter. */
   private void warmUp() throws IOException, InterruptedException {
-    double left = settings.warmUpSeconds();
-    for (int slice = 0; left > 0; slice++) {
-      double seconds = Math.min(WARM_UP_SLICE_SECONDS, left);
-      for (Setup setup : settings.setups()) {
-        List<Exercise> exercises = exercises(setup);
-        Exercise next = exercises.get(slice % exercises.size());
-        Result result = running.get(setup).load(next.work(), seconds, next.system().counterPrefix());
-        say("warm-up, %.0f s left: %s %s: %,.0f/s", left, next.work(), next.system().name(), result.perSecond());
+    for (Setup setup : settings.setups()) {
+      WarmUp warmUp = new WarmUp(settings.warmUp());
+      while (!warmUp.isOver()) {
+        WarmUp.Lap lap = lap(setup, warmUp.secondsLeft());
+        warmUp.add(lap);
+        say("warm-up, %.0f s: %s: %,.0f/s, compilers %.0f %%", warmUp.seconds(), setup.name(), lap.rate(),
+            lap.compilerSeconds() / lap.cpuSeconds() * 100);
       }
-      left -= seconds;
+      say("%s: after %.0f s %s", setup.name(), warmUp.seconds(), warmUp.outcome());
+      report.add(setup.name(), warmUp);
+      Idle.awaitRest(List.copyOf(running.values()));
     }
+    if (!settings.warmUp().fixed()) {
+      for (Setup setup : settings.setups().subList(0, settings.setups().size() - 1)) {
+        lap(setup, settings.warmUp().seconds()); // it has waited for minutes, and may have evicted its actors
+      }
+      Idle.awaitRest(List.copyOf(running.values()));
+    }
+  }
+
+  /** Goes round the works of a setup once, a slice each. */
+  private WarmUp.Lap lap(Setup setup, double maxSeconds) throws IOException, InterruptedException {
+    List<Exercise> exercises = exercises(setup);
+    double seconds = Math.min(maxSeconds, Math.max(LAP_SECONDS, MIN_SLICE_SECONDS * exercises.size()));
+    List<Cell> cells = new ArrayList<>();
+    for (Exercise next : exercises) {
+      cells.add(running.get(setup).load(next.work(), seconds / exercises.size(), next.system().counterPrefix()));
+    }
+    return new WarmUp.Lap(seconds, cells.stream().map(Cell::perSecond).toList(),
+        cells.stream().mapToDouble(Cell::cpuSeconds).sum(), cells.stream().mapToDouble(Cell::compilerSeconds).sum());
   }
 
   private List<Exercise> exercises(Setup setup) {
@@ -110,33 +134,50 @@ public final class Peers {
         .distinct().toList();
   }
 
-  private Report measure() throws IOException, InterruptedException {
-    Report report = new Report(settings);
-    int rounds = settings.rows().stream().mapToInt(Row::rounds).max().orElseThrow();
+  /** Measures one round of a system. */
+  private interface Measurement {
+    Cell take(Row row, Contender system) throws IOException, InterruptedException;
+  }
+
+  private void inRounds(List<Row> rows, Measurement measurement) throws IOException, InterruptedException {
+    int rounds = rows.stream().mapToInt(Row::rounds).max().orElse(0);
     for (int round = 1; round <= rounds; round++) {
-      for (Row row : settings.rows()) {
+      for (Row row : rows) {
         if (round <= row.rounds()) {
-          measure(row, round, report);
+          inTurn(row, round, measurement);
         }
       }
     }
-    say("watches them idle");
-    report.add(Idle.watch(List.copyOf(running.values())));
-    return report;
   }
 
-  private void measure(Row row, int round, Report report) throws IOException, InterruptedException {
+  private void inTurn(Row row, int round, Measurement measurement) throws IOException, InterruptedException {
     List<Contender> order = new ArrayList<>(settings.systemsOf(row));
     Collections.rotate(order, round - 1);
     for (Contender system : order) {
-      Cell cell = running.get(system.setup()).measure(row, system.counterPrefix());
-      report.add(row, system.name(), cell);
+      Cell cell = measurement.take(row, system);
       say("round %d of %d: %s %s: %,.0f/s, %d errors", round, row.rounds(), row.name(), system.name(),
           cell.perSecond(), cell.result().errorCount());
-      if (row.isSustained()) {
-        Idle.awaitRest(List.copyOf(running.values()));
-      }
     }
+  }
+
+  /** In processes of its own, while no others are up. */
+  private Cell measureCold(Row row, Contender system) throws IOException, InterruptedException {
+    say("%s: starts, to be measured cold", system.name());
+    try (Children children = new Children(settings.data())) {
+      Running cold = new Running(system.setup(), settings, children);
+      Cell cell = cold.measure(row, system.counterPrefix());
+      report.cold().add(row, system.name(), cold.startSeconds(), cell);
+      return cell;
+    }
+  }
+
+  private Cell measure(Row row, Contender system) throws IOException, InterruptedException {
+    Cell cell = running.get(system.setup()).measure(row, system.counterPrefix());
+    report.add(row, system.name(), cell);
+    if (row.isSustained()) {
+      Idle.awaitRest(List.copyOf(running.values()));
+    }
+    return cell;
   }
 
   private static void say(String format, Object... values) {

@@ -1,7 +1,9 @@
 package io.borough.examples.peers.runner;
 
+import io.borough.examples.peers.harness.Accounts;
 import io.borough.examples.peers.harness.Counters;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -28,26 +30,30 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
    */
   static Plan of(Setup setup, Path folder, Settings settings, Postgres postgres) {
     return switch (setup.kind()) {
-      case BOROUGH -> borough(setup, folder);
-      case ETCD -> etcd(folder, settings.etcd());
+      case BOROUGH -> borough(setup, folder, settings.hasTransfers());
+      case ETCD -> etcd(Jvm.of("etcd", setup.jvmFlags()), folder, settings.etcd());
       case RHEAKV -> rheaKv(Jvm.of("rheakv", setup.jvmFlags()), folder);
       case IMAP -> imap(Jvm.of("imap", setup.jvmFlags()));
       case PEKKO, PEKKO_SINGLE -> pekko(Jvm.of("pekko", setup.jvmFlags()).with(postgres.passwordFlag()), postgres);
     };
   }
 
-  private static Plan borough(Setup setup, Path folder) {
+  private static Plan borough(Setup setup, Path folder, boolean transfers) {
     Jvm jvm = setup.build() == null ? Jvm.of("borough", setup.jvmFlags())
         : Jvm.ofBuild(setup.build(), setup.jvmFlags());
     List<Integer> ports = Ports.free(SERVERS);
     String base = String.join(",", Ports.addresses(ports));
     String transport = setup.nodeFlags().stream().filter(flag -> flag.startsWith(TRANSPORT))
         .map(flag -> flag.substring(TRANSPORT.length())).findFirst().orElse("auto"); // the client needs the same
+    List<String> flags = new ArrayList<>(setup.nodeFlags());
+    if (transfers) { // only then: the oldest builds cannot load the class
+      flags.addAll(List.of("--actor", Accounts.PREFIX + Counters.ORDINARY + "*=" + PACKAGE + "borough.AccountActor"));
+    }
     return new Plan(
         each(i -> jvm.command("io.borough.verticles.cli.BoroughCommand", Stream.concat(
             Stream.of("node", "--data", node(folder, i), "--port", ports.get(i).toString(), "--base", base,
                 "--actor", Counters.ORDINARY + "*=" + PACKAGE + "borough.CounterActor"),
-            setup.nodeFlags().stream()).toList())),
+            flags.stream()).toList())),
         true, jvm.command(PACKAGE + "borough.BoroughDriver", List.of(transport, base)));
   }
 
@@ -61,7 +67,7 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
             List.of(servers, postgres.jdbcUrl(), Integer.toString(postgres.standbys()))));
   }
 
-  private static Plan etcd(Path folder, String etcd) {
+  private static Plan etcd(Jvm jvm, Path folder, String etcd) {
     List<String> peers = urls(Ports.free(2 * SERVERS)); // the first half for each other, the second for clients
     List<String> clients = peers.subList(SERVERS, 2 * SERVERS);
     String cluster = String.join(",", IntStream.range(0, SERVERS).mapToObj(i -> "n" + i + "=" + peers.get(i)).toList());
@@ -71,7 +77,7 @@ record Plan(List<List<String>> servers, boolean announced, List<String> driver) 
             "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
             "--listen-client-urls", clients.get(i), "--advertise-client-urls", clients.get(i),
             "--initial-cluster", cluster, "--initial-cluster-state", "new")),
-        false, Jvm.of("etcd", List.of()).command(PACKAGE + "etcd.EtcdDriver", clients));
+        false, jvm.command(PACKAGE + "etcd.EtcdDriver", clients));
   }
 
   private static Plan rheaKv(Jvm jvm, Path folder) {

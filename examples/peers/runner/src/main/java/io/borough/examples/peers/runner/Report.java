@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -17,6 +18,8 @@ final class Report {
 
   private final Settings settings;
   private final Map<Series, List<Cell>> cells = new HashMap<>(); // a cell for each round
+  private final ColdStarts cold = new ColdStarts();
+  private final Map<String, WarmUp> warmUps = new LinkedHashMap<>(); // by the name of the setup
   private final List<Idle> idle = new ArrayList<>();
 
   Report(Settings settings) {
@@ -37,19 +40,37 @@ final class Report {
     idle.addAll(seen);
   }
 
+  void add(String setup, WarmUp warmUp) {
+    warmUps.put(setup, warmUp);
+  }
+
+  ColdStarts cold() {
+    return cold;
+  }
+
   String text() {
-    return results() + sustained() + ratios("borough / ...", peerPairs())
-        + ratios("over one partition", spreadPairs()) + idle();
+    return cold.text() + warmUps() + results() + sustained() + ratios("borough / ...", peerPairs())
+        + ratios("over one partition", spreadPairs()) + ratios("over its turns", transferPairs()) + idle();
+  }
+
+  private String warmUps() {
+    Table table = new Table(2, "system", "warm-up", "seconds", "compilers %", "rate's change %");
+    warmUps.forEach((setup, warmUp) -> table.add(setup, warmUp.outcome(), whole(warmUp.seconds()),
+        fraction(warmUp.compilersShare() * 100), fraction(warmUp.rateChange() * 100)));
+    return table.text(String.format(Locale.ROOT,
+        "warm: for %d s the compilers took at most %.0f %% of the CPU, and the rate was within %.0f %% of that before",
+        WarmUp.WINDOW_SECONDS, WarmUp.QUIET_SHARE * 100, WarmUp.FLAT_CHANGE * 100));
   }
 
   private String results() {
     Table table = new Table(2, "work", "system", "ops/s", "p50 ms", "p99 ms", "p99.9 ms", "servers' CPU",
-        "driver's CPU", "errors");
+        "driver's CPU", "compilers %", "errors");
     for (Series series : series()) {
       Figures figures = figures(series);
       table.add(series.row().name(), series.system(), whole(figures.perSecond()), fraction(figures.p50Ms()),
           fraction(figures.p99Ms()), fraction(figures.p999Ms()), fraction(figures.serverCost()),
-          fraction(figures.driverCost()), errors(series).toString());
+          fraction(figures.driverCost()), fraction(median(cells.get(series), Cell::compilersPercent)),
+          errors(cells.get(series)).toString());
     }
     return table.text("CPU: seconds for 100,000 operations; the servers' is of all three, and of their database");
   }
@@ -93,18 +114,22 @@ final class Report {
     json.put("keys", settings.keys());
     json.put("rounds", settings.rounds());
     json.put("seconds", settings.seconds());
-    json.put("warmUpSeconds", settings.warmUpSeconds());
+    json.put(settings.warmUp().fixed() ? "warmUpSeconds" : "maxWarmUpSeconds", settings.warmUp().seconds());
     json.put("cores", Runtime.getRuntime().availableProcessors());
+    json.put("cold", cold.toJson());
+    json.put("warmUps", warmUps.entrySet().stream().map(each -> json(each.getKey(), each.getValue())).toList());
     json.put("results", series().stream().map(this::json).toList());
     json.put("ratios", json("boroughOver", peerPairs()));
     json.put("overOnePartition", json("system", spreadPairs()));
+    json.put("overTurns", json("system", transferPairs()));
     json.put("idle", idle.stream().map(Report::json).toList());
     return json;
   }
 
   private Map<String, Object> json(Series series) {
     Map<String, Object> json = json(series.row(), "system", series.system(), figures(series));
-    json.put("errors", errors(series));
+    json.put("compilersPercent", median(cells.get(series), Cell::compilersPercent));
+    json.put("errors", errors(cells.get(series)));
     json.put("perSecondOfRounds", cells.get(series).stream().map(Cell::perSecond).toList());
     if (series.row().isSustained()) {
       Course course = course(series);
@@ -130,6 +155,16 @@ final class Report {
     json.put("p999Ms", figures.p999Ms());
     json.put("serverCpuSecondsPer100k", figures.serverCost());
     json.put("driverCpuSecondsPer100k", figures.driverCost());
+    return json;
+  }
+
+  private static Map<String, Object> json(String setup, WarmUp warmUp) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("system", setup);
+    json.put("outcome", warmUp.outcome());
+    json.put("seconds", warmUp.seconds());
+    json.put("compilersPercent", warmUp.compilersShare() * 100);
+    json.put("rateChangePercent", warmUp.rateChange() * 100);
     return json;
   }
 
@@ -179,8 +214,17 @@ final class Report {
 
   /** Pairs each work in many partitions with the same work in one. */
   private List<Pair> spreadPairs() {
-    return series().stream().flatMap(series -> settings.rows().stream().filter(series.row()::spreads)
-        .map(one -> new Pair(series, new Series(one, series.system())))).toList();
+    return ownPairs(Row::spreads);
+  }
+
+  /** Pairs transfers with as many turns of as many actors. */
+  private List<Pair> transferPairs() {
+    return ownPairs(Row::transfersLike);
+  }
+
+  private List<Pair> ownPairs(BiPredicate<Row, Row> belong) {
+    return series().stream().flatMap(series -> settings.rows().stream().filter(row -> belong.test(series.row(), row))
+        .map(row -> new Pair(series, new Series(row, series.system())))).toList();
   }
 
   private List<Figures> rounds(Series series) {
@@ -206,23 +250,23 @@ final class Report {
   }
 
   /** Of all rounds together. */
-  private Map<String, Long> errors(Series series) {
+  static Map<String, Long> errors(List<Cell> rounds) {
     Map<String, Long> errors = new TreeMap<>();
-    cells.get(series).forEach(cell ->
+    rounds.forEach(cell ->
         cell.result().errors().forEach((kind, count) -> errors.merge(kind, count, Long::sum)));
     return errors;
   }
 
-  private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
+  static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
     double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 
-  private static String whole(double value) {
+  static String whole(double value) {
     return String.format(Locale.ROOT, "%,.0f", value);
   }
 
-  private static String fraction(double value) {
-    return String.format(Locale.ROOT, "%.2f", value);
+  static String fraction(double value) {
+    return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%.2f", value);
   }
 }

@@ -31,7 +31,7 @@ record Row(String name, Work work, boolean slowFollower, int rounds, double seco
     }
     Work work = Work.parse(parts.group(1));
     boolean slow = parts.group(2) != null;
-    if (slow && (work.isTurn() || work.partitions() > 1)) {
+    if (slow && (work.needsActors() || work.partitions() > 1)) {
       throw new IllegalArgumentException(text + ": +slow is for the puts and gets of one partition");
     }
     String name = work + (slow ? parts.group(2) : "");
@@ -51,7 +51,18 @@ record Row(String name, Work work, boolean slowFollower, int rounds, double seco
 
   /** Returns whether the other row differs only by having one partition where this one has more. */
   boolean spreads(Row other) {
-    return work.partitions() > 1 && !other.slowFollower && rounds == other.rounds && seconds == other.seconds
-        && other.work.equals(new Work(work.operation(), work.amount(), work.fixedRate(), 1));
+    return work.partitions() > 1 && other.work.partitions() == 1 && other.work.operation() == work.operation()
+        && isDrivenLike(other);
+  }
+
+  /** Returns whether the other row differs only by making turns where this one makes transfers. */
+  boolean transfersLike(Row other) {
+    return work.operation() == Work.Operation.TRANSFER && other.work.operation() == Work.Operation.TURN
+        && other.work.partitions() == work.partitions() && isDrivenLike(other);
+  }
+
+  private boolean isDrivenLike(Row other) {
+    return !other.slowFollower && rounds == other.rounds && seconds == other.seconds
+        && work.amount() == other.work.amount() && work.fixedRate() == other.work.fixedRate();
   }
 }

@@ -14,10 +14,12 @@ final class Running {
   private static final long START_SECONDS = 120;
   private static final long FILL_SECONDS = 600;
   private static final long SPARE_SECONDS = 90; // for the last answers of a loop
+  private static final long CREDIT_SECONDS = 60; // for the credits of transfers that have failed
 
   private final String name;
   private final List<Child> servers = new ArrayList<>(); // the database's come last
   private final Child driver;
+  private final Compilers compilers;
   private final double startSeconds;
 
   /** Starts it; returns when a first write was acknowledged and all replicas are there. */
@@ -41,7 +43,10 @@ final class Running {
     driver = children.start(name + "-driver", plan.driver());
     driver.readLine(START_SECONDS);
     startSeconds = (System.nanoTime() - began) / 1e9;
+    compilers = new Compilers(Stream.concat(servers.stream(), Stream.of(driver))
+        .map(child -> Path.of("/proc", Long.toString(child.handle().pid()))).toList());
     ask("settle", START_SECONDS);
+    ask("keys " + settings.keys(), START_SECONDS);
   }
 
   String name() {
@@ -58,29 +63,29 @@ final class Running {
     ask("fill " + keys + " " + partitions, FILL_SECONDS);
   }
 
-  /** Runs a work without looking at its cost. */
-  Result load(Work work, double seconds, String counterPrefix) throws IOException, InterruptedException {
+  /** Runs a work, and checks nothing but that the servers are still up. */
+  Cell load(Work work, double seconds, String counterPrefix) throws IOException, InterruptedException {
+    double serversBefore = serverCpuSeconds();
+    double driverBefore = driverCpuSeconds();
+    double compilersBefore = compilers.cpuSeconds();
     Result result = Result.parse(
         ask("load " + work + " " + seconds + " " + counterPrefix, (long) seconds + SPARE_SECONDS));
     servers.forEach(Child::check);
-    return result;
+    return new Cell(result, serverCpuSeconds() - serversBefore, driverCpuSeconds() - driverBefore,
+        compilers.cpuSeconds() - compilersBefore);
   }
 
   /**
    * Measures one round of a row.
    *
-   * @throws IllegalStateException when the counters do not match the increments afterwards
+   * @throws IllegalStateException when the counters or the balances do not match the requests afterwards
    */
   Cell measure(Row row, String counterPrefix) throws IOException, InterruptedException {
-    List<Child> slowed = row.slowFollower() ? followers() : List.of();
-    double serversBefore = serverCpuSeconds();
-    double driverBefore = driverCpuSeconds();
-    SlowFollower slow = new SlowFollower(slowed, row.seconds());
-    Result result = load(row.work(), row.seconds(), counterPrefix);
-    Cell cell = new Cell(result, serverCpuSeconds() - serversBefore, driverCpuSeconds() - driverBefore);
+    SlowFollower slow = new SlowFollower(row.slowFollower() ? followers() : List.of(), row.seconds());
+    Cell cell = load(row.work(), row.seconds(), counterPrefix);
     slow.awaitEnd();
-    if (row.work().isTurn()) {
-      ask("check", FILL_SECONDS);
+    if (row.work().needsActors()) {
+      ask(row.work().operation() == Work.Operation.TURN ? "check" : "audit " + CREDIT_SECONDS, FILL_SECONDS);
     }
     return cell;
   }
@@ -103,7 +108,7 @@ final class Running {
 
   private String ask(String command, long seconds) throws IOException, InterruptedException {
     driver.say(command);
-    String answer = driver.readLine(seconds);
+    String answer = driver.readLine(seconds, compilers::cpuSeconds);
     if (answer.startsWith(Driver.FAILED)) {
       throw new IllegalStateException(name + ": " + command + ": " + answer);
     }

@@ -1,10 +1,13 @@
 package io.borough.examples.peers.runner;
 
 import io.borough.examples.peers.harness.Counters;
+import io.borough.examples.peers.harness.Work;
+import io.borough.examples.peers.harness.Work.Operation;
 import io.borough.examples.peers.runner.Setup.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,32 +21,38 @@ import java.util.stream.Stream;
  *
  * @param systems in the order of the first round; each has a row that it supports
  * @param rows what they do; each has a system that supports it
+ * @param coldRows what they do right after a start, each round in new processes; each has a system that supports it
  * @param rounds how often a row is measured unless it says otherwise; 1 or more
  * @param seconds how long a row takes in a round unless it says otherwise
- * @param warmUpSeconds how long each set of servers works before the first round
+ * @param warmUp how long each set of servers works before the first round
  * @param keys how many entries there are
  * @param data where the folder of the servers' data is made: the disk that is measured
  * @param etcd the command that runs etcd
  * @param postgres the folder of PostgreSQL's programs; null for Debian's
  * @param json where the report is written as JSON; null for nowhere
  */
-record Settings(List<Contender> systems, List<Row> rows, int rounds, double seconds, double warmUpSeconds, int keys,
-    Path data, String etcd, Path postgres, Path json) {
+record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int rounds, double seconds,
+    WarmUp.Limit warmUp, int keys, Path data, String etcd, Path postgres, Path json) {
   static final String BOROUGH = "borough";
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
         --systems LIST    of borough,etcd,rheakv,imap,pekko,pekko-async,pekko-single,pekko-single-async;
                           by default the first six, as far as they can do one of the works
-        --work LIST       each is put, get, mixed, cas or turn, followed by
+        --work LIST       each is put, get, mixed, cas, turn or transfer, followed by
                             /64 for so many in flight, or /2000/s for arrivals at a fixed rate; and optionally
-                            @1000 for so many partitions or counters instead of one,
+                            @1000 for so many partitions or actors instead of one,
                             +slow for a follower of Borough that is stopped half of the time,
                             :1x60 for its own rounds and seconds. By default
                           put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,
-                          turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60
+                          turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60,transfer/512@1000:1x60
         --rounds COUNT    how often each work is measured; 3 by default
         --seconds COUNT   how long, each time; 5 by default
-        --warmup COUNT    how many seconds each system works before; 40 by default
+        --max-warmup COUNT
+                          each system works before until it is warm, but at most so many seconds; 600 by default
+        --warmup COUNT    a fixed number of seconds instead
+        --cold LIST       puts, turns or transfers that are measured right after a start, or none; one round of 100 s
+                          unless a work says otherwise. By default the heaviest puts and turns of --work, and with
+                          --warmup none
         --keys COUNT      how many entries there are; 100000 by default
         --shards COUNT    of every cluster of Borough; its default of 3 by default
         --borough FOLDER  a distribution or built checkout for the system "borough"; Maven's jars by default
@@ -51,7 +60,7 @@ record Settings(List<Contender> systems, List<Row> rows, int rounds, double seco
         --add NAME=BASE[,FLAG...]
                           a further system, made from a system or such a folder; may be repeated. Flags such as
                           --shards=16 go to Borough's nodes, and flags such as -Dname=value to each JVM
-        --jvm LIST        flags for the JVMs of all systems
+        --jvm LIST        flags for the JVMs of all systems, servers and drivers
         --data FOLDER     where the servers keep their data meanwhile; target by default
         --etcd PATH       the etcd to run; the one on the PATH by default
         --postgres FOLDER the folder with initdb and postgres; the newest /usr/lib/postgresql/*/bin by default
@@ -59,10 +68,14 @@ record Settings(List<Contender> systems, List<Row> rows, int rounds, double seco
 
   private static final String BEFORE = "before";
   private static final Set<String> FLAGS = Set.of("--systems", "--work", "--rounds", "--seconds", "--warmup", "--keys",
-      "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--etcd", "--postgres", "--json");
+      "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--etcd", "--postgres", "--json",
+      "--max-warmup", "--cold");
   private static final String SYSTEMS = "borough,etcd,rheakv,imap,pekko,pekko-async";
   private static final String WORKS = "put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,"
-      + "turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60";
+      + "turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60,transfer/512@1000:1x60";
+  private static final int COLD_SECONDS = 100;
+  private static final Set<Operation> COLD_OPERATIONS = // the others need entries, whose writing warms a system
+      Set.of(Operation.PUT, Operation.TURN, Operation.TRANSFER);
 
   /**
    * Reads the command line.
@@ -103,8 +116,7 @@ record Settings(List<Contender> systems, List<Row> rows, int rounds, double seco
         throw new IllegalArgumentException("none of the systems can do " + row.name());
       }
     }
-    return new Settings(systems, rows, rounds, seconds,
-        number(flags, "--warmup", "40", Double::valueOf, 0),
+    return new Settings(systems, rows, coldRows(flags, rows, systems), rounds, seconds, warmUp(flags),
         number(flags, "--keys", "100000", Integer::valueOf, 1),
         Path.of(flags.getOrDefault("--data", "target")),
         flags.getOrDefault("--etcd", "etcd"),
@@ -121,6 +133,47 @@ record Settings(List<Contender> systems, List<Row> rows, int rounds, double seco
     return systems.stream().map(Contender::setup).distinct().toList();
   }
 
+  boolean hasTransfers() {
+    return Stream.concat(rows.stream(), coldRows.stream())
+        .anyMatch(row -> row.work().operation() == Operation.TRANSFER);
+  }
+
+  private static WarmUp.Limit warmUp(Map<String, String> flags) {
+    if (!flags.containsKey("--warmup")) {
+      return new WarmUp.Limit(number(flags, "--max-warmup", "600", Double::valueOf, 1), false);
+    }
+    if (flags.containsKey("--max-warmup")) {
+      throw new IllegalArgumentException("--warmup is a fixed time, and --max-warmup a bound: give one of them");
+    }
+    return new WarmUp.Limit(number(flags, "--warmup", null, Double::valueOf, 0), true);
+  }
+
+  private static List<Row> coldRows(Map<String, String> flags, List<Row> rows, List<Contender> systems) {
+    String list = flags.get("--cold");
+    if ("none".equals(list) || list == null && flags.containsKey("--warmup")) {
+      return List.of();
+    }
+    List<Row> cold = (list == null ? heaviest(rows) : split(list)).stream()
+        .map(text -> Row.parse(text, 1, COLD_SECONDS)).distinct().toList();
+    for (Row row : cold) {
+      if (!COLD_OPERATIONS.contains(row.work().operation()) || row.slowFollower()) {
+        throw new IllegalArgumentException("--cold: " + row.name() + " is none of plain puts, turns and transfers");
+      }
+      if (systems.stream().noneMatch(system -> system.setup().supports(row))) {
+        throw new IllegalArgumentException("--cold: none of the systems can do " + row.name());
+      }
+    }
+    return cold;
+  }
+
+  /** Returns the puts and the turns that have the most in flight, and among those the most partitions. */
+  private static List<String> heaviest(List<Row> rows) {
+    return Stream.of(Operation.PUT, Operation.TURN)
+        .flatMap(operation -> rows.stream().map(Row::warmUp).filter(work -> work.operation() == operation)
+            .max(Comparator.comparingInt(Work::amount).thenComparingInt(Work::partitions)).stream())
+        .map(Work::toString).toList();
+  }
+
   private static List<Contender> systems(Map<String, String> flags, List<String> added) {
     List<String> jvm = flags.containsKey("--jvm") ? split(flags.get("--jvm")) : List.of();
     List<String> borough = new ArrayList<>(jvm);
@@ -129,7 +182,7 @@ record Settings(List<Contender> systems, List<Row> rows, int rounds, double seco
     }
     Map<String, Contender> known = new LinkedHashMap<>();
     know(known, new Setup(BOROUGH, Kind.BOROUGH, path(flags.get("--borough")), borough));
-    know(known, new Setup("etcd", Kind.ETCD, null, List.of()));
+    know(known, new Setup("etcd", Kind.ETCD, null, jvm));
     know(known, new Setup("rheakv", Kind.RHEAKV, null, jvm));
     know(known, new Setup("imap", Kind.IMAP, null, jvm));
     know(known, new Setup("pekko", Kind.PEKKO, null, jvm));

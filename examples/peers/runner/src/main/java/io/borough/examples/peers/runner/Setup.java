@@ -27,7 +27,7 @@ record Setup(String name, Kind kind, Path build, List<String> flags) {
 
   Setup {
     for (String flag : flags) {
-      if (!flag.startsWith("-") || flag.startsWith("--") && kind != Kind.BOROUGH || kind == Kind.ETCD) {
+      if (!flag.startsWith("-") || flag.startsWith("--") && kind != Kind.BOROUGH) {
         throw new IllegalArgumentException(name + " cannot take " + flag
             + ": a JVM takes flags such as -Dname=value, and Borough's nodes also such as --shards=16");
       }
@@ -49,6 +49,6 @@ record Setup(String name, Kind kind, Path build, List<String> flags) {
 
   /** Returns whether it can be measured with a row. */
   boolean supports(Row row) {
-    return kind == Kind.BOROUGH || !row.slowFollower() && row.work().isTurn() == kind.isPekko();
+    return kind == Kind.BOROUGH || !row.slowFollower() && row.work().needsActors() == kind.isPekko();
   }
 }

@@ -10,7 +10,33 @@ import org.junit.jupiter.api.Test;
 
 class ReportTest {
   private static Cell cell(int perSecond, int first, int last) {
-    return new Cell(new Result(perSecond * 60L, 60, first, last, 1, 2, 3, Map.of()), 6, 3);
+    return new Cell(new Result(perSecond * 60L, 60, first, last, perSecond, 1, 2, 3, Map.of()), 6, 3, 1);
+  }
+
+  private static Cell coldCell(int minutePerSecond, int perSecond) {
+    return new Cell(new Result(perSecond * 100L, 100, 0, 0, minutePerSecond, 1, 2, 3, Map.of()), 6, 3, 1);
+  }
+
+  @Test
+  void coldStartsWarmUpsAndTransfersHaveFiguresOfTheirOwn() {
+    Settings settings = Settings.parse("--systems", "borough", "--work", "turn/8@9,transfer/8@9", "--rounds", "1");
+    Report report = new Report(settings);
+    Row cold = settings.coldRows().get(0);
+    report.cold().add(cold, "borough", 7, coldCell(300, 500));
+    report.cold().add(cold, "before", 9, coldCell(100, 200));
+    WarmUp warmUp = new WarmUp(new WarmUp.Limit(10, false));
+    warmUp.add(new WarmUp.Lap(10, List.of(100.0), 20, 5));
+    report.add("borough", warmUp);
+    report.add(settings.rows().get(0), "borough", cell(1_000, 0, 0));
+    report.add(settings.rows().get(1), "borough", cell(400, 0, 0));
+
+    String text = report.text().replaceAll(" +", " ");
+    for (String lines : List.of("turn/8@9 borough 7.00 300 1.00 100 500 1.00 2.00 {}\n",
+        "turn/8@9 before 9.00 100 3.00 100 200 2.50 2.00 {}\n", "borough NOT WARM: the bound was hit 10 25.00 -\n",
+        "over its turns ops/s p50 p99 servers' CPU\ntransfer/8@9 borough 0.40 ")) {
+      assertTrue(text.contains(lines), text);
+    }
+    assertTrue(Json.of(report.toJson()).contains("\"firstMinutePerSecond\":100.0,\"boroughOverFirstMinute\":3.0"));
   }
 
   @Test

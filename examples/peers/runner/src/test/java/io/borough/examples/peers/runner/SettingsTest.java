@@ -23,7 +23,7 @@ class SettingsTest {
   void defaultsThatMatchNothingAreLeftOut() {
     assertEquals(List.of("borough", "etcd", "rheakv", "imap"), names(parse("--work put/64")));
     assertEquals(List.of("borough", "pekko", "pekko-async"), names(parse("--work turn/64")));
-    assertTrue(parse("--systems etcd").rows().stream().noneMatch(row -> row.work().isTurn()));
+    assertTrue(parse("--systems etcd").rows().stream().noneMatch(row -> row.work().needsActors()));
   }
 
   @Test
@@ -51,8 +51,32 @@ class SettingsTest {
   }
 
   @Test
+  void theFlagsForAllJvmsReachEverySystem() {
+    List<Setup> setups = parse("--before old --jvm -Xss1m,-Da=b --add other=pekko").setups();
+
+    assertEquals(7, setups.size());
+    setups.forEach(setup -> assertEquals(List.of("-Xss1m", "-Da=b"), setup.jvmFlags(), setup.name()));
+  }
+
+  @Test
+  void theWarmUpHasABoundUnlessItsTimeIsFixed() {
+    assertEquals(new WarmUp.Limit(600, false), Settings.parse().warmUp());
+    assertEquals(new WarmUp.Limit(90, false), parse("--max-warmup 90").warmUp());
+    assertEquals(new WarmUp.Limit(0, true), parse("--warmup 0").warmUp());
+  }
+
+  @Test
+  void theHeaviestPutsAndTurnsAreMeasuredColdUnlessTheWarmUpIsFixed() {
+    assertEquals(List.of(Row.parse("put/512@1000", 1, 100), Row.parse("turn/512@1000", 1, 100)),
+        Settings.parse().coldRows());
+    assertEquals(List.of(), parse("--warmup 40").coldRows());
+    assertEquals(List.of(), parse("--cold none").coldRows());
+    assertEquals(List.of(Row.parse("turn/8:3x70", 0, 0)), parse("--warmup 40 --cold turn/8:3x70").coldRows());
+  }
+
+  @Test
   void whatCannotBeMeasuredIsRefusedWithItsReason() {
-    Map.of(
+    assertRefused(Map.of(
         "--systems borough,pekko --work put/1", "pekko can do none",
         "--systems etcd --work put/1,turn/1", "can do turn/1",
         "--systems etcd --work put/1,put/1+slow", "can do put/1+slow",
@@ -62,9 +86,20 @@ class SettingsTest {
         "--add borough=borough", "name is new",
         "--add x=missing", "no folder",
         "--add x=pekko,--shards=2", "cannot take --shards=2",
-        "--shards 0", "no number").forEach((line, reason) -> {
-          String message = assertThrows(IllegalArgumentException.class, () -> parse(line), line).getMessage();
-          assertTrue(message.contains(reason), message);
-        });
+        "--shards 0", "no number"));
+    assertRefused(Map.of(
+        "--warmup 5 --max-warmup 9", "give one of them",
+        "--max-warmup 0", "no number",
+        "--cold get/1", "none of plain puts",
+        "--cold put/1+slow", "none of plain puts",
+        "--systems etcd --cold turn/1", "can do turn/1",
+        "--work transfer/8", "two accounts"));
+  }
+
+  private static void assertRefused(Map<String, String> reasons) {
+    reasons.forEach((line, reason) -> {
+      String message = assertThrows(IllegalArgumentException.class, () -> parse(line), line).getMessage();
+      assertTrue(message.contains(reason), message);
+    });
   }
 }
