@@ -150,7 +150,6 @@ public final class BenchCommand implements Callable<Integer> {
       report = bench.run();
     } finally {
       progress("");
-      console.err().print("\r");
     }
     String text = output == Output.JSON ? report.encode() : BenchTables.of(report);
     console.print(text + "\n");
@@ -226,9 +225,11 @@ public final class BenchCommand implements Callable<Integer> {
     return Bench.ofNodes(where.nodes, data, flags, common, settings, progress);
   }
 
-  /** Replaces the progress line on stderr. */
+  /** Replaces the progress line on stderr, if the command runs on a terminal: a file would keep every version of it. */
   private void progress(String text) {
-    console.err().print("\r" + text + " ".repeat(Math.max(0, PROGRESS_WIDTH - text.length())));
-    console.err().flush();
+    if (console.terminal()) {
+      console.err().print("\r" + text + " ".repeat(Math.max(0, PROGRESS_WIDTH - text.length())) + "\r");
+      console.err().flush();
+    }
   }
 }

@@ -71,6 +71,22 @@ class BenchCommandTest {
   }
 
   @Test
+  void progressIsDrawnOnlyOnATerminal() {
+    try (LocalCluster cluster = new LocalCluster(folder)) {
+      int port = await(cluster.add(cluster.options(0).setHttpPort(0)).ring()).nodes().get(0).httpPort();
+      String[] words = {"bench", "--url", "http://127.0.0.1:" + port, "--inflight", "1", "--keys", "1",
+          "--seconds", "1.5", "--warmup", "0"};
+
+      Run piped = Run.of(words);
+      Run watched = Run.with().terminal().run(words);
+
+      assertThat(piped.exitCode()).as(piped.err()).isZero();
+      assertThat(piped.err()).isEmpty();
+      assertThat(watched.err()).contains("\rput, 1 in flight").endsWith(" \r");
+    }
+  }
+
+  @Test
   void whatCannotBeMeasuredIsRefusedByItsFlag() {
     assertRefused("--inflight: 0 is not within 1 to 10000", "--embedded", "1", "--inflight", "0");
     assertRefused("--partitions: 20 is not within 1 to 10", "--embedded", "1", "--keys", "10", "--partitions", "20");
