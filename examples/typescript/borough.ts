@@ -448,9 +448,10 @@ function isExact(literal: string): boolean {
     return Number.isSafeInteger(value);
   }
   const digits = digitsOf(literal);
-  // Java 17 writes some doubles with more digits than they need, such as 2e23 as 1.9999999999999998E23.
-  return Number.isFinite(value) && (digits === digitsOf(String(value))
-    || literal.includes('E') && digits.length <= 18 && digits === digitsOf(value.toPrecision(digits.length)));
+  // Java 17 writes some doubles with more digits than they need, such as 2e23 as 1.9999999999999998E23, and near 1e25
+  // not always with the nearest last digit. Only a double has an exponent without a sign: a BigDecimal has E+25.
+  return Number.isFinite(value) && (digits === digitsOf(String(value)) || digits.length <= 18
+    && (/E\d/.test(literal) || literal.includes('E') && digits === digitsOf(value.toPrecision(digits.length))));
 }
 
 function digitsOf(literal: string): string {

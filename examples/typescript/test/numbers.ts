@@ -27,7 +27,7 @@ test('a result that would be rounded fails, and the error has its digits', async
   assert.equal(await counter.add(Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
   await assert.rejects(counter.add(2), { ...ROUNDED, body: '9007199254740993' });
   for (const n of ['-9007199254740992', '9007199254740993.0', '0.10000000000000001', '1.00000000000000000001',
-    '1E+400', '1E-400']) {
+    '2.1373303906659144E+25', '1E+400', '1E-400']) {
     await assert.rejects(echo.number(n), { ...ROUNDED, body: { n } });
   }
 });

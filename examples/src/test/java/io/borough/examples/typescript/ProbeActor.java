@@ -108,7 +108,7 @@ public final class ProbeActor extends ServiceActor implements Probe {
             random.longs(3_000).mapToDouble(Double::longBitsToDouble).filter(Double::isFinite),
             random.doubles(3_000).map(each -> each * Math.pow(10, random.nextInt(-5, 30))),
             IntStream.rangeClosed(-1_074, 1_023).mapToDouble(power -> Math.scalb(1.0, power)),
-            DoubleStream.of(2e23, Double.MAX_VALUE, 0.0, -0.0))
+            DoubleStream.of(2e23, 2.1373303906659144E25, Double.MAX_VALUE, 0.0, -0.0))
         .flatMap(DoubleStream::boxed).toList());
   }
 
