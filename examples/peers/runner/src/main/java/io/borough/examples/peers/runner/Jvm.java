@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** How every JVM is started, servers and drivers of all systems alike: as the borough command starts a node. */
@@ -22,6 +24,8 @@ final class Jvm {
       "-Dhazelcast.phone.home.enabled=false", "-Dhazelcast.logging.type=slf4j",
       "-Dvertx.logger-delegate-factory-class-name=io.vertx.core.logging.SLF4JLogDelegateFactory",
       "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Dorg.slf4j.simpleLogger.log.io.borough=info");
+  private static final Path LAUNCHER = Path.of("../../borough-verticles/tools/src/dist/bin/borough");
+  private static final Pattern COMPILER_FLAG = Pattern.compile("-XX:\\w*(Inline|Tier4)\\w*=\\d+");
 
   private final String classPath;
   private final List<String> ownFlags;
@@ -31,16 +35,26 @@ final class Jvm {
     this.ownFlags = ownFlags;
   }
 
-  /** Returns the JVMs of one of the modules beside this one. */
+  /** Returns the JVMs of one of the modules beside this one, with the compiler's flags of this checkout's launcher. */
   static Jvm of(String module, List<String> flags) {
-    return new Jvm(classes(module) + File.pathSeparator + dependencies(module), flags);
+    return new Jvm(classes(module) + File.pathSeparator + dependencies(module), after(LAUNCHER, flags));
   }
 
-  /** Returns the JVMs that run this checkout's driver and actor on the jars of a build of Borough. */
+  /** Returns the JVMs that run this checkout's driver and actor on the jars of a build, with its compiler's flags. */
   static Jvm ofBuild(Path build, List<String> flags) {
     Path jars = librariesOf(build);
     return new Jvm(String.join(File.pathSeparator, jars + File.separator + "*", classes("borough"), classes("harness")),
-        flags).with("-Djava.library.path=" + jars.resolve("native"));
+        after(jars.resolveSibling("bin/borough"), flags)).with("-Djava.library.path=" + jars.resolve("native"));
+  }
+
+  /** Returns the flags that a launcher gives the second compiler, and then the given ones, which override them. */
+  static List<String> after(Path launcher, List<String> flags) {
+    try {
+      return Stream.concat(COMPILER_FLAG.matcher(Files.readString(launcher)).results().map(MatchResult::group),
+          flags.stream()).toList();
+    } catch (IOException e) {
+      throw new IllegalStateException(launcher + " cannot be read: run this in the folder examples/peers", e);
+    }
   }
 
   /**
