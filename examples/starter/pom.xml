@@ -204,6 +204,29 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>class-archive</id> <!-- for jvm.options; -Dexec.skip leaves it out -->
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>
+                -XX:ArchiveClassesAtExit=target/app.jsa -XX:TieredStopAtLevel=1 -Dio.netty.jfr.enabled=false
+                -cp target/app.jar io.borough.verticles.TrainingRun
+              </commandlineArgs>
+              <outputFile>${project.build.directory}/app.jsa.log</outputFile>
+              <successCodes>0,1</successCodes> <!-- no node starts from a jar for another platform -->
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

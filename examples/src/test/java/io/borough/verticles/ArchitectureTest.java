@@ -173,7 +173,8 @@ class ArchitectureTest {
   @Test
   void simulatedCodeStartsNoThreadByItself() {
     simulatedCodeAvoids("java.lang.Thread.(<init>|sleep)|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
-        + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*");
+        + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
+        "TrainingRun"); // a program of its own
   }
 
   @Test

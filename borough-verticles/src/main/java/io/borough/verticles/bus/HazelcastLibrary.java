@@ -25,7 +25,8 @@ public final class HazelcastLibrary {
     return HazelcastLibrary.class.getClassLoader().getResource(classFile) != null;
   }
 
-  static boolean isPresent() {
+  /** Returns whether Hazelcast and its cluster manager are on the class path. */
+  public static boolean isPresent() {
     return PRESENT;
   }
 

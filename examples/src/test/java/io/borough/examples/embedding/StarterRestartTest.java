@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.util.Environment;
 
-/** Does what the README of examples/starter says, with no JVM flags and with the default options. */
+/** Does what the README of examples/starter says, with its JVM flags and with the default options. */
 @ProcessTest
 @LongTest
 class StarterRestartTest {
@@ -58,6 +58,7 @@ class StarterRestartTest {
     private final int httpPort;
     private final HttpApi http;
     private final Path log;
+    private final Path classes;
     private Process process;
 
     Application(int port, int httpPort) {
@@ -65,13 +66,16 @@ class StarterRestartTest {
       this.httpPort = httpPort;
       this.http = new HttpApi("http://127.0.0.1:" + httpPort);
       this.log = folder.resolve(port + ".log");
+      this.classes = folder.resolve(port + ".classes");
     }
 
     void start(Path jar) throws IOException {
       ProcessBuilder command = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-Dhttp.port=" + httpPort, "-jar", jar.toString()).directory(folder.toFile()).redirectErrorStream(true)
+          "@jvm.options", "-Xlog:class+load:file=" + classes, "-Dhttp.port=" + httpPort, "-jar", "target/app.jar")
+          .directory(jar.getParent().getParent().toFile()).redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-      command.environment().putAll(Map.of("BOROUGH_PORT", Integer.toString(port), "BOROUGH_DATA_DIR", "data-" + port,
+      command.environment().putAll(Map.of("BOROUGH_PORT", Integer.toString(port),
+          "BOROUGH_DATA_DIR", folder.resolve("data-" + port).toString(),
           "BOROUGH_BASE", applications.stream().map(each -> "127.0.0.1:" + each.port)
               .collect(Collectors.joining(","))));
       process = command.start();
@@ -156,6 +160,8 @@ class StarterRestartTest {
     for (Application each : applications) {
       each.stop();
       assertThat(Files.readString(each.log)).doesNotContain("\tat ");
+      assertThat(Files.readAllLines(each.classes)).as("a class of replication, from the archive")
+          .anyMatch(line -> line.contains(".GrpcServerProtocolService source: shared objects file"));
     }
   }
 

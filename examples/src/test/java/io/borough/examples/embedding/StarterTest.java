@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +27,22 @@ class StarterTest {
     assertThat(text(POM, "/project/properties/borough.version")).isEqualTo(text(Poms.ROOT, "/project/version"));
     Stream<String> properties = Stream.of("maven.compiler.release", "vertx.version", "slf4j.version", "junit.version")
         .map(name -> "/project/properties/" + name);
-    Stream<String> plugins = Stream.of("resources", "compiler", "surefire", "jar")
-        .map(name -> "//plugin[artifactId='maven-" + name + "-plugin']/version");
+    Stream<String> plugins = Stream.of("maven-resources", "maven-compiler", "maven-surefire", "maven-jar", "exec-maven")
+        .map(name -> "//plugin[artifactId='" + name + "-plugin']/version");
     for (String path : Stream.concat(properties, plugins).toList()) {
       assertThat(text(POM, path)).as(path).isNotEmpty().isEqualTo(text(Poms.ROOT, path));
     }
+  }
+
+  @Test
+  void itsCompilerFlagsAreThoseOfTheLauncher() throws Exception {
+    assertThat(compilerFlags(STARTER.resolve("jvm.options"))).isNotEmpty()
+        .isEqualTo(compilerFlags(Path.of("../borough-verticles/tools/src/dist/bin/borough")));
+  }
+
+  private static List<String> compilerFlags(Path file) throws IOException {
+    return Pattern.compile("-XX:\\w*(Inline|Tier4)\\w*=\\d+").matcher(Files.readString(file)).results()
+        .map(MatchResult::group).toList();
   }
 
   @Test
