@@ -285,13 +285,13 @@ final class TurnChain {
   }
 
   /**
-   * Counts the chain's turns from a write on, if no direct write waits when that one is applied. A new chain would have
-   * to wait for the log. It is cheaper all the same when many keys are pending, because each scan copies them.
+   * Ends the chain if a direct write waits when a write is applied, and otherwise counts its turns from that one on. A
+   * new chain must wait for the log. It is cheaper all the same when many keys are pending, as each scan copies them.
    */
   private void extendAfter(Future<WriteReply> write, int number) {
     if (pending.written().size() < MAX_TURNS && !pending.hasCleared()) {
       write.compose(applied -> replicas.findHeld(new HeldWriteRequest(leader.shard(), partition, null, null)))
-          .onSuccess(found -> maxWrites = found.held() ? maxWrites : number + MAX_TURNS);
+          .onSuccess(found -> maxWrites = found.held() ? 0 : number + MAX_TURNS);
     }
   }
 

@@ -118,9 +118,9 @@ class BusyPartitionTest {
   }
 
   @Test
-  void aChainEndsForADirectWrite() {
+  void aChainEndsSoonForADirectWrite() {
     node.holdsDirectWrite = true;
-    assertThat(turnsOfChain(3 * MAX_TURNS)).isEqualTo(MAX_TURNS);
+    assertThat(turnsOfChain(3 * MAX_TURNS)).isLessThan(MAX_TURNS / 4);
   }
 
   @Test
