@@ -35,7 +35,7 @@ class StarterTest {
   }
 
   @Test
-  void itsCompilerFlagsAreThoseOfTheLauncher() throws Exception {
+  void itsLimitsOfTheCompilerAreThoseOfTheLauncher() throws Exception {
     assertThat(compilerFlags(STARTER.resolve("jvm.options"))).isNotEmpty()
         .isEqualTo(compilerFlags(Path.of("../borough-verticles/tools/src/dist/bin/borough")));
   }
