@@ -99,6 +99,7 @@ class OutboxCommandTest {
 
   private static List<String> deadLetters(String sender, String receiver) {
     await(node.request(sender, Payload.of(receiver), new RequestOptions().setTimeoutMs(60_000)));
+    soon().until(() -> await(node.partition(sender).outbox(null, 1)).isEmpty()); // a moment after the dead letters
     return soon().until(() -> await(node.partition(sender).deadLetters(0, 9)), letters -> letters.size() == 2).stream()
         .map(letter -> Long.toString(letter.number())).toList();
   }
