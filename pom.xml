@@ -52,10 +52,10 @@
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- A node sends its tables to nodes of the release before: RocksSettings fixes their format. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- The console's charts. The gateway reads this version from the webjar. -->
     <uplot.version>1.6.30</uplot.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.4</awssdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -106,10 +106,10 @@
     <!-- What tests. JUnit 5.14 is the line of vertx-junit5, and so of borough-junit5. -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <archunit.version>1.5.1</archunit.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <s3proxy.version>3.3.0</s3proxy.version>
     <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
     <s3proxy.skip>true</s3proxy.skip>

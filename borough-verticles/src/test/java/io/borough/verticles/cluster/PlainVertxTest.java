@@ -175,7 +175,8 @@ class PlainVertxTest {
     assertThat(await(a.ring()).clusterId()).isEqualTo(await(b.ring()).clusterId());
     await(client.partition("p").put(KEY, VALUE));
     assertThat(await(b.partition("p").get(KEY))).isEqualTo(VALUE);
-    assertThat(await(client.ring()).nodes()).extracting(NodeInfo::port).hasSize(2).containsOnlyOnce(port);
+    awaitSettled(client, 2); // a client learns of a join after the node that has joined
+    assertThat(await(client.ring()).nodes()).extracting(NodeInfo::port).containsOnlyOnce(port);
     Awaitility.await().atMost(LIMIT).until(() -> await(client.readiness()), Health::isUp);
     Borough onBus = Borough.create(vertx, options("client").setRole(Role.CLIENT).setTransport(Transport.BUS));
     await(onBus.start()); // releases let BUS and AUTO stand side by side
