@@ -13,13 +13,16 @@ import java.util.stream.IntStream;
 
 /** The part of the {@link Report} that says what systems did right after their start. */
 final class ColdStarts {
+  private static final int MINUTE_SECONDS = 60;
+
   private final Map<Series, List<Start>> starts = new LinkedHashMap<>(); // one for each round
 
   private record Series(Row row, String system) {}
 
   private record Start(double seconds, Cell cell) {
+    /** Not a number for a run that is shorter than a minute. */
     double minutePerSecond() {
-      return cell.result().minutePerSecond();
+      return cell.result().seconds() < MINUTE_SECONDS ? Double.NaN : cell.result().minutePerSecond();
     }
 
     double perSecond() {
@@ -51,7 +54,7 @@ final class ColdStarts {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("work", series.row().name());
     json.put("system", series.system());
-    json.put("startToFirstPutSeconds", median(rounds, Start::seconds));
+    json.put("startSeconds", median(rounds, Start::seconds));
     json.put("firstMinutePerSecond", median(rounds, Start::minutePerSecond));
     json.put("boroughOverFirstMinute", boroughOver(series, Start::minutePerSecond));
     json.put("seconds", series.row().seconds());

@@ -47,7 +47,7 @@ final class Jvm {
         after(jars.resolveSibling("bin/borough"), flags)).with("-Djava.library.path=" + jars.resolve("native"));
   }
 
-  /** Returns the flags that a launcher gives the second compiler, and then the given ones, which override them. */
+  /** Returns a launcher's limits for the second compiler, and then the given flags, which override them. */
   static List<String> after(Path launcher, List<String> flags) {
     try {
       return Stream.concat(COMPILER_FLAG.matcher(Files.readString(launcher)).results().map(MatchResult::group),

@@ -20,6 +20,7 @@ import java.util.Map;
 public final class Peers {
   private static final double LAP_SECONDS = 10;
   private static final double MIN_SLICE_SECONDS = 2;
+  private static final double WAKE_SECONDS = 1;
 
   private final Settings settings;
   private final Report report;
@@ -108,12 +109,6 @@ public final class Peers {
       report.add(setup.name(), warmUp);
       Idle.awaitRest(List.copyOf(running.values()));
     }
-    if (!settings.warmUp().fixed()) {
-      for (Setup setup : settings.setups().subList(0, settings.setups().size() - 1)) {
-        lap(setup, settings.warmUp().seconds()); // it has waited for minutes, and may have evicted its actors
-      }
-      Idle.awaitRest(List.copyOf(running.values()));
-    }
   }
 
   /** Goes round the works of a setup once, a slice each. */
@@ -121,10 +116,16 @@ public final class Peers {
     List<Exercise> exercises = exercises(setup);
     double seconds = Math.min(maxSeconds, Math.max(LAP_SECONDS, MIN_SLICE_SECONDS * exercises.size()));
     List<Cell> cells = new ArrayList<>();
+    long began = System.nanoTime();
     for (Exercise next : exercises) {
       cells.add(running.get(setup).load(next.work(), seconds / exercises.size(), next.system().counterPrefix()));
     }
-    return new WarmUp.Lap(seconds, cells.stream().map(Cell::perSecond).toList(),
+    Map<String, Long> errors = Report.errors(cells);
+    if (!errors.isEmpty()) {
+      say("warm-up: %s has errors: %s", setup.name(), errors);
+    }
+    double took = (System.nanoTime() - began) / 1e9; // much more than was asked for if requests get no answer
+    return new WarmUp.Lap(took, cells.stream().map(Cell::perSecond).toList(),
         cells.stream().mapToDouble(Cell::cpuSeconds).sum(), cells.stream().mapToDouble(Cell::compilerSeconds).sum());
   }
 
@@ -166,13 +167,17 @@ public final class Peers {
     try (Children children = new Children(settings.data())) {
       Running cold = new Running(system.setup(), settings, children);
       Cell cell = cold.measure(row, system.counterPrefix());
-      report.cold().add(row, system.name(), cold.startSeconds(), cell);
+      report.cold().add(row, system.name(), cold.settledSeconds(), cell);
       return cell;
     }
   }
 
   private Cell measure(Row row, Contender system) throws IOException, InterruptedException {
-    Cell cell = running.get(system.setup()).measure(row, system.counterPrefix());
+    Running warm = running.get(system.setup());
+    if (row.work().needsActors()) { // it may have evicted them while the other systems were driven
+      warm.load(row.warmUp(), WAKE_SECONDS, system.counterPrefix());
+    }
+    Cell cell = warm.measure(row, system.counterPrefix());
     report.add(row, system.name(), cell);
     if (row.isSustained()) {
       Idle.awaitRest(List.copyOf(running.values()));

@@ -263,7 +263,7 @@ final class Report {
   }
 
   static String whole(double value) {
-    return String.format(Locale.ROOT, "%,.0f", value);
+    return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,.0f", value);
   }
 
   static String fraction(double value) {

@@ -21,6 +21,7 @@ final class Running {
   private final Child driver;
   private final Compilers compilers;
   private final double startSeconds;
+  private final double settledSeconds;
 
   /** Starts it; returns when a first write was acknowledged and all replicas are there. */
   Running(Setup setup, Settings settings, Children children) throws IOException, InterruptedException {
@@ -41,11 +42,15 @@ final class Running {
     }
     servers.addAll(database);
     driver = children.start(name + "-driver", plan.driver());
-    driver.readLine(START_SECONDS);
+    String first = driver.readLine(START_SECONDS);
+    if (!Driver.READY.equals(first)) { // a JVM's own words, with which every later answer would be the wrong one
+      throw new IllegalStateException(name + ": its driver has printed \"" + first + "\" instead of " + Driver.READY);
+    }
     startSeconds = (System.nanoTime() - began) / 1e9;
     compilers = new Compilers(Stream.concat(servers.stream(), Stream.of(driver))
         .map(child -> Path.of("/proc", Long.toString(child.handle().pid()))).toList());
     ask("settle", START_SECONDS);
+    settledSeconds = (System.nanoTime() - began) / 1e9;
     ask("keys " + settings.keys(), START_SECONDS);
   }
 
@@ -56,6 +61,11 @@ final class Running {
   /** From the first process's start until a write was acknowledged, the start of the driver's JVM among it. */
   double startSeconds() {
     return startSeconds;
+  }
+
+  /** From the first process's start until all replicas were there too. */
+  double settledSeconds() {
+    return settledSeconds;
   }
 
   /** Writes every entry. */

@@ -40,6 +40,16 @@ class ReportTest {
   }
 
   @Test
+  void aColdRunOfHalfAMinuteHasNoFirstMinute() {
+    Settings settings = Settings.parse("--systems", "borough", "--work", "turn/8@9", "--cold", "turn/8@9:1x30");
+    ColdStarts cold = new ColdStarts();
+    cold.add(settings.coldRows().get(0), "borough", 7,
+        new Cell(new Result(15_000, 30, 0, 0, 500, 1, 2, 3, Map.of()), 6, 3, 1));
+
+    assertTrue(cold.text().replaceAll(" +", " ").contains(" borough 7.00 - - 30 500 1.00 "), cold.text());
+  }
+
+  @Test
   void eachWorkIsComparedAmongTheSystemsThatDoIt() {
     Settings settings = Settings.parse(
         "--systems", "borough,rheakv,pekko", "--work", "put/8,put/8@9,turn/8:1x60", "--rounds", "1");
