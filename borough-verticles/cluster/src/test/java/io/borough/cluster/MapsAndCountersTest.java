@@ -77,6 +77,15 @@ class MapsAndCountersTest {
   }
 
   @Test
+  void aMapIsStoredInThisPartitionAsTheseBytes() {
+    await(await(shared.<String, String>getAsyncMap("stored")).put("k", "v"));
+
+    Buffer value = await(borough.partition(".shared/default/map/stored").get(Buffer.buffer("\1Tk")));
+
+    assertThat(HexFormat.of().formatHex(value.getBytes())).isEqualTo("01000000005476");
+  }
+
+  @Test
   void aRefusedWriteChangesNothing() {
     AsyncMap<String, Object> map = await(shared.getAsyncMap("refusing"));
     await(map.put("k", "v"));

@@ -14,19 +14,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
-  private static final List<String> INTENDED = List.of(
-      "ActorCalls$DeclaredState", "ActorCalls$ServedMethod", // hidden; ActorCalls reads them from the API's package
-      "Internal", "Principal",
-      "AddedParameter", "Cron", "MethodName", "Migration",
-      "StateDeclaration", "TableDeclaration", "ValueDeclaration",
-      "StartedTask", "TaskFailure",
-      "cluster.BoroughClusterManager", "cluster.BoroughSharedData", "cluster.FencedLock", "cluster.Fences",
-      "cluster.SharedDataOptions",
-      "info.BackupSpan", "info.BackupStatus$Log", "info.ErasureInfo", "info.MigrationReport",
-      "info.MigrationReport$Failure", "info.PendingWork", "info.PendingWork$Kind", "info.PendingWork$Row",
-      "info.ScheduleInfo", "info.ScheduleInfo$Runs",
-      "info.ShardInfo$Arc", "junit5.BoroughSchema", "options.SchemaCheck", "options.SweepOptions",
-      "web.OpenApi");
+  private static final List<String> INTENDED = List.of();
 
   @Test
   void everyPublicTypeIsReleasedOrIntended() throws Exception {

@@ -42,6 +42,7 @@ final class GatewayFacts {
   private static final String COMMANDS_FOR_SCRIPTS = "(get|scan|request|partitions|watch|export) .*";
 
   private static final String DEADLINE_MS = "60000"; // of a call that names none
+  private static final long PAUSE_MS = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Set<String> FRAMING_HEADERS = Set.of("content-length", "transfer-encoding", "connection");
   private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
@@ -84,8 +85,13 @@ final class GatewayFacts {
     Facts facts = new Facts();
     for (String line : commands) {
       ScriptLine script = ScriptLine.parse(line);
-      CommandRunner.Result run = runner.run(environment(),
-          Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList());
+      List<String> words =
+          Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList();
+      CommandRunner.Result run = runner.run(environment(), words);
+      for (int attempt = 1; attempt < script.attempts() && run.exitCode() != 0; attempt++) {
+        Thread.sleep(attempt * PAUSE_MS);
+        run = runner.run(environment(), words);
+      }
       facts.add(line, "exit code " + run.exitCode());
       if (script.describesBody() && (line.contains("-o json") || line.matches(COMMANDS_FOR_SCRIPTS))) {
         describeBody(run.out().lines().toList(), script, text -> facts.add(line, text));

@@ -27,7 +27,7 @@ class ReleasedApiTest {
 
   @Test
   void noReleaseHasLostItsRecord() throws IOException {
-    assertThat(Release.all()).map(Release::toString).contains("level-0", "level-8", "level-10");
+    assertThat(Release.all()).map(Release::toString).contains("level-0", "level-8", "level-10", "level-11");
   }
 
   @ParameterizedTest

@@ -9,6 +9,7 @@ import io.borough.verticles.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,8 +84,8 @@ class ReleasedNodeTest {
     Path files = Zips.unpack(release.file("files.zip"), folder.resolve("files"));
     Path export = folder.resolve("export.jsonl");
 
-    CommandRunner.IN_PROCESS.run(Map.of(),
-        List.of("export", "counter/exported", export.toString(), "--from", files.resolve("backups").toString()));
+    CommandRunner.IN_PROCESS.run(Map.of(), List.of("export", "counter/exported", export.toString(),
+        "--from", files.resolve("backups").toString(), "--backup", newestBackup(files)));
 
     assertThat(export).hasSameBinaryContentAs(files.resolve("export.jsonl"));
   }
@@ -93,20 +94,26 @@ class ReleasedNodeTest {
   @MethodSource("releasesWithBackups")
   void aDroppedPartitionIsRewoundToTheReleasesBackup(Release release) throws Exception {
     Path files = Zips.unpack(release.file("files.zip"), folder.resolve("rewound"));
-    String backup = DurableFiles.list(files.resolve("backups/backups")).get(0).getFileName().toString();
     try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
       program.start(release.unpack(folder));
       Map<String, String> environment = program.gateway().environment();
       CommandRunner.IN_PROCESS.run(environment, List.of("drop", "counter/exported"));
 
       assertThat(CommandRunner.IN_PROCESS.run(environment, List.of("rewind", "counter/exported", "--force",
-          "--from", files.resolve("backups").toString(), "--backup", backup.replace(".json", ""),
+          "--from", files.resolve("backups").toString(), "--backup", newestBackup(files),
           "--undo", folder.resolve("undo.jsonl").toString())).out()).contains("rewound;");
 
       String expiry = "\"expires\":\"[^\"]+"; // it moves when the started node records the lag of its log's clock
       assertThat(CommandRunner.IN_PROCESS.run(environment, List.of("export", "counter/exported")).out()
           .replaceAll(expiry, "")).isEqualTo(Files.readString(files.resolve("export.jsonl")).replaceAll(expiry, ""));
     }
+  }
+
+  /** Returns the id with the highest number. */
+  private static String newestBackup(Path files) throws IOException {
+    return DurableFiles.list(files.resolve("backups/backups")).stream()
+        .map(manifest -> manifest.getFileName().toString().replace(".json", ""))
+        .max(Comparator.comparingLong(id -> Long.parseLong(id.split("-")[1]))).orElseThrow();
   }
 
   /** Returns what was seen of the subjects that lack a recorded fact. */
