@@ -962,7 +962,8 @@ public final class Program {
     @Override
     public Future<Void> noteOrFail(String text) {
       DeadLetter undelivered = turn().undelivered();
-      return writing ? fail() : note(text + (turn().sender() == null ? "" : " as " + turn().id())
+      boolean storedId = turn().sender() != null && !text.equals("delayed"); // that one is numbered when it is due
+      return writing ? fail() : note(text + (storedId ? " as " + turn().id() : "")
           + (undelivered == null ? "" : " after " + shown(undelivered.refusal())));
     }
 
