@@ -185,7 +185,6 @@ class ScenariosTest {
     }, new ActorOptions().setVersion(version))));
   }
 
-  /** Has a shard's leader take a step of a move that the ring does not have any more. */
   /** The leader has applied an entry late, so its log's clock is behind, and the log may not say so yet. */
   @ParameterizedTest
   @ValueSource(longs = {200, 1_800})

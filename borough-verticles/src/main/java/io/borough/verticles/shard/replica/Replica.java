@@ -49,6 +49,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   private boolean writable; // whether timers and tasks may write while this replica leads
   private boolean cutOff; // this replica leads, but no majority has replied for a while
 
+  @SuppressWarnings("this-escape") // the parts only keep the reference; the one subclass is a test's
   protected Replica(ShardId shard, UUID groupId, ShardLog log, LeadershipTracker leadership, RaftConfig setup,
       VoterClocks clocks, EntryGathering gathering) {
     this.shard = shard;
