@@ -1,10 +1,11 @@
 package io.borough.verticles.release;
 
+import io.borough.error.ErrorCode;
 import io.borough.verticles.cli.InProcessCommand;
 import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ enum CommandRunner {
     @Override
     Result run(Map<String, String> environment, List<String> arguments) {
       InProcessCommand command = InProcessCommand.run(environment, arguments);
-      return new Result(command.exitCode(), command.out());
+      return new Result(command.exitCode(), command.out(), command.err());
     }
   },
 
@@ -30,17 +31,29 @@ enum CommandRunner {
       List<String> command = new ArrayList<>(java());
       command.add("io.borough.verticles.cli.BoroughCommand");
       command.addAll(arguments);
-      ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
+      Path err = Files.createTempFile("release-", ".err");
+      ProcessBuilder builder = new ProcessBuilder(command).redirectError(err.toFile());
       builder.environment().keySet().removeIf(name -> name.startsWith("BOROUGH_"));
       builder.environment().putAll(environment);
-      Process process = builder.start();
-      process.getOutputStream().close();
-      String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return new Result(process.waitFor(), out);
+      try {
+        Process process = builder.start();
+        process.getOutputStream().close();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Result result = new Result(process.waitFor(), out, Files.readString(err));
+        System.err.print(result.err());
+        return result;
+      } finally {
+        Files.delete(err);
+      }
     }
   };
 
-  record Result(int exitCode, String out) {}
+  record Result(int exitCode, String out, String err) {
+    /** Returns whether the cluster has refused the command for now, and has changed nothing. */
+    boolean isUnavailable() {
+      return err.contains(ErrorCode.UNAVAILABLE.name() + " (");
+    }
+  }
 
   abstract Result run(Map<String, String> environment, List<String> arguments) throws IOException, InterruptedException;
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Asks a running node as curl, scripts and Prometheus do, and describes the answers. */
 final class GatewayFacts {
@@ -42,7 +43,6 @@ final class GatewayFacts {
   private static final String COMMANDS_FOR_SCRIPTS = "(get|scan|request|partitions|watch|export) .*";
 
   private static final String DEADLINE_MS = "60000"; // of a call that names none
-  private static final long PAUSE_MS = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Set<String> FRAMING_HEADERS = Set.of("content-length", "transfer-encoding", "connection");
   private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
@@ -87,11 +87,10 @@ final class GatewayFacts {
       ScriptLine script = ScriptLine.parse(line);
       List<String> words =
           Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList();
-      CommandRunner.Result run = runner.run(environment(), words);
-      for (int attempt = 1; attempt < script.attempts() && run.exitCode() != 0; attempt++) {
-        Thread.sleep(attempt * PAUSE_MS);
-        run = runner.run(environment(), words);
-      }
+      CommandRunner.Result run = script.awaitsCluster()
+          ? Awaitility.await(line).atMost(TIMEOUT).pollInSameThread()
+              .until(() -> runner.run(environment(), words), result -> !result.isUnavailable())
+          : runner.run(environment(), words);
       facts.add(line, "exit code " + run.exitCode());
       if (script.describesBody() && (line.contains("-o json") || line.matches(COMMANDS_FOR_SCRIPTS))) {
         describeBody(run.out().lines().toList(), script, text -> facts.add(line, text));

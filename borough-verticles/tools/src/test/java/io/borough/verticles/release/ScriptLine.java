@@ -12,13 +12,12 @@ import java.util.Optional;
  *   <li>{@code head}: the body is not described.
  *   <li>{@code events}: the lines are events, whose number and positions may differ between runs.
  *   <li>{@code until=TEXT}: as {@code events}, for a response without an end. It is read up to a line with the text.
- *   <li>{@code again}: a command that fails is run again, since the cluster abandons its work on a slow machine.
+ *   <li>{@code again}: the command is run until its answer is not {@code UNAVAILABLE}. A slow machine abandons splits.
  *   <li>Any other mark names a field of JSON whose value differs between runs. Only its presence is described.
  * </ul>
  */
 record ScriptLine(String call, List<String> marks) {
   private static final String UNTIL = "until=";
-  private static final int ATTEMPTS = 10;
 
   static ScriptLine parse(String line) {
     String[] callAndMarks = line.split(" ~ ", 2);
@@ -38,8 +37,8 @@ record ScriptLine(String call, List<String> marks) {
     return !marks.contains("head") && !call.equals("GET /metrics");
   }
 
-  int attempts() {
-    return marks.contains("again") ? ATTEMPTS : 1;
+  boolean awaitsCluster() {
+    return marks.contains("again");
   }
 
   boolean hasEvents() {
