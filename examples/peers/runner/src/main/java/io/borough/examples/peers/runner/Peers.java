@@ -46,6 +46,7 @@ public final class Peers {
   }
 
   private void run() throws IOException, InterruptedException {
+    settings.warnings().forEach(warning -> System.err.println("peers: warning: " + warning));
     checkPrograms();
     inRounds(settings.coldRows(), this::measureCold);
     try (Children children = new Children(settings.data())) {

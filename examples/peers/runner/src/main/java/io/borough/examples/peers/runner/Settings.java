@@ -30,9 +30,10 @@ import java.util.stream.Stream;
  * @param etcd the command that runs etcd
  * @param postgres the folder of PostgreSQL's programs; null for Debian's
  * @param json where the report is written as JSON; null for nowhere
+ * @param warnings a sentence for each flag that has no effect
  */
 record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int rounds, double seconds,
-    WarmUp.Limit warmUp, int keys, Path data, String etcd, Path postgres, Path json) {
+    WarmUp.Limit warmUp, int keys, Path data, String etcd, Path postgres, Path json, List<String> warnings) {
   static final String BOROUGH = "borough";
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
@@ -85,14 +86,15 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
   static Settings parse(String... arguments) {
     Map<String, String> flags = new HashMap<>();
     List<String> added = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     for (int i = 0; i < arguments.length; i += 2) {
       if (!FLAGS.contains(arguments[i]) || i + 1 == arguments.length) {
         throw new IllegalArgumentException(arguments[i] + " is no flag, or has no value\n" + USAGE);
       }
       if (arguments[i].equals("--add")) {
         added.add(arguments[i + 1]);
-      } else {
-        flags.put(arguments[i], arguments[i + 1]);
+      } else if (flags.put(arguments[i], arguments[i + 1]) != null) {
+        warnings.add(arguments[i] + " is repeated, and only its last value counts");
       }
     }
     int rounds = number(flags, "--rounds", "3", Integer::valueOf, 1);
@@ -116,12 +118,17 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
         throw new IllegalArgumentException("none of the systems can do " + row.name());
       }
     }
+    for (String flag : List.of("--shards", "--borough")) {
+      if (flags.containsKey(flag) && systems.stream().noneMatch(system -> system.setup().kind() == Kind.BOROUGH)) {
+        warnings.add(flag + " has no effect, since no system is Borough");
+      }
+    }
     return new Settings(systems, rows, coldRows(flags, rows, systems), rounds, seconds, warmUp(flags),
         number(flags, "--keys", "100000", Integer::valueOf, 1),
         Path.of(flags.getOrDefault("--data", "target")),
         flags.getOrDefault("--etcd", "etcd"),
         path(flags.get("--postgres")),
-        path(flags.get("--json")));
+        path(flags.get("--json")), warnings);
   }
 
   /** Returns the systems that can be measured with a row. */

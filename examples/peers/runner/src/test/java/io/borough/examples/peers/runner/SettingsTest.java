@@ -96,6 +96,15 @@ class SettingsTest {
         "--work transfer/8", "two accounts"));
   }
 
+  @Test
+  void aFlagWithoutEffectGetsAWarning() {
+    assertEquals(List.of("--rounds is repeated, and only its last value counts"),
+        parse("--rounds 1 --rounds 2").warnings());
+    assertEquals(List.of("--shards has no effect, since no system is Borough"),
+        parse("--systems etcd --shards 4").warnings());
+    assertEquals(List.of(), parse("--shards 4 --add a=borough --add b=borough").warnings());
+  }
+
   private static void assertRefused(Map<String, String> reasons) {
     reasons.forEach((line, reason) -> {
       String message = assertThrows(IllegalArgumentException.class, () -> parse(line), line).getMessage();
