@@ -5,7 +5,7 @@ import java.util.Comparator;
 /**
  * In which order RocksDB and Ratis write files, and what they force to the disk: of several changes between two looks
  * at a folder the tables come first, with their folder's sync, then what files that existed got, then the others. As
- * strace shows for RocksDB 11.8 and Ratis 3.3.
+ * strace shows for RocksDB 11.14 and Ratis 3.3.
  */
 final class NativeOrder implements Comparator<String> {
   static boolean isTable(String name) {
