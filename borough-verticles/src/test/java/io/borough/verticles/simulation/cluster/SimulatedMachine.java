@@ -123,9 +123,9 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
   public Shards shards(NodeId self, Membership membership, RoutingTable routes) {
     return (config, messenger, opened, peers, table, courier, functions) -> {
       stores = opened;
-      // RocksDB's threads would decide which files a checkpoint has.
-      stores.settings().fresh().setDisableAutoCompactions(true);
-      stores.settings().existing().setDisableAutoCompactions(true);
+      // RocksDB's threads would decide which files a checkpoint has, and when a purge finds its old files deleted.
+      List.of(stores.settings().fresh(), stores.settings().existing())
+          .forEach(options -> options.setDisableAutoCompactions(true).setAvoidUnnecessaryBlockingIO(false));
       host = logs.verticle(life, config, messenger, opened, peers, table, courier, functions);
       return host;
     };
