@@ -9,6 +9,8 @@ import io.borough.impl.message.MessageType;
 import io.borough.impl.message.MessageType.Sender;
 import io.borough.impl.message.RaftMessages.ReplicaDiverged;
 import io.borough.impl.message.Service;
+import io.borough.impl.message.SplitMessages.CheckRoom;
+import io.borough.impl.message.SplitMessages.PrepareSeed;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
@@ -20,6 +22,7 @@ import io.borough.testing.Trials;
 import io.borough.testing.Values;
 import io.borough.testing.WatchedVertx;
 import io.borough.verticles.FakeBus;
+import io.borough.verticles.shard.read.RaftReplica;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.lang.reflect.RecordComponent;
@@ -90,13 +93,20 @@ class MessageFuzzTest {
     while (answers.size() < BATCH) {
       WireMessage message = message(TYPES, values);
       if (message != null && !mayRightlyStop(message)) {
-        answers.add(node.answer(message, 10_000));
+        answers.add(node.answer(message, timeoutMsOf(message)));
       }
     }
     await(Future.join(answers).transform(all -> Future.succeededFuture()));
     assertThat(escaped).isEmpty();
     assertThat(node.leads()).isTrue();
     assertThat(node.get("k")).isEqualTo("v");
+  }
+
+  /** The messages of a split wait until their deadline for an index that the log never reaches. */
+  private long timeoutMsOf(WireMessage message) {
+    long index = message instanceof CheckRoom check ? check.index()
+        : message instanceof PrepareSeed seed ? seed.index() : 0;
+    return index > node.state().appliedIndex() ? RaftReplica.REPLY_MARGIN_MS : 10_000;
   }
 
   /** A replica must stop when it is told that most replicas have another digest at an index where it has one. */
