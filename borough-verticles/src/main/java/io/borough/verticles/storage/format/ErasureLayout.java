@@ -14,8 +14,8 @@ import io.borough.impl.wire.WireWriter;
  *
  * <pre>
  * 00 | "erasure sweep" -> {@link Sweep}, while one runs
- * 0E | int64 revision  -> {@link OpenErasure}
- * 0F | int64 revision  -> {@link CompleteErasure}
+ * 0E | int64 revision  -> {@link io.borough.impl.command.OpenErasure}
+ * 0F | int64 revision  -> {@link io.borough.impl.command.CompleteErasure}
  * </pre>
  */
 public final class ErasureLayout {
