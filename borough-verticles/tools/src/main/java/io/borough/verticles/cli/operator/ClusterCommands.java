@@ -14,6 +14,7 @@ import io.borough.verticles.cli.shell.TextTable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that show and change the cluster: ring, nodes, shards, info, status, hot, split and leave. */
@@ -62,14 +64,17 @@ public final class ClusterCommands {
         + " on " + nodes.size() + " of " + members + " nodes: " + TextTable.cell(nodes);
   }
 
-  private static TextTable shardTable(JsonArray shards) {
-    TextTable table = new TextTable("SHARD", "EPOCH", "LEADER", "REPLICAS", "MOVE", "ARC", "SHARE");
+  private static TextTable shardTable(JsonArray shards, boolean withArcs) {
+    String[] titles = {"SHARD", "EPOCH", "LEADER", "REPLICAS", "MOVE", "ARC", "SHARE"};
+    int columns = withArcs ? titles.length : titles.length - 2; // scripts read the move at the end of a line
+    TextTable table = new TextTable(Arrays.copyOf(titles, columns));
     for (JsonObject shard : TextTable.objects(shards)) {
       JsonObject arc = shard.getJsonObject("arc"); // none for the system shard, or from an earlier version
-      table.row(shard.getValue("shard"), shard.getValue("epoch"), shard.getValue("leader"),
+      Object[] cells = {shard.getValue("shard"), shard.getValue("epoch"), shard.getValue("leader"),
           shard.getValue("replicas"), isSplitting(shard) ? "splitting" : shard.getValue("move"),
           arc == null ? null : "%.8s-%.8s".formatted(arc.getString("first"), arc.getString("last")),
-          arc == null ? null : String.format(Locale.ROOT, "%.1f%%", 100 * arc.getDouble("share")));
+          arc == null ? null : String.format(Locale.ROOT, "%.1f%%", 100 * arc.getDouble("share"))};
+      table.row(Arrays.copyOf(cells, columns));
     }
     return table;
   }
@@ -87,7 +92,7 @@ public final class ClusterCommands {
       print(ring, "cluster " + ring.getString("clusterName") + " (" + ring.getString("clusterId") + "), epoch "
           + ring.getValue("epoch") + ", feature level " + ring.getInteger("featureLevel", 0) + "\n\n"
           + nodeTable(ring.getJsonArray("nodes")) + "\n\n"
-          + shardTable(ring.getJsonArray("shards")));
+          + shardTable(ring.getJsonArray("shards"), false));
       return ExitCodes.DONE;
     }
   }
@@ -106,10 +111,14 @@ public final class ClusterCommands {
   /** Shows the shards. */
   @Command(name = "shards", description = "Shows the shards of the cluster, and the nodes that hold and lead them.")
   public static final class Shards extends ClientCommand {
+    @Option(names = "--arcs",
+        description = "Adds each shard's arc, and its share of the partitions. JSON always has them.")
+    private boolean arcs;
+
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       JsonArray shards = send(gateway, GatewayRequest.get(RequestUri.of("/shards"))).orFail().array();
-      print(shards, shardTable(shards));
+      print(shards, shardTable(shards, arcs));
       return ExitCodes.DONE;
     }
   }

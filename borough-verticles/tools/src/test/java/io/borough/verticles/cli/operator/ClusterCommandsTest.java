@@ -32,7 +32,13 @@ class ClusterCommandsTest {
       n1      UP     127.0.0.1  5701  6001  8080  -     1       2
       node-2  DOWN   10.0.0.2   5702  6002  off   b     2       -
       """;
+  // The README of each release's archive awaits lines that end with the "-" of MOVE.
   private static final String SHARDS_TABLE = """
+      SHARD  EPOCH  LEADER  REPLICAS   MOVE
+      0      4      n1      n1,node-2  -
+      1      12     -       node-2     {"add":"n1"}
+      """;
+  private static final String ARCS_TABLE = """
       SHARD  EPOCH  LEADER  REPLICAS   MOVE          ARC                SHARE
       0      4      n1      n1,node-2  -             -                  -
       1      12     -       node-2     {"add":"n1"}  aaaaaaaa-ffffffff  33.3%
@@ -56,6 +62,7 @@ class ClusterCommandsTest {
     gateway.answering(200, SHARDS);
 
     assertThat(Run.of("shards", "--url", gateway.url()).out()).isEqualTo(SHARDS_TABLE);
+    assertThat(Run.of("shards", "--arcs", "--url", gateway.url()).out()).isEqualTo(ARCS_TABLE);
     assertThat(gateway.last().line()).isEqualTo("GET /shards");
     assertThat(new JsonArray(Run.of("shards", "-o", "json", "--url", gateway.url()).out()))
         .isEqualTo(new JsonArray(SHARDS));
@@ -75,7 +82,7 @@ class ClusterCommandsTest {
   void anOpenSplitShowsInTheRingAndTheStatus() {
     gateway.answering(200, RING.replace("{\"add\":\"n1\"}", "null,\"splitting\":true"));
 
-    assertThat(Run.of("ring", "--url", gateway.url()).out()).contains("node-2     splitting  aaaaaaaa");
+    assertThat(Run.of("ring", "--url", gateway.url()).out()).contains("node-2     splitting\n");
     assertThat(Run.of("status", "--url", gateway.url()).out()).contains(", and shard 1 is being split\n");
   }
 
