@@ -63,7 +63,7 @@ public interface Errands {
     }
   }
 
-  /** The same node on the jars of the last release. */
+  /** The same node on the jars of the release of level 10. */
   final class ReleasedNode {
     private ReleasedNode() {}
 

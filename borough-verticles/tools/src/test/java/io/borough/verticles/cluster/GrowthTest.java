@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that the last release has founded grows from three processes to six while it serves. */
+/** A cluster that the release of level 10 has founded grows from three processes to six while it serves. */
 @ProcessTest
 @LongTest
 class GrowthTest {
@@ -62,7 +62,7 @@ class GrowthTest {
   private final AtomicInteger written = new AtomicInteger();
   private final AtomicInteger viewCalls = new AtomicInteger();
 
-  /** A program of the last release. It pays until it has input, and exits with 0 if no call has failed. */
+  /** A program of that release. It pays until it has input, and exits with 0 if no call has failed. */
   static final class ReleasedClient {
     private ReleasedClient() {}
 
@@ -89,7 +89,7 @@ class GrowthTest {
   @Test
   @Timeout(value = 25, unit = TimeUnit.MINUTES)
   void noCallFailsTheSumStaysAndAllSixRunTurns() throws Exception {
-    String release = PreviousBuild.RELEASE.classPath() + File.pathSeparator + locationOf(Ledger.class)
+    String release = PreviousBuild.LEVEL_10.classPath() + File.pathSeparator + locationOf(Ledger.class)
         + File.pathSeparator + locationOf(GrowthTest.class);
     String actor = LedgerActor.class.getName();
     try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"), "--actor", "ledger/*=" + actor,

@@ -63,18 +63,24 @@ class RollingUpgradeTest {
   @TempDir
   private Path backups;
 
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theNewestReleaseServesBesideThisBuild() throws URISyntaxException {
+    nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild.RELEASE);
+  }
+
   /**
    * As long as one node reads no newer formats, every node can go back to the previous release. After that none can,
    * unless this build has no further feature level.
    */
   @ParameterizedTest
-  @EnumSource(names = {"RELEASE", "LEVEL_8"})
+  @EnumSource(names = {"LEVEL_10", "LEVEL_8"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild build) throws URISyntaxException {
     String classPath = withTestClasses(build);
     boolean hasMessages = build != PreviousBuild.LEVEL_8;
-    UnaryOperator<ForkedNode> previous =
-        node -> node.running(classPath).withMain(hasMessages ? Errands.ReleasedNode.class : null);
+    Class<?> main = build == PreviousBuild.LEVEL_10 ? Errands.ReleasedNode.class : Errands.Node.class;
+    UnaryOperator<ForkedNode> previous = node -> node.running(classPath).withMain(hasMessages ? main : null);
     String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
     try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags(target))) {
       List<ForkedNode> nodes = start(cluster, previous);
@@ -119,7 +125,7 @@ class RollingUpgradeTest {
   void theLogIsBackedUpOnceTheLevelRises() {
     UnaryOperator<ForkedNode> logging = node -> node.running(null).given(Map.of("BOROUGH_BACKUP_LOG_EVERY", "1s"));
     try (ForkedCluster cluster = new ForkedCluster(folder, "--backup-to", backups.toString())) {
-      List<ForkedNode> nodes = start(cluster, node -> node.running(PreviousBuild.RELEASE.classPath()));
+      List<ForkedNode> nodes = start(cluster, node -> node.running(PreviousBuild.LEVEL_10.classPath()));
       Borough client = cluster.client(new BoroughOptions());
       try (SteadyLoad load = SteadyLoad.ofEntries(client)) {
         for (int upgraded = 0; upgraded < nodes.size(); upgraded++) {
@@ -163,7 +169,7 @@ class RollingUpgradeTest {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aTimerByCronNeedsTheNewLevelAndAReleasedClientDoesNotLoseIt() throws IOException, URISyntaxException {
-    String release = withTestClasses(PreviousBuild.RELEASE);
+    String release = withTestClasses(PreviousBuild.LEVEL_10);
     Cron leapDay = Cron.parse("0 0 29 2 *", "UTC");
     try (ForkedCluster cluster = new ForkedCluster(folder)) {
       List<ForkedNode> nodes = start(cluster.onSockets(), node -> node.running(release));
@@ -184,11 +190,11 @@ class RollingUpgradeTest {
     }
   }
 
-  /** The release knows no versions, so nothing may migrate beside it. It has remembered no schema either. */
+  /** Level 10 knows no versions, so nothing may migrate beside it. It has remembered no schema either. */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void whatTheReleaseHasStoredIsGuardedAndMigratedOnceTheLevelRises() throws URISyntaxException {
-    String release = withTestClasses(PreviousBuild.RELEASE);
+    String release = withTestClasses(PreviousBuild.LEVEL_10);
     String reshaped = "--actor=till/*=" + Till.Reshaped.class.getName();
     String version = "--actor-version=till/*=1";
     try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "till/*=" + Till.Plain.class.getName())) {
@@ -217,7 +223,7 @@ class RollingUpgradeTest {
 
   /** The folder stays in place, unlike the recorded folders of {@code ReleasedNodeTest}. */
   @ParameterizedTest
-  @EnumSource(names = {"RELEASE", "LEVEL_8"})
+  @EnumSource(names = {"RELEASE", "LEVEL_10", "LEVEL_8"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theFolderOfAnEarlierBuildOpensAndTakesTheNewFormats(PreviousBuild build) {
     try (ForkedCluster cluster = new ForkedCluster(folder)) {

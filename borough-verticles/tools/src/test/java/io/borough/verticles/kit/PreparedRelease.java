@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine;
 
-/** Does what {@code PreparedNode} does, on the jars of the last release, whose command has other packages. */
+/** Does what {@code PreparedNode} does, on the jars of level 10, whose command has other packages. */
 public final class PreparedRelease {
   private static final String CLI = "io.borough.verticles.cli.";
 
