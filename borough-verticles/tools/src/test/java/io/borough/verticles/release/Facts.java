@@ -67,4 +67,19 @@ final class Facts {
         .forEach(fact -> missing.add(subject + ": " + fact)));
     return missing;
   }
+
+  /** Returns what the others have for the subjects of which they lack a fact. */
+  List<String> differencesIn(Facts others) {
+    return subjects().stream().filter(subject -> !others.of(subject).containsAll(of(subject)))
+        .map(subject -> "\n" + subject + ": " + others.of(subject)).toList();
+  }
+
+  /** Fails unless this build has shown each of these facts. */
+  void assertAmong(Facts seen) {
+    List<String> missing = missingFrom(seen);
+    if (!missing.isEmpty()) {
+      throw new AssertionError("the release has\n" + String.join("\n", missing) + "\nbut this build has "
+          + differencesIn(seen));
+    }
+  }
 }

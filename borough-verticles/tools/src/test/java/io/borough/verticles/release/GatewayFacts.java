@@ -85,16 +85,23 @@ final class GatewayFacts {
     Facts facts = new Facts();
     for (String line : commands) {
       ScriptLine script = ScriptLine.parse(line);
-      List<String> words =
-          Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList();
-      CommandRunner.Result run = script.awaitsCluster()
-          ? Awaitility.await(line).atMost(TIMEOUT).pollInSameThread()
-              .until(() -> runner.run(environment(), words), result -> !result.isUnavailable())
-          : runner.run(environment(), words);
+      CommandRunner.Result run = run(runner, script);
       facts.add(line, "exit code " + run.exitCode());
       if (script.describesBody() && (line.contains("-o json") || line.matches(COMMANDS_FOR_SCRIPTS))) {
         describeBody(run.out().lines().toList(), script, text -> facts.add(line, text));
       }
+    }
+    return facts;
+  }
+
+  /** Runs each command, in order, and describes its text for people and scripts. */
+  Facts tables(CommandRunner runner, List<String> commands) throws IOException, InterruptedException {
+    Facts facts = new Facts();
+    for (String line : commands) {
+      ScriptLine script = ScriptLine.parse(line);
+      CommandRunner.Result run = run(runner, script);
+      facts.add(line, "exit code " + run.exitCode());
+      TableFacts.describe(run.out().lines().toList(), placeholders.get("home"), script, text -> facts.add(line, text));
     }
     return facts;
   }
@@ -113,6 +120,14 @@ final class GatewayFacts {
       }
     }
     return facts;
+  }
+
+  private CommandRunner.Result run(CommandRunner runner, ScriptLine script) throws IOException, InterruptedException {
+    List<String> words = Stream.of(script.call().split(" ")).map(word -> ScriptLine.fill(word, placeholders)).toList();
+    return script.awaitsCluster()
+        ? Awaitility.await(script.call()).atMost(TIMEOUT).pollInSameThread()
+            .until(() -> runner.run(environment(), words), result -> !result.isUnavailable())
+        : runner.run(environment(), words);
   }
 
   private HttpResponse<InputStream> send(String call) throws IOException, InterruptedException {

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * as young as at the halt whenever a test opens it.
  *
  * <p>The backups and exports that the program leaves beside its data folder become {@code files.zip}.
+ *
+ * <p>{@code table-commands.txt} and {@code cluster/Program.java} are two further parts. A part that the folder has
+ * recorded is left as it is.
  */
 public final class RecordRelease {
   /** Without the variable, the JVM's timed waits return at once. */
@@ -40,7 +43,15 @@ public final class RecordRelease {
     Release release = new Release(Path.of(arguments[0]).toAbsolutePath());
     Path work = Files.createTempDirectory("release-");
     try {
-      record(release, work);
+      if (!release.has("metrics.txt")) {
+        record(release, work);
+      }
+      if (release.has("table-commands.txt") && !release.has("tables.txt")) {
+        recordTables(release, work.resolve("tables"));
+      }
+      if (release.cluster().has("Program.java") && !release.cluster().has("data.txt")) {
+        recordCluster(release.cluster(), work.resolve("cluster"));
+      }
     } finally {
       try (Stream<Path> paths = Files.walk(work)) {
         paths.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
@@ -85,6 +96,23 @@ public final class RecordRelease {
     }
   }
 
+  private static void recordTables(Release release, Path work) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.start(release.unpack(work));
+      program.read("read");
+      program.gateway().tables(COMMANDS, release.script("table-commands.txt")).write(release.file("tables.txt"));
+    }
+  }
+
+  private static void recordCluster(Release cluster, Path work) throws Exception {
+    Zips.pack(ReleasedProgram.compile(cluster, work.resolve("classes")), cluster.file("program.jar"));
+    writeFolder(cluster, work.resolve("writing"), "data.zip", List.of(), "writeFirst", "writeLast");
+    try (ReleasedProgram program = new ReleasedProgram(cluster.file("program.jar"))) {
+      program.start(cluster.unpack(work));
+      program.read("read").write(cluster.file("data.txt"));
+    }
+  }
+
   private static void writeFolder(Release release, Path work, String archive, List<String> launcher, String... methods)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(launcher);
@@ -98,7 +126,8 @@ public final class RecordRelease {
       throw new IllegalStateException("the program did not write " + archive);
     }
     Path data = work.resolve(Writer.DATA);
-    if (release.facts("flags.txt").subjects().contains("borough adopt")) { // a node refuses a copy of its folder
+    if (COMMANDS.run(Map.of(), List.of("adopt", "--help")).out().contains("--always")) {
+      // A node refuses a copy of its folder.
       List<String> adopt = List.of("adopt", "--always", "--data", data.toString());
       if (COMMANDS.run(Map.of(), adopt).exitCode() != 0) {
         throw new IllegalStateException("the folder for " + archive + " was not adopted");

@@ -48,7 +48,16 @@ record Release(Path folder) {
 
   /** Returns whether the release has left a backup and an export. */
   boolean hasFiles() {
-    return Files.exists(file("files.zip"));
+    return has("files.zip");
+  }
+
+  /** Returns the record of the release's second program, which uses {@code borough-cluster}. It may not exist. */
+  Release cluster() {
+    return new Release(file("cluster"));
+  }
+
+  boolean has(String name) {
+    return Files.exists(file(name));
   }
 
   /** Restores the release's backup into a folder by the command, and returns the new data folder. */

@@ -28,7 +28,11 @@ class ReleasedNodeTest {
   private Path folder;
 
   static List<Release> releasesWithReplies() throws IOException {
-    return Release.all().stream().filter(release -> Files.exists(release.file("reply.zip"))).toList();
+    return Release.all().stream().filter(release -> release.has("reply.zip")).toList();
+  }
+
+  static List<Release> releasesWithTables() throws IOException {
+    return Release.all().stream().filter(release -> release.has("tables.txt")).toList();
   }
 
   static List<Release> releasesWithBackups() throws IOException {
@@ -51,7 +55,19 @@ class ReleasedNodeTest {
         recorded.put(file, release.facts(file));
       }
       assertSoftly(softly -> seen.forEach((file, facts) -> softly.assertThat(recorded.get(file).missingFrom(facts))
-          .as(() -> file + "; this build has " + differences(recorded.get(file), facts)).isEmpty()));
+          .as(() -> file + "; this build has " + recorded.get(file).differencesIn(facts)).isEmpty()));
+    }
+  }
+
+  /** A script that cuts a column out of a table would read another one. A new column needs a flag. */
+  @ParameterizedTest
+  @MethodSource("releasesWithTables")
+  void theCommandsPrintTheTablesAndLinesOfTheRelease(Release release) throws Exception {
+    try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
+      program.start(release.unpack(folder));
+      program.read("read");
+      release.facts("tables.txt")
+          .assertAmong(program.gateway().tables(CommandRunner.IN_PROCESS, release.script("table-commands.txt")));
     }
   }
 
@@ -61,9 +77,7 @@ class ReleasedNodeTest {
   void aStoredReplyIsReplayed(Release release) throws Exception {
     try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
       program.start(Zips.unpack(release.file("reply.zip"), folder.resolve("data")));
-      Facts recorded = release.facts("reply.txt");
-      Facts seen = program.read("readReply");
-      assertThat(recorded.missingFrom(seen)).as(() -> "this build has " + differences(recorded, seen)).isEmpty();
+      release.facts("reply.txt").assertAmong(program.read("readReply"));
     }
   }
 
@@ -72,9 +86,7 @@ class ReleasedNodeTest {
   void aBackupIsRestoredAndItsMessagesTasksAndTimersResume(Release release) throws Exception {
     try (ReleasedProgram program = new ReleasedProgram(release.file("program.jar"))) {
       program.start(release.restore(CommandRunner.IN_PROCESS, folder));
-      Facts recorded = release.facts("restored.txt");
-      Facts seen = program.read("readRestored");
-      assertThat(recorded.missingFrom(seen)).as(() -> "this build has " + differences(recorded, seen)).isEmpty();
+      release.facts("restored.txt").assertAmong(program.read("readRestored"));
     }
   }
 
@@ -114,11 +126,5 @@ class ReleasedNodeTest {
     return DurableFiles.list(files.resolve("backups/backups")).stream()
         .map(manifest -> manifest.getFileName().toString().replace(".json", ""))
         .max(Comparator.comparingLong(id -> Long.parseLong(id.split("-")[1]))).orElseThrow();
-  }
-
-  /** Returns what was seen of the subjects that lack a recorded fact. */
-  private static List<String> differences(Facts recorded, Facts seen) {
-    return recorded.subjects().stream().filter(subject -> !seen.of(subject).containsAll(recorded.of(subject)))
-        .map(subject -> "\n" + subject + ": " + seen.of(subject)).toList();
   }
 }

@@ -15,6 +15,8 @@ import java.util.Optional;
  *   <li>{@code again}: the command is run until its answer is not {@code UNAVAILABLE}. A slow machine abandons splits.
  *   <li>Any other mark names a field of JSON whose value differs between runs. Only its presence is described.
  * </ul>
+ *
+ * <p>{@link TableFacts} has the marks of {@code table-commands.txt}.
  */
 record ScriptLine(String call, List<String> marks) {
   private static final String UNTIL = "until=";
