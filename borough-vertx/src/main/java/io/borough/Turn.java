@@ -350,7 +350,8 @@ public interface Turn extends ReadTurn {
   /**
    * Calls a handler when the turn has taken effect: the place to tell others of it, such as the readers of an
    * earlier reply's stream. The handler is called <b>at most once</b>, and never for a turn that has not taken effect.
-   * What must happen in any case needs a {@link #send(String, Payload) message} or a timer.
+   * The handlers of a partition's turns on one node are called <b>in the order of the turns</b>, also those that are
+   * called late. What must happen in any case needs a {@link #send(String, Payload) message} or a timer.
    *
    * <p>When the outcome of the turn's write is unknown at first, because followers pause or the leader changes, the
    * handler is called late: when this node's replica applies the write. The actor has been deactivated by then, and the

@@ -195,7 +195,9 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     readBetweenTurns();
     if (queue.peek() == null) {
       turns.endIdleChain();
-      if (unanswered == 0 && turns.isIdle()) {
+      if (unanswered == 0 && turns.isIdle() && turns.awaitsOutcome()) {
+        turns.giveUp(ActorEnd.FAILED); // the partition stays, so that its next turns follow the late commit handlers
+      } else if (unanswered == 0 && turns.isIdle()) {
         resting = true;
         if (watch != null) {
           watch.cancel();

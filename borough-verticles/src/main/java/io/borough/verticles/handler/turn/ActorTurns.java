@@ -53,6 +53,7 @@ final class ActorTurns {
   private final RequestQueue queue;
   private final Runnable proceed;
   private final PartitionViews views;
+  private final CommitOrder order;
   private Activation active; // null when there is no actor
   private TurnChain chain; // null when the next turn begins another one
   private boolean lingers; // no turn has followed the chain's last write, and none was queued for it
@@ -73,6 +74,7 @@ final class ActorTurns {
     this.queue = queue;
     this.proceed = proceed;
     this.views = shared.views().apply(name);
+    this.order = new CommitOrder(shared.context(), proceed);
   }
 
   /** Returns the present actor, which may be over, or null. */
@@ -87,6 +89,11 @@ final class ActorTurns {
   /** Returns whether nothing is on its way to the log or to callers. */
   boolean isIdle() {
     return unapplied == 0 && !(hasActor() && active.hasStreams());
+  }
+
+  /** Returns whether commit handlers wait for a write whose outcome is unknown, if {@link #isIdle} holds. */
+  boolean awaitsOutcome() {
+    return !order.isEmpty();
   }
 
   /** Returns the last write of a turn, which completes when it and all former ones are applied. */
@@ -154,7 +161,7 @@ final class ActorTurns {
       }
       endChain();
     }
-    return TurnChain.begin(shared.replicas(), request)
+    return TurnChain.begin(shared.replicas(), order, request)
         .compose(begun -> {
           if (!shared.serves().test(name)) { // the actor of the partition's new deployment would miss this turn
             begun.abandon();

@@ -4,7 +4,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
-import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.partition.Overlay;
@@ -72,6 +71,7 @@ final class TurnChain {
   private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
 
   private final LocalReplicas replicas;
+  private final CommitOrder order;
   private final String partition;
   private final boolean takesMessages;
   private final LeaderHint leader;
@@ -93,8 +93,10 @@ final class TurnChain {
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
-  private TurnChain(LocalReplicas replicas, BeginTurn begin, LeaderHint leader, TurnBegun begun, Ticker ticker) {
+  private TurnChain(LocalReplicas replicas, CommitOrder order, BeginTurn begin, LeaderHint leader, TurnBegun begun,
+      Ticker ticker) {
     this.replicas = replicas;
+    this.order = order;
     this.partition = begin.partition();
     this.takesMessages = begin.takesMessages();
     this.leader = leader;
@@ -105,14 +107,15 @@ final class TurnChain {
     this.kept = Deadline.after(ticker, begin.openMs());
   }
 
-  /** Begins a chain when every former write to the partition is applied. */
-  static Future<TurnChain> begin(LocalReplicas replicas, TurnRequest request) {
+  /** Begins a chain when every former write to the partition is applied, and those of turns are reported. */
+  static Future<TurnChain> begin(LocalReplicas replicas, CommitOrder order, TurnRequest request) {
     LeaderHint leader = request.leader();
     String partition = request.message().partition();
     BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs(),
         request.trigger() instanceof MessageBatch.Item);
     return TurnChain.<TurnBegun>ask(replicas, request, begin)
-        .map(begun -> new TurnChain(replicas, begin, leader, begun, request.inbound().ticker()));
+        .map(begun -> new TurnChain(replicas, order, begin, leader, begun, request.inbound().ticker()))
+        .compose(chain -> order.formerWrites().map(chain));
   }
 
   private static <R extends WireMessage> Future<R> ask(LocalReplicas replicas, TurnRequest request, WireMessage asked) {
@@ -268,18 +271,13 @@ final class TurnChain {
     if (view != null && nextMs != 0) { // otherwise no turn reads them
       view.addTo(pending);
     }
-    lastWrite = replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs),
-        call.request().workMs());
+    lastWrite = order.add(
+        replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs), call.request().workMs()),
+        view == null || !view.hasCommitHandlers() ? null
+            : () -> awaitOutcome(bytes).map(applied -> () -> call.committed(view, applied.revision(), () -> { })));
     kept = Deadline.after(ticker, nextMs);
     if (writes % EXTEND_EVERY == 0 && nextMs != 0) {
       extendAfter(lastWrite, writes);
-    }
-    if (view != null && view.hasCommitHandlers()) {
-      lastWrite.onFailure(cause -> {
-        if (cause instanceof UnknownOutcomeException) {
-          awaitOutcome(bytes).onSuccess(applied -> call.committed(view, applied.revision(), () -> { }));
-        }
-      });
     }
     return lastWrite;
   }

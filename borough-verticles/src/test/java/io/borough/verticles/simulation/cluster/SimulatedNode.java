@@ -149,7 +149,7 @@ public final class SimulatedNode {
   /** Ends the life from one of its own tasks, after the application has seen what has completed. */
   private void exit(String why) {
     Life ending = life;
-    application.runOnContext(seen -> world.after(0, () -> {
+    application.runOnContext(seen -> world.betweenTasks(() -> {
       if (ending.isAlive()) {
         end(why);
       }

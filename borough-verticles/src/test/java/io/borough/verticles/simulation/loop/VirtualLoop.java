@@ -40,6 +40,7 @@ class VirtualLoop extends AbstractEventLoop {
     boolean awake = lastDueNanos > world.nanos() || inEventLoop();
     lastDueNanos = Math.max(lastDueNanos, world.nanos()) + (awake ? TASK_NANOS : life.delay(WAKE_NANOS));
     world.schedule(lastDueNanos, life, this, work);
+    world.handedOver(this);
   }
 
   @Override

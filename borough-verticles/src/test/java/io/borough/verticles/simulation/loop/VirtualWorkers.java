@@ -36,6 +36,7 @@ final class VirtualWorkers extends AbstractExecutorService {
         work.run();
       }
     });
+    life.world().handedOver(null);
   }
 
   @Override

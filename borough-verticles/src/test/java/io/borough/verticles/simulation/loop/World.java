@@ -27,6 +27,9 @@ public final class World implements AutoCloseable {
   private final PriorityQueue<Task> tasks = new PriorityQueue<>();
   private final List<Life> lives = new ArrayList<>();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
+  private final List<VirtualLoop> preempted = new ArrayList<>(); // their tasks are half done, one within the other
+  private final List<Task> deferred = new ArrayList<>(); // until a preempted task continues
+  private Preemption preemption; // null when every task runs to its end
   private long nanos;
   private long taskCount;
   private int tasksAtOnce;
@@ -88,6 +91,27 @@ public final class World implements AutoCloseable {
   /** Runs work of no life after a delay. Work that is due at the same time runs in the order of the calls. */
   public void after(long delayNanos, Runnable work) {
     schedule(nanos + delayNanos, null, null, work);
+  }
+
+  /** Runs work of no life as soon as no task is half done. */
+  public void betweenTasks(Runnable work) {
+    after(0, () -> {
+      if (preempted.isEmpty()) {
+        work.run();
+      } else {
+        deferred.add(running);
+      }
+    });
+  }
+
+  /**
+   * Lets event loops lose their processor right after they have handed work to another thread, so that the future of
+   * that work may be complete when they get it.
+   *
+   * @param oneIn one of so many hand-overs is followed by a preemption; 0 for none
+   */
+  public void preempt(int oneIn) {
+    preemption = oneIn == 0 ? null : new Preemption(fork(), oneIn);
   }
 
   /** Lets time pass. */
@@ -152,7 +176,33 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** Takes back the tasks that a paused life has held. They are overdue, and so keep their order. */
+  /** Notes that the running task has handed work to a loop, or to a worker if that is null. Others may run now. */
+  void handedOver(VirtualLoop to) {
+    if (preemption != null && current() != null && running.loop() != null && running.loop() != to) {
+      preemption.perhaps(this::runOthers);
+    }
+  }
+
+  private void runOthers(long forNanos) {
+    long endNanos = nanos + forNanos;
+    Task suspended = running;
+    preempted.add(suspended.loop());
+    while (failure.get() == null && !tasks.isEmpty() && tasks.peek().dueNanos() <= endNanos) {
+      Task next = tasks.poll();
+      if (preempted.contains(next.loop())) {
+        deferred.add(next);
+      } else {
+        run(next);
+      }
+    }
+    preempted.remove(suspended.loop());
+    running = suspended;
+    nanos = Math.max(nanos, endNanos);
+    release(deferred);
+    deferred.clear();
+  }
+
+  /** Takes back tasks that were held, as by a paused life. They are overdue, and so keep their order. */
   void release(List<Task> held) {
     tasks.addAll(held);
   }
