@@ -2,22 +2,41 @@ package io.borough.examples.counter;
 
 // snippet: visitors
 import io.borough.Borough;
-import io.borough.Payload;
-import io.borough.codec.Codec;
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.Transport;
+import io.vertx.core.Future;
 
-/** Prints 1, and at its next start 2. Its argument is a folder for the data. */
+/** Prints 1, and at its next start 2. */
 public class Visitors {
+  /** The service. */
+  public interface Counter {
+    Future<Long> add(long amount);
+  }
+
+  /** Implements the service for one partition. */
+  public static class CounterActor extends ServiceActor implements Counter {
+    private final Value<Long> count = declareValue("count", Long.class, 0L);
+
+    @Override
+    public Future<Long> add(long amount) {
+      return Future.succeededFuture(count.update(before -> before + amount));
+    }
+  }
+
   public static void main(String[] arguments) {
-    Borough borough = Borough.create(new BoroughOptions().setDataDir(arguments[0]));
-    borough.turns("counter/*", turn -> turn
-        .as(Codec.string(), Codec.int64())
-        .update("count", count -> count == null ? 1 : count + 1)
-        .map(count -> Payload.of(count.toString())));
-    borough.start().await();
-    String count = borough.request("counter/visitors", Payload.of(null)).await().body();
-    System.out.println(count);
-    borough.stop().await();
+    Borough node = Borough.create(new BoroughOptions().setTransport(Transport.SOCKETS));
+    try {
+      node.start(() -> node.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions())).await();
+      long count = node.service(Counter.class, "counter/visitors").add(1).await();
+      node.stop().await();
+      System.out.println(count);
+    } catch (Exception e) {
+      e.printStackTrace();
+      System.exit(1);
+    }
   }
 }
 // end
