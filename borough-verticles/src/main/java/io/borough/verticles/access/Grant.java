@@ -2,6 +2,7 @@ package io.borough.verticles.access;
 
 import io.borough.Principal;
 import io.borough.error.RejectedException;
+import io.borough.impl.topology.OwnPartitions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -106,7 +107,8 @@ public record Grant(String name, Set<AccessRole> roles, List<String> prefixes, P
    */
   public boolean allows(Permission needed, String partition) {
     return needed.roles().stream().anyMatch(roles::contains)
-        && (partition == null || prefixes.isEmpty() || prefixes.stream().anyMatch(partition::startsWith));
+        && (partition == null || prefixes.isEmpty()
+            || prefixes.stream().anyMatch(granted -> OwnPartitions.isOpenedBy(granted, partition)));
   }
 
   static void that(boolean holds, String message) {

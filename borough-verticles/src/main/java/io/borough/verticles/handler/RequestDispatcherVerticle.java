@@ -21,6 +21,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
@@ -185,6 +186,10 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (deployment != null && lacking == null && !(deployment instanceof Handlers)) {
       boolean overtaken = retries.mayContain(request.requestId());
       runTurn(deployment, new TurnRequest(inbound, request.withId(ids), leader, false, overtaken));
+      return;
+    } else if (deployment == null && lacking == null && !OwnPartitions.mayServe("", request.partition())) {
+      inbound.fail(ErrorCode.NO_HANDLER.failure(
+          "partition " + request.partition() + " is Borough's own, and no pattern of node " + nodeId + " names it"));
       return;
     }
     HandlerPool pool = deployment instanceof Handlers own ? own.pool() : null;

@@ -2,10 +2,10 @@ package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
@@ -51,7 +51,7 @@ final class PartitionQueries {
           return new PartitionsPage(request.shard(), names, null, end);
         }
         last = KeyLayout.partition(next);
-        if (FeedScope.isFoundBy(request.prefix(), last) && (arc == null || KeyLayout.isWithin(arc, next))) {
+        if (OwnPartitions.isListed(request.prefix(), last) && (arc == null || KeyLayout.isWithin(arc, next))) {
           names.add(last);
         }
       }

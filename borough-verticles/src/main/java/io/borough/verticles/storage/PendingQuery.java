@@ -20,6 +20,7 @@ import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.PendingWork.Kind;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
@@ -149,8 +150,7 @@ final class PendingQuery {
 
   private void add(Kind kind, String called, String name, String holder) {
     String asked = request.pattern();
-    if (NamePattern.longest(List.of(asked), called) != null
-        && (!NamePattern.isOfSchedule(called) || NamePattern.isOfSchedule(asked))) {
+    if (NamePattern.longest(List.of(asked), called) != null && OwnPartitions.isSwept(asked, called)) {
       String deployed = NamePattern.longest(request.patterns(), called);
       PendingGroup group =
           new PendingGroup(deployed != null && NamePattern.isLonger(deployed, asked) ? deployed : asked, kind, name);

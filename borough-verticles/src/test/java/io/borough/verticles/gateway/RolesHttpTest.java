@@ -34,6 +34,7 @@ class RolesHttpTest {
   private static final Map<AccessRole, String> TOKENS = new EnumMap<>(AccessRole.class);
   private static final MemoryNode NODE = new MemoryNode();
   private static String cartToken;
+  private static String dotToken;
   private static GatewayVerticle gateway;
 
   @BeforeAll
@@ -44,6 +45,7 @@ class RolesHttpTest {
     }
     cartToken = add(file, new Grant("shop", EnumSet.of(AccessRole.WRITER, AccessRole.CALLER),
         List.of("cart/", "x", ".view/cart-")));
+    dotToken = add(file, new Grant("dots", EnumSet.of(AccessRole.WRITER), List.of(".", ".view")));
     gateway = new GatewayVerticle(NODE, new BoroughOptions().setHttpPort(0)
         .setSecurity(new SecurityOptions().setTokensPath(file.toString())));
     vertx.deployVerticle(gateway).onComplete(test.succeedingThenComplete());
@@ -154,6 +156,16 @@ class RolesHttpTest {
         .map(path -> status("GET", path, cartToken)).containsOnly(403);
     assertThat(Stream.of("/views?prefix=cart-", "/views/cart-open", "/views/cart-open/rows"))
         .map(path -> status("GET", path, cartToken)).containsOnly(501); // this node has no views
+  }
+
+  @Test
+  void aPrefixOpensBoroughsOwnPartitionsOnlyIfItNamesThem() {
+    for (String open : List.of(".config", ".view%2Fall")) {
+      assertThat(status("PUT", "/partitions/" + open + "/entries/k", dotToken)).as(open).isEqualTo(204);
+    }
+    assertThat(Stream.of("/partitions/.schema%2F/entries", "/partitions/.shared%2Fdefault%2Flock%2Fa/entries",
+        "/changes?prefix=.shared", "/changes?prefix=.schedule/").map(path -> status("GET", path, dotToken)))
+        .containsOnly(403);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.call.ClientState;
+import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.feed.Feeds;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
@@ -72,7 +73,8 @@ public final class ClientRuntime {
     this.limits = SizeLimits.of(options);
     this.cluster = new ClusterClient(state, limits, options.getRequestTimeoutMs());
     this.callers = new Callers(state, limits.maxBatchBytes());
-    this.views = new Views(new ViewHost(cluster::partition, cluster::changes, options, ticker, clock,
+    this.views = new Views(new ViewHost(cluster::partition,
+        (prefix, from) -> FeedStream.of(state.feed(prefix, true, from, limits).ofView()), options, ticker, clock,
         () -> state.parts().routes().featureLevel()));
   }
 

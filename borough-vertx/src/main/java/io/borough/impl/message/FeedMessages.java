@@ -3,6 +3,7 @@ package io.borough.impl.message;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -27,23 +28,22 @@ public sealed interface FeedMessages extends RecordMessage {
    */
   record FeedScope(ShardId shard, long firstPoint, long lastPoint, String name, boolean byPrefix, Buffer from,
       @Nullable Buffer to, boolean values, @Added boolean followsSplits) {
+    public static final String VIEW_PREFIX = OwnPartitions.VIEWS.prefix();
+    public static final String SCHEMA_PARTITION = OwnPartitions.SCHEMAS.prefix();
+
     /**
-     * What the names of the partitions of views begin with. No feed and no history has them: the rows of a large build
-     * would push that build's own cursor out of the history, and it would begin again for ever.
+     * Returns whether a partition is read. A shard that has split also has entries and history of the other half.
+     *
+     * <p>No feed and no history has views: the rows of a large build would push that build's own cursor out of the
+     * history, and it would begin again for ever. The reader leaves out shared data and schedules.
      */
-    public static final String VIEW_PREFIX = ".view/";
-    /** The partition of the cluster's schemas. No application has asked for it, so no shorter prefix finds it. */
-    public static final String SCHEMA_PARTITION = ".schema/";
-
-    /** Returns whether the feeds and lists of a prefix have a partition. */
-    public static boolean isFoundBy(String prefix, String partition) {
-      return partition.equals(SCHEMA_PARTITION) ? prefix.equals(partition) : partition.startsWith(prefix);
-    }
-
-    /** Returns whether a partition is read. A shard that has split also has entries and history of the other half. */
     public boolean has(String partition) {
-      return (byPrefix ? isFoundBy(name, partition) && hasPoint(PartitionHash.of(partition)) : partition.equals(name))
-          && !partition.startsWith(VIEW_PREFIX);
+      if (!byPrefix) {
+        return partition.equals(name) && !OwnPartitions.VIEWS.covers(partition);
+      }
+      return partition.startsWith(name) && hasPoint(PartitionHash.of(partition))
+          && !OwnPartitions.VIEWS.covers(partition)
+          && (!OwnPartitions.SCHEMAS.covers(partition) || OwnPartitions.isListed(name, partition));
     }
 
     private boolean hasPoint(long point) {

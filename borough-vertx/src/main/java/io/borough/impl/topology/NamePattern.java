@@ -3,24 +3,22 @@ package io.borough.impl.topology;
 import java.util.Collection;
 
 /**
- * Patterns of partitions' names: a whole name, or the beginning of names with a {@code *} behind it. Thread: any.
+ * Patterns of partitions' names: a whole name, or the beginning of names with a {@code *} behind it. It matches
+ * Borough's {@link OwnPartitions} only if it names them. Thread: any.
  */
 public final class NamePattern {
-  /** What the names of the partitions of the cluster's schedules begin with. An application may use it too. */
-  public static final String SCHEDULE_PREFIX = ".schedule/";
-
   private static final String ANY = "*";
 
   private NamePattern() {}
 
   /** Returns whether a name, a prefix or a pattern lies among the partitions of the cluster's schedules. */
   public static boolean isOfSchedule(String name) {
-    return name.startsWith(SCHEDULE_PREFIX);
+    return OwnPartitions.SCHEDULES.covers(name);
   }
 
   /** Returns whether a partition is the one in which the cluster keeps a schedule of this name, if it has one. */
   public static boolean isOfSchedule(String partition, String schedule) {
-    return isOfSchedule(partition) && partition.substring(SCHEDULE_PREFIX.length()).equals(schedule);
+    return isOfSchedule(partition) && partition.equals(OwnPartitions.SCHEDULES.prefix() + schedule);
   }
 
   /** Returns whether a text is a pattern: not empty, and with a {@code *} at its end at most. */
@@ -42,7 +40,7 @@ public final class NamePattern {
         return pattern;
       }
       if (pattern.endsWith(ANY) && name.regionMatches(0, pattern, 0, pattern.length() - 1)
-          && (longest == null || pattern.length() > longest.length())) {
+          && (longest == null || pattern.length() > longest.length()) && OwnPartitions.mayServe(pattern, name)) {
         longest = pattern;
       }
     }

@@ -18,6 +18,7 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.ViewInfo;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -245,9 +246,11 @@ final class ViewFollower {
     if (clearedBy(change) != null) {
       return null;
     }
+    boolean hasRows = change.kind() == Change.Kind.PUT
+        && OwnPartitions.isFollowed(declared.scope().prefix(), change.partition(), change.key());
     List<ViewRow> rows;
     try {
-      rows = change.kind() != Change.Kind.PUT ? List.of() : declared.function()
+      rows = !hasRows ? List.of() : declared.function()
           .rows(change.partition(), new Entry(change.key(), change.value(), change.revision(), change.expiresAt()));
     } catch (Exception e) { // also a checked one, which other languages need not declare
       if (!ActorCalls.skipsUnreadable(declared.function())) {

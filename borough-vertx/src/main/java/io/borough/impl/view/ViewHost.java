@@ -16,7 +16,7 @@ import java.util.function.IntSupplier;
  * What views need from their node.
  *
  * @param partitions as {@code Borough.partition}
- * @param changes as {@code Borough.changes}
+ * @param changes as {@code Borough.changes}, with all shared data and schedules
  * @param options the node's, for its limits and its deadline
  * @param featureLevel the cluster's, while the node runs
  */

@@ -3,7 +3,7 @@ package io.borough.impl.view;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.ViewPage;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.OwnPartitions;
 import io.vertx.core.buffer.Buffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,7 +28,7 @@ import java.util.Objects;
  * longest name and key has a source too. A row's <em>position</em> is its key from ROWKEY on.
  */
 final class ViewLayout {
-  static final String PREFIX = FeedScope.VIEW_PREFIX;
+  static final String PREFIX = OwnPartitions.VIEWS.prefix();
   /** The partition whose keys are the names of the views, and behind a slash those of removed views. */
   static final String CATALOG = PREFIX;
   static final Buffer HEAD = Buffer.buffer("h");

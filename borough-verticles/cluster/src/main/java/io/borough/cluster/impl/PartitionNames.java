@@ -10,6 +10,8 @@ import java.util.HexFormat;
  * name of more than 256 bytes, or one that UTF-8 cannot hold, gives {@code .shared/NAMESPACE/KIND#HASH}, with the
  * SHA-256 of its UTF-16BE code units in hexadecimal.
  *
+ * <p>{@code OwnPartitions} of the node lists each KIND, so that no pattern of an application reaches it by accident.
+ *
  * @param namespace as the options have checked it
  */
 public record PartitionNames(String namespace) {

@@ -1,6 +1,6 @@
 package io.borough.verticles.gateway.route;
 
-import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.vertx.core.json.JsonObject;
@@ -28,7 +28,7 @@ final class ScheduleRoutes {
 
   void remove(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
-    String name = target.partition().substring(NamePattern.SCHEDULE_PREFIX.length());
+    String name = target.partition().substring(OwnPartitions.SCHEDULES.prefix().length());
     exchange.mayWrite();
     node.schedules(exchange.remainingMs()).remove(name)
         .onSuccess(revision -> EntryRoutes.written(exchange, revision))

@@ -1,8 +1,8 @@
 package io.borough.verticles.storage.feed;
 
 import io.borough.impl.command.CommandView;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.storage.format.AppliedState;
@@ -35,7 +35,7 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
   private static final int WRITE_FIELDS = 3;
   private static final int OBJECT_BYTES = 128; // what a record or an expired key takes besides its contents, roughly
   private static final byte[] NO_ENTRY = {};
-  private static final byte[] VIEW_PREFIX = FeedScope.VIEW_PREFIX.getBytes(StandardCharsets.UTF_8);
+  private static final byte[] VIEW_PREFIX = OwnPartitions.VIEWS.prefix().getBytes(StandardCharsets.UTF_8);
 
   /**
    * A key that has expired.

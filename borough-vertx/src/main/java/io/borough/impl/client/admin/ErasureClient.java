@@ -15,9 +15,9 @@ import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -74,7 +74,7 @@ public final class ErasureClient {
 
   /** Returns why a partition must stay, or null. Without the list of views, later erasures would miss their rows. */
   public static String refusalOf(String partition) {
-    return FeedScope.VIEW_PREFIX.equals(partition) || FeedScope.SCHEMA_PARTITION.equals(partition)
+    return OwnPartitions.VIEWS.prefix().equals(partition) || OwnPartitions.SCHEMAS.prefix().equals(partition)
         ? "the partition " + partition + " is the cluster's own, and cannot be erased" : null;
   }
 

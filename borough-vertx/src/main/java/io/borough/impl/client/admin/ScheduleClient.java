@@ -20,6 +20,7 @@ import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.ScheduleMessages.TimerPlace;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.ScheduleInfo;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -52,7 +53,7 @@ public final class ScheduleClient {
       throw ErrorCode.INVALID_ARGUMENT.failure(
           "the name \"" + name + "\" of a schedule is not 1 to 64 ASCII letters, digits, '_', '.' or '-'");
     }
-    return NamePattern.SCHEDULE_PREFIX + name;
+    return OwnPartitions.SCHEDULES.prefix() + name;
   }
 
   /**

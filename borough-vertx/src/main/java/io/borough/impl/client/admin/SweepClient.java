@@ -15,7 +15,6 @@ import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.sweep.PacedVisits;
 import io.borough.impl.client.sweep.PendingWalk;
 import io.borough.impl.membership.Membership;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.HandlerMessages.MigrateReply;
 import io.borough.impl.message.HandlerMessages.MigrateRequest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -23,6 +22,7 @@ import io.borough.impl.message.PendingMessages.PendingPage;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
@@ -181,8 +181,7 @@ public final class SweepClient {
     }
     List<String> deployed = membership.patterns();
     return names.stream().filter(name -> NamePattern.winner(List.of(pattern), deployed, name) != null)
-        .filter(name -> !NamePattern.isOfSchedule(name) || NamePattern.isOfSchedule(pattern))
-        .filter(name -> !name.startsWith(FeedScope.VIEW_PREFIX)).toList();
+        .filter(name -> OwnPartitions.isSwept(pattern, name) && membership.turnsOf(name) != null).toList();
   }
 
   /** Returns a partition's version, or null when it has no entries. */

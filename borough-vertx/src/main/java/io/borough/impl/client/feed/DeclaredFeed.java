@@ -57,7 +57,7 @@ public final class DeclaredFeed<K, V> {
         throw ErrorCode.INVALID_ARGUMENT.failure("the declaration is null");
       }
       FeedRequest request = whole.request().get();
-      return new FeedRequest(request.name(), request.byPrefix(), feed.narrow(request.options()));
+      return new FeedRequest(request.name(), request.byPrefix(), feed.narrow(request.options()), request.withOwn());
     }), change -> feed.decode(change));
   }
 

@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.vertx.core.buffer.Buffer;
@@ -16,15 +17,16 @@ import java.util.List;
  *
  * @param name of the partition, or the beginning of the partitions' names
  * @param options a copy that nobody changes
+ * @param withOwn whether a prefix also has the shared data and the schedules that it does not name
  */
-public record FeedRequest(String name, boolean byPrefix, ChangeOptions options) {
+public record FeedRequest(String name, boolean byPrefix, ChangeOptions options, boolean withOwn) {
   /** Checks the arguments of a feed, and throws when one is invalid. */
   public static FeedRequest checked(String name, boolean byPrefix, ChangeOptions options, SizeLimits limits) {
     if (name == null || options == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure(name == null ? "the prefix is null" : "the options are null");
-    } else if (name.startsWith(FeedScope.VIEW_PREFIX)) {
+    } else if (OwnPartitions.VIEWS.covers(name)) {
       throw ErrorCode.INVALID_ARGUMENT.failure(
-          "partitions whose names begin with " + FeedScope.VIEW_PREFIX + " store views, and have no feed");
+          "partitions whose names begin with " + OwnPartitions.VIEWS.prefix() + " store views, and have no feed");
     }
     try {
       if (!name.isEmpty()) {
@@ -37,7 +39,7 @@ public record FeedRequest(String name, boolean byPrefix, ChangeOptions options) 
     if (bad != null) {
       throw bad;
     }
-    return new FeedRequest(name, byPrefix, new ChangeOptions(options));
+    return new FeedRequest(name, byPrefix, new ChangeOptions(options), !byPrefix);
   }
 
   /**

@@ -35,6 +35,7 @@ final class FeedRun implements ShardSource.Sink {
 
   private final Feeds node;
   private final Context context;
+  private final FeedRequest request;
   private final ChangeOptions options;
   private final List<FeedScope> scopes; // by arc
   private final FeedCursor after; // null unless the run resumes
@@ -69,6 +70,7 @@ final class FeedRun implements ShardSource.Sink {
   FeedRun(Feeds node, Context context, FeedRequest request, Ring ring, boolean startsOver, Runnable onChange) {
     this.node = node;
     this.context = context;
+    this.request = request;
     this.options = request.options();
     this.onChange = onChange;
     FeedCursor.Origin origin = FeedCursor.Origin.of(ring.clusterId(), request.name(), request.byPrefix());
@@ -253,7 +255,9 @@ final class FeedRun implements ShardSource.Sink {
   }
 
   @Override
-  public void add(Page page) {
+  public void add(Page read) {
+    Page page = request.withOwn() ? read : new Page(read.arc(), new ApplicationChanges(request.name(), read.changes()),
+        read.revision(), read.ofSnapshot(), read.delivered());
     if (page.changes().hasNext()) {
       pages.add(page);
     } else {

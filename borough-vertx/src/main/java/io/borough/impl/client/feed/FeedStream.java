@@ -64,7 +64,15 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
    * @param node throws while the node does not run
    * @param request throws when an argument is invalid
    */
-  public record Opening(Context context, Supplier<Feeds> node, Supplier<FeedRequest> request) {}
+  public record Opening(Context context, Supplier<Feeds> node, Supplier<FeedRequest> request) {
+    /** Returns the feed for a view, which must see the end of every entry from which it may have rows. */
+    public Opening ofView() {
+      return new Opening(context, node, () -> {
+        FeedRequest asked = request.get();
+        return new FeedRequest(asked.name(), asked.byPrefix(), asked.options(), true);
+      });
+    }
+  }
 
   /** Opens a feed. One that cannot begin reports that to its exception handler. */
   public static ChangeStream of(Opening opening) {

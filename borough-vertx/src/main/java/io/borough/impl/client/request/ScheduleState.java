@@ -1,6 +1,7 @@
 package io.borough.impl.client.request;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -22,7 +23,7 @@ public record ScheduleState(long lastMs, long skipped, String failure) {
 
   /** Returns the entry's key. */
   public static Buffer key() {
-    return Buffer.buffer("state");
+    return Buffer.buffer(OwnPartitions.SCHEDULE_KEY);
   }
 
   /** Reads the entry's value, which may be null. Throws {@code CORRUPT_DATA} for what somebody else has written. */

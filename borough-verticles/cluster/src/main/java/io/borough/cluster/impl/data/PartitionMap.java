@@ -25,6 +25,9 @@ import java.util.stream.Collectors;
 
 /** A map that is one partition. What depends on a key's value is a transaction, and a listing is one scan. */
 final class PartitionMap<K, V> implements AsyncMap<K, V> {
+  /** A map's keys begin with the number of their format. A migration may have left others, such as a version. */
+  private static final KeyRange ENTRIES = KeyRange.all().lt(Buffer.buffer(" "));
+
   private final SharedValues shared;
   private final Partition partition;
   private final EntryFormat format;
@@ -162,7 +165,7 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   private <A, R> Future<R> scan(ScanOptions options, Collector<Entry, A, R> collector) {
     return shared.call(() -> Future.future(done -> {
       A sum = collector.supplier().get();
-      partition.scan(options)
+      partition.scan(options.setRange(ENTRIES))
           .exceptionHandler(done::tryFail)
           .endHandler(end -> done.tryComplete(collector.finisher().apply(sum)))
           .handler(entry -> collector.accumulator().accept(sum, entry));
