@@ -1,8 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
+import io.borough.impl.spi.TableWalks;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -29,14 +28,16 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>Every step runs the same code. The partition stores which values and rows the former steps have passed to their
- * actions, so that each is converted once. An action writes before it returns.
+ * <p>Every step runs the same code on a new actor. The partition stores which values and rows the former steps have
+ * passed to their actions, so that each is converted once. An action writes before it returns. After a walk that has
+ * left rows, the step converts nothing more, so walks and values keep their order.
+ *
+ * <p>Before a step that leaves rows is written, the code runs again without effect, and the step fails if its end would
+ * change the result. So keep sums in values, and write outside of an action only after a walk's last row.
  *
  * <p>Thread: the actor's context, until the step ends.
  */
 public final class Migration {
-  private static final int STEP_ROWS = 1_000;
-  private static final int STEP_BYTES = 256 * 1_024; // so that the rows may grow, and still fit one write
   private static final String ENDED = "";
 
   private final PartitionActor actor;
@@ -44,6 +45,7 @@ public final class Migration {
   private final int from;
   private final Map<String, String> progress; // stored: by a value's key or a table's prefix, a cursor or ENDED
   private final Set<String> used = new HashSet<>(); // the keys of that map which this step has used
+  private boolean hasLeftRows; // what the code converts after that walk must wait for the walk's end
 
   Migration(PartitionActor actor, Turn turn, int from, Map<String, String> progress) {
     this.actor = actor;
@@ -70,7 +72,7 @@ public final class Migration {
    * @param type its previous class
    * @param action may set a value of the same name
    * @param <T> the previous type
-   * @return true, when the action has run or was not needed
+   * @return true when the action has run or was not needed; false after a {@link #forEachRow} that has left rows
    */
   public <T> Future<Boolean> takeValue(String name, Class<T> type, Consumer<T> action) {
     return takeValue(name, Declarations.valuesOf(name, type), action);
@@ -83,12 +85,15 @@ public final class Migration {
    * @param codec its previous codec
    * @param action may set a value of the same name
    * @param <T> the previous type
-   * @return true, when the action has run or was not needed
+   * @return true when the action has run or was not needed; false after a {@link #forEachRow} that has left rows
    */
   public <T> Future<Boolean> takeValue(String name, Codec<T> codec, Consumer<T> action) {
     Declaration value = declaration("value", name, "", codec);
     String part = use(value);
-    return progress.containsKey(part) ? Future.succeededFuture(true) : turn.get(value.key()).map(stored -> {
+    if (hasLeftRows || progress.containsKey(part)) {
+      return Future.succeededFuture(!hasLeftRows);
+    }
+    return turn.get(value.key()).map(stored -> {
       if (stored != null) {
         T previous = value.decode(codec, stored);
         turn.delete(value.key());
@@ -154,10 +159,12 @@ public final class Migration {
   public <K, V> Future<Boolean> forEachRow(Table<K, V> table, BiConsumer<K, V> action) {
     String part = use(table.declared);
     String cursor = progress.get(part);
-    return ENDED.equals(cursor) ? Future.succeededFuture(true) : nextRows(table, cursor, STEP_ROWS).map(entries -> {
-      int passed = 0;
-      for (long bytes = 0; passed < entries.size() && bytes < STEP_BYTES; passed++) {
-        Entry entry = entries.get(passed);
+    if (hasLeftRows || ENDED.equals(cursor)) {
+      return Future.succeededFuture(!hasLeftRows);
+    }
+    Buffer after = cursor == null ? null : Buffer.buffer(Base64.getUrlDecoder().decode(cursor));
+    return ((TableWalks) turn).nextRows(table.declared.key(), after).map(rows -> {
+      for (Entry entry : rows.entries()) {
         Page.Row<K, V> row = table.row(entry);
         actor.conversion = new RowConversion(turn, table.declared, entry);
         try {
@@ -166,11 +173,11 @@ public final class Migration {
         } finally {
           actor.conversion = null;
         }
-        bytes += entry.key().length() + entry.value().length();
       }
-      boolean ended = passed == entries.size() && !Listing.isCut(entries);
-      progress.put(part, ended ? ENDED : TableRange.cursorOf(entries.get(passed - 1).key()));
-      return ended;
+      List<Entry> passed = rows.entries();
+      progress.put(part, rows.more() ? TableRange.cursorOf(passed.get(passed.size() - 1).key()) : ENDED);
+      hasLeftRows |= rows.more();
+      return !rows.more();
     });
   }
 
@@ -186,14 +193,6 @@ public final class Migration {
       throw new IllegalStateException("timeToLive() is called outside of an action of forEachRow");
     }
     return actor.conversion.timeToLive();
-  }
-
-  private Future<List<Entry>> nextRows(Table<?, ?> table, String cursor, int limit) {
-    KeyRange all = KeyRange.prefix(table.declared.key());
-    KeyRange rest = cursor == null ? all : all.gt(Buffer.buffer(Base64.getUrlDecoder().decode(cursor)));
-    return turn.list(new ScanOptions().setRange(rest).setLimit(limit))
-        .recover(cause -> limit > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE
-            ? nextRows(table, cursor, limit / 10) : Future.failedFuture(cause));
   }
 
   private Declaration declaration(String kind, String name, String separator, Codec<?> codec) {

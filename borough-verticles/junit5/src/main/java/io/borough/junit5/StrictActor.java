@@ -16,6 +16,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.handler.turn.version.StepRows;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
@@ -70,10 +71,14 @@ final class StrictActor extends PartitionActor {
     this.kept = new LoadedActor(actors.get(), context);
   }
 
-  /** Runs once: every step has a new actor anyway. */
+  /** Asks for small steps, which the node rehearses itself. */
   @Override
   protected Future<Boolean> migrateState(Migration migration) {
-    return kept.load((ReadView) migration.turn(),
+    ReadView view = (ReadView) migration.turn();
+    if (mode.checks(view.partition())) {
+      ((StepRows) view.origin()).useFewRows();
+    }
+    return kept.load(view,
         actor -> ActorCalls.migrate(actor, migration.turn(), migration.from(), ActorCalls.progressOf(migration)));
   }
 

@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -239,6 +240,20 @@ class MigrationsTest {
   void aRowCannotGetAnotherKeyInItsTable() {
     assertFaulty("a table of another name", step -> step.forEachRow(table(step, "seats"),
         (seat, old) -> table(step, "seats").put("row " + seat.replace("row ", ""), old + " again")));
+  }
+
+  @Test
+  void theStrictModeFindsAFaultOfStepsWithTwoRows() {
+    String name = "hall/counted";
+    Hall.MIGRATIONS.put(name, step -> {
+      List<String> seats = new ArrayList<>();
+      return step.forEachRow(table(step, "seats"), (seat, old) -> seats.add(seat))
+          .onSuccess(done -> step.setValue("log", Codec.string(), seats.toString()));
+    });
+    Hall.fill(borough, name, 2);
+
+    assertFails(send(name, "a"), ErrorCode.ACTIVATION_FAILED, ":log");
+    repair(name);
   }
 
   private static Table<String, String> table(Migration step, String name) {

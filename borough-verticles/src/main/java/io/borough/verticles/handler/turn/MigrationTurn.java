@@ -3,92 +3,172 @@ package io.borough.verticles.handler.turn;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
+import io.borough.verticles.handler.turn.version.StepRehearsal;
+import io.borough.verticles.handler.turn.version.StepRows;
+import io.borough.verticles.handler.turn.version.VersionTroubles;
 import io.borough.verticles.handler.turn.view.PartitionViews;
-import io.borough.verticles.handler.turn.view.TurnOrigin;
+import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnView;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * One step of a migration, which runs in the place of a request. Its write has the actor's writes and the partition's
- * next {@link StoredVersion}, and ends the chain. The next step reads that entry again, so each takes effect once.
+ * next {@link StoredVersion}, and ends the chain. The next step reads that entry again, so each takes effect once. A
+ * step that leaves rows is checked by a {@link StepRehearsal} first.
  *
- * <p>The step has an actor of its own, which no other call reaches. Thread: the runner's context.
+ * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
  */
-final class MigrationTurn implements TurnOrigin {
+final class MigrationTurn implements StepRehearsal.Actors {
+  /** After a shorter attempt, the chain keeps the partition long enough for another. */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final TurnContext shared;
   private final ActorCall call;
   private final TurnChain chain;
+  private final PartitionViews views;
   private final StoredVersion from;
-  private final Map<String, String> progress;
-  private final TurnView view;
+  private final Map<String, String> begun; // the progress before the step
+  private final String partition;
+  private final VersionTroubles troubles;
+  private StepRows rows;
+  private TurnView view;
+  private BoroughException smaller; // null unless the step has turned out too large
+  private Predicate<Mutation> omitted = write -> false;
   private StoredVersion next; // null before the actor has succeeded
+  private Throwable refusal; // null unless the step has failed before its write
 
   MigrationTurn(TurnContext shared, ActorCall call, TurnChain chain, PartitionViews views, StoredVersion from) {
     this.shared = shared;
     this.call = call;
     this.chain = chain;
+    this.views = views;
     this.from = from;
-    this.progress = new HashMap<>(from.isMigrating() ? from.progress() : Map.of());
-    this.view = views.dated(views.ofTrigger(chain.leader(), Payload.of(null), this, chain.pending()));
+    this.begun = from.isMigrating() ? from.progress() : Map.of();
+    this.partition = call.request().message().partition();
+    this.troubles = shared.metrics().versions();
   }
 
   /** Makes an actor and calls it. */
   Future<Void> run() {
-    return call.run(() -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
-      Activation own =
-          new Activation(shared.metrics(), view.partition(), actor, chain.leader(), chain.directWrite(), 0);
-      return call.runTurn(own, view, () -> own.migrate(view, from.version(), progress))
-          .andThen(done -> own.end(done.succeeded() ? ActorEnd.IDLE : ActorEnd.FAILED));
+    return chain.requireNoImport(call.request()) // the entries that are still to come would not be migrated
+        .compose(whole -> attempt()).andThen(done -> refusal = done.cause());
+  }
+
+  /** Runs the step, and again with fewer rows if it was too large. After a slow one the caller must try again. */
+  private Future<Void> attempt() {
+    long begunNanos = shared.ticker().nanos();
+    smaller = null;
+    rows = new StepRows(troubles.sizes().of(partition));
+    view = views.dated(views.ofTrigger(chain.leader(), Payload.of(null), rows, chain.pending()));
+    Map<String, String> progress = new HashMap<>(begun);
+    Future<Void> checked = withActor(own -> {
+      AtomicBoolean failed = new AtomicBoolean();
+      return call.runTurn(own, view, () -> migrate(own, view, progress).andThen(done -> failed.set(done.failed())))
+          .recover(cause -> Future.failedFuture((view.isTooLarge() || isSlow(cause, failed.get())) && shrink() != null
+              ? smaller : cause));
     }).transform(done -> {
       view.end();
-      BoroughException failure = view.aborted() != null ? view.aborted() : view.failureOf(done);
-      if (failure != null) {
-        return Future.failedFuture(failure);
-      } else if (!done.result() && !view.hasWrites()
-          && progress.equals(from.isMigrating() ? from.progress() : Map.of())) {
-        throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
-      }
-      next = done.result() ? new StoredVersion(from.version() + 1, null) : new StoredVersion(from.version(), progress);
-      return Future.succeededFuture();
+      BoroughException failure = smaller != null ? smaller : view.abortOrFailureOf(done);
+      return failure != null ? Future.failedFuture(failure) : check(done.result(), progress);
     });
+    return checked.recover(cause -> cause == smaller && shared.ticker().nanos() - begunNanos < RETRY_NANOS
+        ? attempt() : Future.failedFuture(cause));
+  }
+
+  private static boolean isSlow(Throwable cause, boolean actorFailed) {
+    return !actorFailed && Failures.of(cause).code() == ErrorCode.TURN_FAILED;
+  }
+
+  private Future<Void> check(boolean ended, Map<String, String> progress) {
+    if (!ended && !view.hasWrites() && progress.equals(begun)) {
+      throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
+    }
+    next = ended ? new StoredVersion(from.version() + 1, null) : new StoredVersion(from.version(), progress);
+    return !rows.hasMore() ? Future.succeededFuture()
+        : new StepRehearsal(this, view, rows, begun, progress).check().map(repeated -> omitted = repeated).mapEmpty();
+  }
+
+  private <T> Future<T> withActor(Function<Activation, Future<T>> run) {
+    return call.run(() -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
+      Activation own = new Activation(shared.metrics(), partition, actor, chain.leader(), chain.directWrite(), 0);
+      return run.apply(own).andThen(done -> own.end(done.succeeded() ? ActorEnd.IDLE : ActorEnd.FAILED));
+    });
+  }
+
+  private Future<Boolean> migrate(Activation own, TurnView turn, Map<String, String> progress) {
+    return Future.succeededFuture().compose(now -> own.migrate(turn, from.version(), progress));
+  }
+
+  @Override
+  public Future<AsyncResult<Boolean>> migrate(TurnView turn, Map<String, String> progress) {
+    return withActor(own -> call.run(() -> migrate(own, turn, progress)
+        .recover(cause -> Future.failedFuture(cause instanceof BoroughException ? cause
+            : ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause)))
+        .transform(Future::succeededFuture)));
+  }
+
+  @Override
+  public BoroughException shrink() {
+    if (troubles.sizes().shrink(partition, rows)) {
+      smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with fewer rows, because a step of "
+          + rows.mostRows() + " took too long or wrote too much");
+    }
+    return smaller;
   }
 
   /** Proposes the write that ends the step and its chain. */
   Future<WriteReply> write() {
-    return chain.writeUnasked(call, view,
-        view.command(1).withLast(List.of(new Command.Mutation.Put(StoredVersion.KEY, next.toBuffer()))), 0);
+    Command all = view.command(1);
+    List<Mutation> kept = all.mutations().stream().filter(omitted.negate()).toList();
+    return chain.writeUnasked(call, view, new Command(partition, 0, all.conditions(), kept)
+        .withLast(List.of(new Mutation.Put(StoredVersion.KEY, next.toBuffer()))), 0);
   }
 
   /** Ends the step, whose write is applied with this revision. */
   void end(long revision) {
-    shared.metrics().versions().stepped(view.partition(), !next.isMigrating());
+    troubles.stepped(partition, !next.isMigrating());
+    if (next.isMigrating() && call.request().isLate()) {
+      troubles.unfinished(chain.leader().shard(), partition,
+          describe() + " has not ended within the deadline of a call, and the next call goes on with it");
+    }
     call.committed(view, revision, () -> { });
   }
 
   /** Notes the failure of the step, and returns that of the request, which has had no effect. */
   BoroughException fail(BoroughException cause) {
-    String step = "the migration of partition " + view.partition() + " from version " + from.version();
     if (cause instanceof UnknownOutcomeException) {
-      return ErrorCode.UNAVAILABLE.failure(step + " was interrupted: " + cause.getMessage());
+      return ErrorCode.UNAVAILABLE.failure(describe() + " was interrupted: " + cause.getMessage());
     } else if (!TriggeredTurn.isOfTurn(cause) || DeadlockDetector.isWithdrawal(cause)) {
+      // A refusal is passed on only when this node still leads. Other failures end with its leadership.
+      if (cause == refusal && !ReadView.isMoved(cause) || cause.code() == ErrorCode.OVERLOADED) {
+        troubles.unfinished(chain.leader().shard(), partition,
+            cause == smaller ? cause.getMessage() : describe() + " waits: " + cause.getMessage());
+      }
       return cause;
     }
-    BoroughException failure = ErrorCode.ACTIVATION_FAILED.failure(step + " has failed: " + cause.getMessage(), cause);
-    shared.failedActivations().add(view.partition(), chain.leader(), chain.directWrite(), failure.getMessage());
-    shared.metrics().versions().failed(chain.leader().shard(), view.partition(), failure);
+    BoroughException failure =
+        ErrorCode.ACTIVATION_FAILED.failure(describe() + " has failed: " + cause.getMessage(), cause);
+    shared.failedActivations().add(partition, chain.leader(), chain.directWrite(), failure.getMessage());
+    troubles.failed(chain.leader().shard(), partition, failure);
     return failure;
   }
 
-  @Override
-  public boolean isMigration() {
-    return true;
+  private String describe() {
+    return "the migration of partition " + partition + " from version " + from.version();
   }
 }

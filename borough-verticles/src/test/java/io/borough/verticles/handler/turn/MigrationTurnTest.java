@@ -59,6 +59,18 @@ class MigrationTurnTest {
     }
   }
 
+  @Test
+  void aStepThatTheShardHasNoRoomForIsReported(Vertx vertx) {
+    try (ActorNode node = nodeAt(vertx, FeatureLevel.NEWEST)) {
+      Future<?> request = node.sendOnce("actor-a", false, 60_000);
+
+      take(node.writes).fail(ErrorCode.OVERLOADED.failure("the partition would have too many tasks"));
+
+      assertThat(failureOf(request)).isEqualTo(ErrorCode.OVERLOADED);
+      assertThat(node.metrics.versions().failedPartitions().partitions()).containsExactly("actor-a");
+    }
+  }
+
   private static ActorNode nodeAt(Vertx vertx, int level) {
     ActorNode node = new ActorNode(vertx, Echo::new, new ActorOptions().setVersion(2));
     Ring ring = node.client.routes().ring();

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 
 /**
- * Counts a node's migrations, and reports the partitions whose migration fails or whose version its actors refuse. A
- * partition is reported until it is served, its shard gets another leader, or nobody has called it for a while.
+ * Counts a node's migrations, and reports the partitions whose migration fails or does not end, or whose version its
+ * actors refuse. A partition is reported until it is served, its shard gets another leader, or nobody has called it for
+ * a while.
  *
  * <p>Thread: any. Bound: about {@link #MAX_KEPT} partitions.
  */
@@ -32,35 +33,54 @@ public final class VersionTroubles implements MetricSource {
   private final LongAdder migrations = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder refusals = new LongAdder();
+  private final StepSizes sizes = new StepSizes();
   private final Ticker ticker;
 
-  private record Trouble(ShardId shard, boolean failed, long atNanos) {}
+  private enum Kind { REFUSED, FAILED, UNFINISHED }
+
+  private record Trouble(ShardId shard, Kind kind, long atNanos) {}
 
   public VersionTroubles(Ticker ticker) {
     this.ticker = ticker;
   }
 
+  /** Returns the sizes of the next steps. */
+  public StepSizes sizes() {
+    return sizes;
+  }
+
   /** Notes that a step of a migration has taken effect, and whether it has raised the version. */
   public void stepped(String partition, boolean ended) {
-    migrations.add(ended ? 1 : 0);
-    forget(partition);
+    if (ended) {
+      migrations.increment();
+      forget(partition);
+    } else {
+      sizes.stepped(partition);
+      troubles.computeIfPresent(partition, (name, last) -> last.kind == Kind.UNFINISHED ? last : null);
+    }
+  }
+
+  /** Notes that a call has given up on a migration that has not failed. Further steps do not end that report. */
+  public void unfinished(ShardId shard, String partition, String why) {
+    add(partition, new Trouble(shard, Kind.UNFINISHED, ticker.nanos()), why);
   }
 
   /** Notes that a step of a migration has failed. */
   public void failed(ShardId shard, String partition, BoroughException why) {
     failures.increment();
-    add(partition, new Trouble(shard, true, ticker.nanos()), why);
+    sizes.forget(partition);
+    add(partition, new Trouble(shard, Kind.FAILED, ticker.nanos()), why.getMessage());
   }
 
   void refused(ShardId shard, String partition, BoroughException why) {
     refusals.increment();
-    add(partition, new Trouble(shard, false, ticker.nanos()), why);
+    add(partition, new Trouble(shard, Kind.REFUSED, ticker.nanos()), why.getMessage());
   }
 
-  private void add(String partition, Trouble trouble, BoroughException why) {
+  private void add(String partition, Trouble trouble, String why) {
     long omitted = lines.tryAcquire();
     if (omitted != LogLimiter.NO_LINE) {
-      LOG.warn("A partition is not served: {}{}", why.getMessage(),
+      LOG.warn("A partition is not served: {}{}", why,
           omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
       forgetOld();
     }
@@ -70,6 +90,7 @@ public final class VersionTroubles implements MetricSource {
   }
 
   void forget(String partition) {
+    sizes.forget(partition);
     troubles.remove(partition);
   }
 
@@ -83,7 +104,7 @@ public final class VersionTroubles implements MetricSource {
     troubles.values().removeIf(trouble -> now - trouble.atNanos > KEPT_NANOS);
   }
 
-  /** Returns the partitions whose last migration has failed. */
+  /** Returns the partitions whose migration has failed or does not end. */
   public Affected failedPartitions() {
     return partitions(true);
   }
@@ -95,8 +116,8 @@ public final class VersionTroubles implements MetricSource {
 
   private Affected partitions(boolean failed) {
     forgetOld();
-    List<String> names =
-        troubles.entrySet().stream().filter(each -> each.getValue().failed == failed).map(Map.Entry::getKey).toList();
+    List<String> names = troubles.entrySet().stream().filter(each -> (each.getValue().kind != Kind.REFUSED) == failed)
+        .map(Map.Entry::getKey).toList();
     return Affected.of(names.size(), names.stream());
   }
 

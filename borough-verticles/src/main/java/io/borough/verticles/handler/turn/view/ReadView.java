@@ -236,6 +236,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   }
 
   /** Returns what has caused the call. */
+  @Override
   public TurnOrigin origin() {
     return TurnOrigin.READ;
   }

@@ -33,6 +33,8 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
   interface Source extends ReadTurn {
     LeaderHint leader();
 
+    TurnOrigin origin();
+
     Future<?> formerWrites();
 
     boolean isSettled();
@@ -53,6 +55,8 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
   public Future<Void> awaitClearance(long timeoutMs) {
     if (view.isSettled()) {
       return Future.succeededFuture();
+    } else if (!view.origin().clearsCall()) {
+      return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("the rehearsal of a migration changes no partition"));
     }
     LeaderHint leader = view.leader();
     Future<?> former = view.formerWrites();

@@ -14,6 +14,7 @@ import java.util.Map;
 /** The tasks that one turn starts and cancels. Its methods throw the coded failures of bad input. One thread. */
 final class TurnTasks {
   private final Map<String, TaskChange> changes = new LinkedHashMap<>(); // the last one of each key
+  private final int removed; // 1 in the turn of a task's outcome
   private int starts; // among these changes
 
   /**
@@ -22,6 +23,7 @@ final class TurnTasks {
    * @param ended the key of the task whose outcome runs the turn, which the turn removes; or null
    */
   TurnTasks(String ended) {
+    removed = ended == null ? 0 : 1;
     if (ended != null) {
       changes.put(ended, new TaskChange.Cancel(ended));
     }
@@ -50,11 +52,12 @@ final class TurnTasks {
   /**
    * Returns a command with the changes behind its mutations.
    *
-   * @param capacity how many tasks the partition may have afterwards, if the turn starts any
+   * @param capacity how many tasks the partition may have afterwards, if the turn adds any. A migration may have
+   *     left more, whose outcomes must still be able to start their successors
    */
   Command addTo(Command command, int capacity) {
-    Command.Condition fit =
-        starts == 0 ? null : new TaskCondition.Fit(capacity - starts, List.copyOf(changes.keySet())).toCondition();
+    Command.Condition fit = starts <= removed ? null
+        : new TaskCondition.Fit(capacity - starts, List.copyOf(changes.keySet())).toCondition();
     return command.with(fit).withLast(List.copyOf(changes.values()));
   }
 }

@@ -32,6 +32,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.spi.KeyUpdates;
+import io.borough.impl.spi.TableWalks;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
@@ -59,8 +60,11 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpdates, TypedTasks {
+public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpdates, TypedTasks, TableWalks {
   private static final int MAX_WAITING_OPERATIONS = 1_000_000;
+  // The highest maxTasks and maxOutbox. A migration's results and its messages to itself wait for the migration's end.
+  private static final int MIGRATION_TASKS = 100_000;
+  private static final int MIGRATION_OUTBOX = 1_000_000;
 
   private final BatchClient batch;
   private final Overlay own;
@@ -120,10 +124,10 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     }
   }
 
-  private TurnView(TurnView model, Payload payload, Overlay own) {
-    super(model, payload, List.of(own, model.writesBefore()));
+  private TurnView(TurnView model, Payload payload, TurnOrigin origin, Overlay before, Overlay own) {
+    super(model, payload, List.of(own, before));
     this.own = own;
-    this.origin = model.origin;
+    this.origin = origin;
     this.rules = model.rules;
     this.stamp = model.stamp;
     this.featureLevel = model.featureLevel;
@@ -136,7 +140,34 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
 
   @Override
   public TurnView duplicate(Payload given) {
-    return new TurnView(this, given, new Overlay());
+    return new TurnView(this, given, origin, writesBefore(), new Overlay());
+  }
+
+  /**
+   * Returns a {@link #duplicate} for another run of a migration.
+   *
+   * @param follows whether it sees the writes of this turn
+   */
+  public TurnView rehearsal(TurnOrigin run, boolean follows) {
+    Overlay before = new Overlay();
+    before.add(writesBefore());
+    if (follows) {
+      before.add(own);
+    }
+    return new TurnView(this, payload(), run, before, new Overlay());
+  }
+
+  @Override
+  public Future<Rows> nextRows(Buffer table, Buffer after) {
+    return origin.nextRows(this, table, after);
+  }
+
+  /** Passes on the puts, deletions, clears and timers that a read sees which is called now, before that read begins. */
+  public void collectWrites(Consumer<List<Command.Mutation>> collector) {
+    inOrder(() -> {
+      collector.accept(batch.refusal() == null ? batch.command().mutations() : List.of());
+      return Future.succeededFuture();
+    });
   }
 
   @Override
@@ -632,6 +663,17 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     return ended.succeeded() ? null : isOverloaded() ? ByteBudget.exhausted() : Failures.of(ended.cause());
   }
 
+  /** Does as {@link #failureOf}, also for a turn that was aborted, or whose actor has ignored a refused write. */
+  public BoroughException abortOrFailureOf(AsyncResult<?> ended) {
+    BoroughException failure = aborted != null ? aborted : failureOf(ended);
+    return failure != null ? failure : batch.refusal();
+  }
+
+  /** Returns whether the turn has more writes than one command takes. */
+  public boolean isTooLarge() {
+    return batch.refusal() != null && batch.refusal().code() == ErrorCode.BATCH_TOO_LARGE;
+  }
+
   /**
    * Returns the turn's writes as one command.
    *
@@ -639,8 +681,10 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
    * @throws io.borough.error.RejectedException when one of the writes was refused
    */
   public Command command(int outboxes) {
-    Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), rules.maxTasks());
-    return outbox == null ? written : outbox.addTo(written, (long) outboxes * rules.maxOutbox(),
+    int maxTasks = origin.isMigration() ? MIGRATION_TASKS : rules.maxTasks();
+    long maxMessages = origin.isMigration() ? MIGRATION_OUTBOX : (long) outboxes * rules.maxOutbox();
+    Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), maxTasks);
+    return outbox == null ? written : outbox.addTo(written, maxMessages,
         featureLevel.getAsInt() < FeatureLevel.MESSAGE_SALTS ? 0 : salt); // an earlier node would show another id
   }
 

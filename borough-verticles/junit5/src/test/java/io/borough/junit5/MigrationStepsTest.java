@@ -1,0 +1,419 @@
+package io.borough.junit5;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Borough;
+import io.borough.Entry;
+import io.borough.KeyRange;
+import io.borough.Migration;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ScanOptions;
+import io.borough.Table;
+import io.borough.TaskResult;
+import io.borough.Turn;
+import io.borough.Value;
+import io.borough.WriteBatch;
+import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
+import io.vertx.core.CompositeFuture;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+/** Migrations of more rows than one step has. Each order is 1 before its migration. */
+@NodeTest
+@BoroughTest(callSeconds = 60)
+class MigrationStepsTest {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final Map<String, Code> MIGRATIONS = new ConcurrentHashMap<>();
+  private static final Queue<String> RECEIVED = new ConcurrentLinkedQueue<>();
+  private static final Promise<Payload> NEVER = Promise.promise();
+
+  private final BoroughCluster cluster;
+  private final Borough borough;
+  private String name;
+
+  private interface Code extends BiFunction<Migration, Shop, Future<Boolean>> {}
+
+  private static final class Shop extends PartitionActor {
+    final Table<String, Long> orders = declareTable("orders", Codec.string(), Codec.int64());
+    final Table<String, Long> drafts = declareTable("drafts", Codec.string(), Codec.int64());
+    final Value<Long> total = declareValue("total", Codec.int64(), 0L);
+    long sum;
+
+    @Override
+    protected Future<Boolean> migrateState(Migration step) {
+      return MIGRATIONS.get(step.turn().partition()).apply(step, this);
+    }
+
+    Future<Boolean> toCents(Migration step) {
+      return step.forEachRow(orders, (id, euros) -> {
+        orders.put(id, 100 * euros);
+        sum += euros;
+      });
+    }
+
+    Future<Boolean> acceptDrafts(Migration step) {
+      return step.forEachRow(drafts, (id, euros) -> orders.put("draft " + id, 100 * euros));
+    }
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      return Future.succeededFuture(Payload.of(total.get().toString()));
+    }
+
+    @Override
+    public Future<Void> taskEnded(Turn turn, TaskResult result) {
+      total.update(was -> was + 1);
+      turn.startTask(result.key(), "endless", null);
+      return Future.succeededFuture();
+    }
+  }
+
+  MigrationStepsTest(BoroughCluster cluster, Borough borough) {
+    this.cluster = cluster;
+    this.borough = borough;
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setHttpPort(0);
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    node.task("quick", new TaskOptions(), task -> Future.succeededFuture());
+    node.task("endless", new TaskOptions(), task -> NEVER.future());
+    node.turns("office", turn -> {
+      turn.onCommit(revision -> RECEIVED.add(turn.sender()));
+      return Future.succeededFuture();
+    });
+    return Future.all(
+        node.deployActor("shop/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(1_500).setMaxOutbox(1_500)),
+        node.deployActor("small/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(2)),
+        node.deployActor("hasty/*", Shop::new, new ActorOptions().setVersion(1).setTurnTimeoutMs(1_000)));
+  }
+
+  @BeforeEach
+  void choosePartition(TestInfo test) {
+    name = "shop/" + test.getTestMethod().orElseThrow().getName();
+  }
+
+  /** Takes the partition out of the status, which names one of each kind. */
+  @AfterEach
+  void empty() {
+    borough.partition(name).drop().await();
+    call();
+  }
+
+  @Test
+  void aRowThatALaterWalkPutsIsNotConvertedAgain() {
+    for (int orders : new int[] {999, 1_001}) {
+      fill(orders, (step, shop) -> shop.toCents(step)
+          .compose(first -> shop.acceptDrafts(step).map(second -> first && second)));
+      call();
+
+      assertThat(rows("orders")).hasSize(orders + 1).containsOnly(100L, 700L);
+    }
+  }
+
+  @Test
+  void aRowThatAnEarlierWalkPutsIsConverted() {
+    fill(1_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put("last", euros))
+        .compose(first -> step.forEachRow(shop.drafts, (id, euros) -> shop.drafts.put(id, 100 * euros))
+            .map(second -> first && second)));
+    call();
+    assertThat(rows("drafts")).containsExactly(700L, 100L);
+  }
+
+  @Test
+  void aValueIsTakenWhenTheWalkBeforeItHasEnded() {
+    fill(1_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + euros))
+        .compose(done -> step.takeValue("rate", Codec.int64(), rate -> shop.total.update(was -> was * rate))
+            .map(done)));
+
+    assertThat(call()).isEqualTo("3003");
+  }
+
+  @Test
+  void walksSideBySideMustNotWriteAheadOfEachOther() {
+    for (int orders : new int[] {1_001, 3_001}) {
+      assertRefused(orders, ":orders/draft a",
+          (step, shop) -> Future.all(shop.toCents(step), shop.acceptDrafts(step)).map(MigrationStepsTest::allEnded));
+    }
+  }
+
+  @Test
+  void anActionMustNotWriteAheadOfItsWalk() {
+    assertRefused(3_001, ":orders/", (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      shop.orders.delete("03000");
+      shop.total.update(was -> was + euros);
+    }));
+    assertRefused(1_001, ":orders/", (step, shop) -> step.forEachRow(shop.orders,
+        (id, euros) -> step.turn().put(Buffer.buffer(":orders/new " + id), Codec.int64().encode(100 * euros))
+            .delete(Buffer.buffer(":orders/" + id))));
+  }
+
+  @Test
+  void codeThatEveryStepRepeatsMustNotChangeTheResult() {
+    assertRefused(1_001, ":total", (step, shop) -> {
+      shop.total.update(was -> was + 1);
+      return shop.toCents(step);
+    });
+    assertRefused(1_001, ":drafts/", (step, shop) -> {
+      shop.drafts.clear();
+      return step.forEachRow(shop.orders, shop.drafts::put);
+    });
+    assertRefused(3_001, ":orders/",
+        (step, shop) -> step.forEachRow(shop.orders, shop.drafts::put).onSuccess(done -> shop.orders.clear()));
+  }
+
+  @Test
+  void whatAStepKeepsInMemoryMustNotChangeTheResult() {
+    assertRefused(1_001, ":total", (step, shop) -> shop.toCents(step).onSuccess(done -> shop.total.set(shop.sum)));
+    assertRefused(1_001, ":drafts/", (step, shop) ->
+        step.forEachRow(shop.orders, (id, euros) -> shop.drafts.put("number " + shop.sum++, euros)));
+    assertRefused(1_001, ":orders/01000", (step, shop) -> step.takeValue("rate", Codec.int64(), rate -> shop.sum = rate)
+        .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, euros * shop.sum))));
+    assertRefused(1_001, "a later step would fail", (step, shop) -> {
+      List<Long> rates = new ArrayList<>();
+      return step.takeValue("rate", Codec.int64(), rates::add)
+          .compose(taken -> step.forEachRow(shop.orders, (id, euros) -> shop.orders.put(id, euros * rates.get(0))));
+    });
+    assertRefused(1_001, "the messages to office", (step, shop) ->
+        shop.toCents(step).onSuccess(done -> step.turn().send("office", Payload.of("sum " + shop.sum))));
+    assertRefused(1_001, "the timer sum", (step, shop) -> shop.toCents(step)
+        .onSuccess(done -> step.turn().setTimer("sum", Duration.ofDays(1), Payload.of("sum " + shop.sum))));
+  }
+
+  @Test
+  void codeThatIsRightInStepsIsAccepted() {
+    fill(2_001, (step, shop) -> {
+      step.setValue("currency", Codec.string(), "EUR");
+      step.turn().setTimer("audit", Duration.ofDays(1), null);
+      return shop.toCents(step).onSuccess(done -> {
+        shop.total.update(was -> was + shop.sum);
+        shop.orders.put("zero", 0L);
+        if (done) {
+          shop.drafts.clear();
+        }
+      });
+    });
+
+    assertThat(call()).isEqualTo("2001");
+    assertThat(rows("orders")).hasSize(2_002).containsOnly(100L, 0L);
+    assertThat(rows("drafts")).isEmpty();
+  }
+
+  @Test
+  void randomKeysAreAcceptedAndHideNoFault() {
+    Code copy = (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      shop.drafts.put(UUID.randomUUID().toString(), euros);
+      shop.sum++;
+    });
+    assertRefused(1_001, ":total", (step, shop) -> copy.apply(step, shop).onSuccess(done -> shop.total.set(shop.sum)));
+
+    fill(1_001, copy);
+    call();
+    assertThat(rows("drafts")).hasSize(1_002);
+  }
+
+  @Test
+  void aMessageAndATaskOfEveryStepBeginOnce() {
+    AtomicLong earlyTasks = new AtomicLong();
+    fill(2_001, (step, shop) -> {
+      step.turn().startTask("report", "endless", null).send("office", Payload.of("migrated"));
+      return borough.partition(name).tasks(null, 1).compose(tasks -> {
+        earlyTasks.addAndGet(tasks.size());
+        return Future.<Void>succeededFuture();
+      }).compose(seen -> step.forEachRow(step.table("orders", Codec.string(), Codec.int64()), (id, euros) -> { }));
+    });
+    call();
+
+    await(() -> borough.partition(name).outbox(null, 1).await().isEmpty() && RECEIVED.contains(name));
+    assertThat(RECEIVED).containsOnlyOnce(name);
+    assertThat(earlyTasks).hasValue(0);
+    assertThat(borough.partition(name).tasks(null, 9).await()).hasSize(1);
+  }
+
+  @Test
+  void aCallAtTheEndLeavesOnlyAtTheEnd() {
+    String log = "log of " + name;
+    fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + 1))
+        .compose(done -> !done ? Future.succeededFuture(false) : step.turn().otherPartition(log)
+            .put(Buffer.buffer(shop.total.get().toString()), Buffer.buffer()).map(true)));
+    call();
+
+    assertThat(borough.partition(log).list(new ScanOptions()).await()).map(entry -> entry.key().toString())
+        .containsExactly("2001");
+  }
+
+  @Test
+  void aRowThatTheSameStepHasPutKeepsItsExpiry() {
+    for (int orders : new int[] {1, 1_001}) {
+      fill(orders, (step, shop) -> step
+          .forEachRow(shop.orders, (id, euros) -> shop.drafts.put(id, euros, Duration.ofDays(1)))
+          .compose(first -> step.forEachRow(shop.drafts, (id, euros) -> shop.drafts.put(id, 100 * euros))));
+      call();
+
+      assertThat(entries("drafts")).filteredOn(row -> row.expiresAt() != null).hasSize(orders);
+    }
+  }
+
+  /** The walks of the release of level 11 went on side by side. */
+  @Test
+  void twoWalksThatAreHalfDoneGoOn() {
+    fill(1_500, (step, shop) -> shop.toCents(step).compose(first ->
+        step.forEachRow(shop.drafts, (id, euros) -> shop.drafts.put(id, 100 * euros)).map(second -> first && second)));
+    put(":orders/00000", 100);
+    put(":drafts/a", 700);
+    put(":drafts/b", 7);
+    borough.partition(name).put(Hall.VERSION, Buffer.buffer(
+        "{\"boroughVersion\":0,\"migrating\":{\":drafts/\":\"OmRyYWZ0cy9h\",\":orders/\":\"Om9yZGVycy8wMDAwMA\"}}"))
+        .await();
+    call();
+
+    assertThat(rows("orders")).hasSize(1_500).containsOnly(100L);
+    assertThat(rows("drafts")).containsExactly(700L, 700L);
+  }
+
+  @Test
+  void aMigrationEndsWithMoreTasksAndMessagesThanATurnMayLeave() {
+    fill(2_500, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> step.turn().startTask(id, "endless", null)
+        .sendAfter(Duration.ofDays(1), name, Payload.of(id))));
+
+    call();
+
+    assertThat(Hall.versionOf(borough, name)).isEqualTo("{\"boroughVersion\":1}");
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsOnly(2_500L);
+  }
+
+  @Test
+  void aResultStartsTheNextTaskAlthoughAMigrationHasLeftTooMany() {
+    name = "small/tasks";
+    fill(5, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> step.turn().startTask(id, "quick", null)));
+
+    await(() -> call().equals("5"));
+  }
+
+  @Test
+  void aStepThatExceedsOneWriteTakesFewerRows() {
+    Buffer large = Buffer.buffer("x".repeat(10_000));
+    fill(600, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      step.turn().put(Buffer.buffer("scan " + id), large);
+      shop.total.update(was -> was + 1);
+    }));
+
+    assertThat(call()).isEqualTo("600");
+  }
+
+  @Test
+  void aStepThatExceedsItsTimeTakesFewerRows() {
+    name = "hasty/slow";
+    fill(40, (step, shop) -> shop.toCents(step)
+        .compose(done -> shop.sum > 30 ? NEVER.future().map(done) : Future.succeededFuture(done)));
+
+    await(() -> borough.request(name, Payload.of("")).map(true).otherwise(false).await());
+
+    assertThat(rows("orders")).hasSize(40).containsOnly(100L);
+  }
+
+  @Test
+  void theStatusNamesAMigrationThatOutlastsItsCaller() {
+    fill(1, (step, shop) -> {
+      shop.total.update(was -> was + 1);
+      return Future.succeededFuture(false);
+    });
+
+    await(() -> {
+      borough.request(name, Payload.of(""), new RequestOptions().setTimeoutMs(300)).otherwiseEmpty().await();
+      return isInStatus();
+    });
+
+    MIGRATIONS.put(name, (step, shop) -> Future.succeededFuture(true));
+    call();
+    await(() -> !isInStatus());
+  }
+
+  private static boolean allEnded(CompositeFuture walks) {
+    return !walks.list().contains(false);
+  }
+
+  private void assertRefused(int orders, String cause, Code migration) {
+    fill(orders, migration);
+
+    assertThatThrownBy(this::call).hasMessageContaining(cause).isInstanceOfSatisfying(BoroughException.class,
+        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.ACTIVATION_FAILED));
+
+    assertThat(Hall.versionOf(borough, name)).as("nothing is written").isEqualTo("null");
+    await(this::isInStatus);
+  }
+
+  /** Writes a partition of version 0, with a draft of 7 and a rate of 3. */
+  private void fill(int orders, Code migration) {
+    MIGRATIONS.put(name, migration);
+    WriteBatch batch = borough.partition(name).batch().clear(KeyRange.all());
+    for (int i = 0; i < orders; i++) {
+      batch.put(Buffer.buffer(":orders/%05d".formatted(i)), Codec.int64().encode(1L));
+    }
+    batch.put(Buffer.buffer(":drafts/a"), Codec.int64().encode(7L))
+        .put(Buffer.buffer(":rate"), Codec.int64().encode(3L)).write().await();
+  }
+
+  private void put(String key, long value) {
+    borough.partition(name).put(Buffer.buffer(key), Codec.int64().encode(value)).await();
+  }
+
+  /** Returns the total. */
+  private String call() {
+    return borough.request(name, Payload.of(""), new RequestOptions().setTimeoutMs(60_000)).await().body(String.class);
+  }
+
+  private List<Entry> entries(String table) {
+    return borough.partition(name).list(new ScanOptions().setPrefix(Buffer.buffer(":" + table + "/"))).await();
+  }
+
+  private List<Long> rows(String table) {
+    return entries(table).stream().map(row -> Codec.int64().decode(row.value())).toList();
+  }
+
+  private boolean isInStatus() {
+    URI uri = URI.create("http://127.0.0.1:" + cluster.node(0).httpPort() + "/status");
+    HttpRequest request = HttpRequest.newBuilder(uri).build();
+    String body = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body();
+    return new JsonObject(body).getJsonArray("attention").stream().map(JsonObject.class::cast)
+        .anyMatch(each -> each.getString("kind").equals("MIGRATION") && name.equals(each.getString("partition")));
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
+  }
+}

@@ -1,0 +1,54 @@
+package io.borough.verticles.handler.turn.version;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * How many rows of a table the next step of each unfinished migration takes. A partition that is forgotten finds its
+ * size again. Thread: any, and one for each partition. Bound: {@link #MAX_KEPT} partitions.
+ */
+public final class StepSizes {
+  private static final int MAX_KEPT = 10_000;
+  private static final Size FIRST = new Size(0, StepRows.MAX_ROWS);
+
+  private final Map<String, Size> sizes = new ConcurrentHashMap<>();
+
+  /**
+   * The size of a step.
+   *
+   * @param formerSteps how many steps of the migration this node has run
+   */
+  public record Size(int formerSteps, int rows) {}
+
+  /** Returns the size of a partition's next step. */
+  public Size of(String partition) {
+    return sizes.getOrDefault(partition, FIRST);
+  }
+
+  /** Notes a step that has taken effect, and has not ended its migration. */
+  public void stepped(String partition) {
+    Size last = of(partition);
+    put(partition, new Size(last.formerSteps + 1, last.rows));
+  }
+
+  /** Makes the steps smaller than one that took too long or wrote too much. Returns false when that is impossible. */
+  public boolean shrink(String partition, StepRows tooLarge) {
+    if (tooLarge.mostRows() <= 1) {
+      return false;
+    }
+    put(partition, new Size(of(partition).formerSteps, Math.max(1, tooLarge.mostRows() / 4)));
+    return true;
+  }
+
+  /** Forgets a migration that has ended or failed. */
+  public void forget(String partition) {
+    sizes.remove(partition);
+  }
+
+  private void put(String partition, Size size) {
+    if (sizes.size() >= MAX_KEPT) {
+      sizes.clear(); // most of them have another leader, or were dropped
+    }
+    sizes.put(partition, size);
+  }
+}

@@ -1,0 +1,24 @@
+package io.borough.impl.spi;
+
+import io.borough.Entry;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/** A turn of a migration, whose node decides how many rows of a table it gets. */
+public interface TableWalks {
+  /**
+   * The rows of one step.
+   *
+   * @param more whether further rows follow; then there is at least one entry
+   */
+  record Rows(List<Entry> entries, boolean more) {}
+
+  /**
+   * Reads the next rows of a table, as the turn's writes so far have left them.
+   *
+   * @param table what its stored keys begin with
+   * @param after the stored key of the last row of the step before, or null
+   */
+  Future<Rows> nextRows(Buffer table, Buffer after);
+}
