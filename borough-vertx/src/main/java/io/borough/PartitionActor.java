@@ -159,7 +159,8 @@ public abstract class PartitionActor {
    *
    * <p>Each call is a turn, and takes effect once. It runs on a new actor, whose declared values are loaded, and which
    * is neither activated nor deactivated. When it fails, nothing of the call is written: the partition's requests fail
-   * with {@code ACTIVATION_FAILED}, and its timers, messages and results of tasks wait.
+   * with {@code ACTIVATION_FAILED}, and its timers, messages and results of tasks wait. A call that leaves rows of a
+   * table is followed by calls without effect, which check it: see {@link Migration}.
    *
    * @param migration the partition's version, its state in the previous types, and the turn
    * @return true when the partition has the form of the next version; false asks for another call

@@ -3,8 +3,8 @@ package io.borough.verticles.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.node.AbstractNode;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.Scenario;
@@ -28,7 +28,7 @@ class SimulatedErasureWalksTest {
     SimulatedCluster cluster = scenario.cluster()
         .options(options -> options.setShards(3).setRedundancy(0).getRaft().setReclaimMs(500)).start(3);
     Borough borough = scenario.borough(cluster.addClient());
-    SimulatedNode views = cluster.leaderOf(FeedScope.VIEW_PREFIX);
+    SimulatedNode views = cluster.leaderOf(OwnPartitions.VIEWS.prefix());
     SimulatedNode unrelated = cluster.nodes().stream()
         .filter(node -> node != views && node != cluster.leaderOf(ShardId.SYSTEM)).findFirst().orElseThrow();
     assertThat(cluster.ring().shards()).anyMatch(row -> row.replicas().stream().allMatch(unrelated.nodeId()::equals));

@@ -28,7 +28,7 @@ public sealed interface FeedMessages extends RecordMessage {
    */
   record FeedScope(ShardId shard, long firstPoint, long lastPoint, String name, boolean byPrefix, Buffer from,
       @Nullable Buffer to, boolean values, @Added boolean followsSplits) {
-    public static final String VIEW_PREFIX = OwnPartitions.VIEWS.prefix();
+    /** The partition of the cluster's schemas. */
     public static final String SCHEMA_PARTITION = OwnPartitions.SCHEMAS.prefix();
 
     /**

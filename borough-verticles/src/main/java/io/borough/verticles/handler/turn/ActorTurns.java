@@ -211,8 +211,7 @@ final class ActorTurns {
   private Future<Void> migrate(TurnRequest request, StoredVersion from) {
     ActorCall call = new ActorCall(shared, request.asTurn(), queue);
     MigrationTurn step = new MigrationTurn(shared, call, openChain(), views, from);
-    return chain.requireNoImport(request) // the entries that are still to come would not be migrated
-        .compose(whole -> step.run())
+    return step.run()
         .recover(cause -> confirmed(call).compose(ended -> Future.failedFuture(cause)))
         .compose(ran -> Future.<WriteReply>future(applied -> sent(openChain(), 0, step.write(), applied::handle)))
         .transform(applied -> {

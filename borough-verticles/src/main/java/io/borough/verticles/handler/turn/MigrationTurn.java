@@ -21,7 +21,6 @@ import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,9 +33,6 @@ import java.util.function.Predicate;
  * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
  */
 final class MigrationTurn implements StepRehearsal.Actors {
-  /** After a shorter attempt, the chain keeps the partition long enough for another. */
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final TurnContext shared;
   private final ActorCall call;
   private final TurnChain chain;
@@ -69,9 +65,8 @@ final class MigrationTurn implements StepRehearsal.Actors {
         .compose(whole -> attempt()).andThen(done -> refusal = done.cause());
   }
 
-  /** Runs the step, and again with fewer rows if it was too large. After a slow one the caller must try again. */
+  /** Runs the step, and again with fewer rows if it was too large. Without time for that, the caller tries again. */
   private Future<Void> attempt() {
-    long begunNanos = shared.ticker().nanos();
     smaller = null;
     rows = new StepRows(troubles.sizes().of(partition));
     view = views.dated(views.ofTrigger(chain.leader(), Payload.of(null), rows, chain.pending()));
@@ -86,7 +81,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
       BoroughException failure = smaller != null ? smaller : view.abortOrFailureOf(done);
       return failure != null ? Future.failedFuture(failure) : check(done.result(), progress);
     });
-    return checked.recover(cause -> cause == smaller && shared.ticker().nanos() - begunNanos < RETRY_NANOS
+    return checked.recover(cause -> cause == smaller && chain.isKeptFor(call.request())
         ? attempt() : Future.failedFuture(cause));
   }
 
@@ -116,6 +111,9 @@ final class MigrationTurn implements StepRehearsal.Actors {
 
   @Override
   public Future<AsyncResult<Boolean>> migrate(TurnView turn, Map<String, String> progress) {
+    if (!chain.isKeptFor(call.request())) { // the step's write would come too late
+      return Future.failedFuture(ErrorCode.TURN_FAILED.failure("no time is left for a rehearsal"));
+    }
     return withActor(own -> call.run(() -> migrate(own, turn, progress)
         .recover(cause -> Future.failedFuture(cause instanceof BoroughException ? cause
             : ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause)))

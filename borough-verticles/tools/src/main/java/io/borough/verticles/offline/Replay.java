@@ -4,7 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.SizeLimits;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.info.ExportInfo;
 import io.borough.verticles.backup.store.BackupId;
@@ -107,7 +107,7 @@ public final class Replay implements AutoCloseable {
 
   /** A view copies the data of other partitions, and a record does not say which views its erasure has reached. */
   private void requireNoErasedRows(List<ErasureRecord> erasures) {
-    if (partition.startsWith(FeedScope.VIEW_PREFIX)
+    if (OwnPartitions.VIEWS.covers(partition)
         && erasures.stream().anyMatch(each -> each.lastAttempt() >= route.base().number())) {
       throw ErrorCode.NOT_FOUND.failure("backup " + route.base().id() + " or its log may have rows of an erased"
           + " partition in " + partition + "; read the view's partitions instead");

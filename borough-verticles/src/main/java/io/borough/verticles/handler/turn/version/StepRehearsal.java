@@ -34,7 +34,7 @@ public final class StepRehearsal {
 
   /** Runs a migration on a new actor. */
   public interface Actors {
-    /** Completes with what the actor has returned. Fails when the actor has not returned in time. */
+    /** Completes with what the actor has returned. Fails when there is too little time for the run. */
     Future<AsyncResult<Boolean>> migrate(TurnView turn, Map<String, String> progress);
 
     /** Returns the failure that repeats the step with fewer rows, or null when it cannot have fewer. */

@@ -2,8 +2,8 @@ package io.borough.verticles.cli.data;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.text.Escapes;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
@@ -128,7 +128,7 @@ public final class RewindCommand extends PartitionCommand {
       throw failure("give exactly one of --at, --before and --backup");
     } else if (limit < 1 || limit > MAX_LIMIT) {
       throw failure("--limit: " + limit + " is not within 1 to " + MAX_LIMIT);
-    } else if (partitionName().startsWith(FeedScope.VIEW_PREFIX)) {
+    } else if (OwnPartitions.VIEWS.covers(partitionName())) {
       throw failure("a view follows its partitions, so rewind those");
     } else if (Files.exists(undo, LinkOption.NOFOLLOW_LINKS) || undo.toString().equals("-")) {
       throw failure("--undo: " + undo + " is not a new file, and no file is overwritten");
