@@ -112,6 +112,12 @@ class RequestsHttpTest {
   }
 
   @Test
+  void aLimitOfTheJsonParserIsNamed() {
+    assertThat(ask("[".repeat(1_001) + "]".repeat(1_001), "Content-Type: application/json").json().getString("message"))
+        .startsWith("the body exceeds a limit of the JSON parser").contains("nesting depth");
+  }
+
+  @Test
   void jsonIsBodyAndStream() {
     tell();
     JsonObject told = ask("{\"a\":1}", "Content-Type: application/json; charset=utf-8").json();

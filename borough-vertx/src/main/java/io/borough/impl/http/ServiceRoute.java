@@ -12,6 +12,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.service.ServiceDescription;
+import io.borough.impl.text.JsonLimits;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -124,7 +125,8 @@ public final class ServiceRoute {
     try {
       json = JsonText.compact(body);
     } catch (IllegalArgumentException e) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the body is not JSON: " + Failures.messageOf(e));
+      throw ErrorCode.INVALID_ARGUMENT.failure(
+          "the body " + JsonLimits.problem(e, "is not JSON: " + Failures.messageOf(e)));
     }
     if (!json.isObject() && !json.isArray()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the body is neither a JSON object nor an array of the arguments");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -28,7 +29,8 @@ public final class SettingsJson {
    * Returns the object of a text. The message of a failure has no value of the text, which may be a secret.
    *
    * @throws DecodeException when the text is not one JSON object; the message says where and why
-   * @throws IllegalArgumentException when a key has two values; the message begins with the key's path
+   * @throws IllegalArgumentException when a key has two values, whose path begins the message; or at a limit of the
+   *     parser
    */
   public static JsonObject parse(String text) {
     try (JsonParser parser = PARSERS.createParser(text)) {
@@ -42,6 +44,8 @@ public final class SettingsJson {
         throw new JsonParseException(parser, "more follows after the closing }");
       }
       return object;
+    } catch (StreamConstraintsException e) {
+      throw new IllegalArgumentException("it " + JsonLimits.problem(e, null));
     } catch (JsonProcessingException e) { // not kept as the cause, because its message quotes the text
       JsonLocation at = e.getLocation();
       throw new DecodeException((at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ")

@@ -127,6 +127,7 @@ class SeatTest {
     assertThat(post(server + "/part/holders", "", JSON)).contains("UNSUPPORTED", "a stream");
     assertThat(post(seat + "hold", "7", JSON)).startsWith("400").contains("an array of the arguments");
     assertThat(post(seat + "hold", "[", JSON)).startsWith("400").contains("not JSON");
+    assertThat(post(seat + "hold", "[".repeat(1_001), JSON)).startsWith("400").contains("a limit of the JSON parser");
     assertThat(post(seat + "hold", "[7]", JSON)).startsWith("400").contains("UNREADABLE_ARGUMENTS");
 
     assertThat(post(seat + "hold", "", "Idempotency-Key", "k")).isEqualTo("204 ");

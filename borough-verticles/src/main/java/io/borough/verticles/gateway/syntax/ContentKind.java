@@ -4,6 +4,7 @@ import io.borough.ServiceActor;
 import io.borough.codec.JsonText;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.text.JsonLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -72,7 +73,7 @@ public enum ContentKind {
       return value != null && (value.isObject() || value.isArray()) ? value : null;
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INVALID_ARGUMENT.failure(
-          "the body is not JSON: " + JsonArrayReader.firstLine(Failures.messageOf(e)));
+          "the body " + JsonLimits.problem(e, "is not JSON: " + JsonArrayReader.firstLine(Failures.messageOf(e))));
     }
   }
 

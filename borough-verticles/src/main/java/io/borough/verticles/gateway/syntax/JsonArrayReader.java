@@ -9,6 +9,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
+import io.borough.impl.text.JsonLimits;
 import io.borough.impl.wire.NettyBuffers;
 import io.netty.buffer.ByteBufInputStream;
 import io.vertx.core.Future;
@@ -189,7 +190,8 @@ public final class JsonArrayReader {
       }
       return count;
     } catch (IOException e) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("the body is not JSON: " + firstLine(e.getMessage()));
+      throw ErrorCode.INVALID_ARGUMENT.failure(
+          "the body " + JsonLimits.problem(e, "is not JSON: " + firstLine(e.getMessage())));
     }
   }
 

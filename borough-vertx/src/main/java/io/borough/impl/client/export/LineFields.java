@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.text.JsonLimits;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Instant;
@@ -66,8 +67,9 @@ final class LineFields {
     } catch (JsonEOFException e) {
       throw new IllegalArgumentException("it ends within its JSON object, which must be on one line", e);
     } catch (IOException e) {
-      throw new IllegalArgumentException("it is no JSON" + (e instanceof JsonProcessingException json
-          && json.getLocation() != null ? " at column " + json.getLocation().getColumnNr() : ""), e);
+      String place = e instanceof JsonProcessingException json && json.getLocation() != null
+          ? " at column " + json.getLocation().getColumnNr() : "";
+      throw new IllegalArgumentException("it " + JsonLimits.problem(e, "is no JSON" + place), e);
     }
     fields.values().removeIf(field -> field.token() == JsonToken.VALUE_NULL);
   }
@@ -85,7 +87,10 @@ final class LineFields {
   private static List<PayloadHeader> pairs(JsonParser parser) throws IOException {
     JsonStreamContext outside = parser.getParsingContext().getParent();
     List<PayloadHeader> pairs = new ArrayList<>();
-    while (parser.nextToken() == JsonToken.START_ARRAY && pairs.size() < MAX_PAIRS) {
+    while (parser.nextToken() == JsonToken.START_ARRAY) {
+      if (pairs.size() == MAX_PAIRS) {
+        throw new IllegalArgumentException("it has an array of more than " + MAX_PAIRS + " pairs");
+      }
       String name = parser.nextTextValue();
       String value = name == null ? null : parser.nextTextValue();
       if (value == null || parser.nextToken() != JsonToken.END_ARRAY) {

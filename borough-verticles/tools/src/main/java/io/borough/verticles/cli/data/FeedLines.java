@@ -149,7 +149,7 @@ final class FeedLines {
 
   private JsonObject parse(String text) throws IOException, CommandException {
     try {
-      return new JsonObject(text);
+      return GatewayResponse.objectOf(text);
     } catch (DecodeException e) {
       if (text.startsWith("{") && lines.read() < 0) { // a proxy may end its response normally when the gateway dies
         throw new IOException("the response has ended within a line", e);

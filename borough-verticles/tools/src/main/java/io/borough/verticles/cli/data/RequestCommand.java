@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.borough.codec.JsonText;
+import io.borough.impl.text.JsonLimits;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.GatewayResponse;
@@ -108,7 +109,7 @@ public final class RequestCommand extends PartitionCommand {
         body = JsonText.of(Buffer.buffer(bytes)).tree();
       } catch (IllegalArgumentException | DecodeException e) {
         throw new CommandException(ExitCodes.FAILED,
-            "the reply has the content type JSON but is not JSON: " + e.getMessage(), e);
+            "the reply has the content type JSON but " + JsonLimits.problem(e, "is not JSON: " + e.getMessage()), e);
       }
     } else {
       body = (type.startsWith("text/") ? TextEncoding.UTF8 : TextEncoding.BASE64).text(bytes);

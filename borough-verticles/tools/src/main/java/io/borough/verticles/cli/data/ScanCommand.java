@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.borough.impl.text.Escapes;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
+import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.shell.CommandException;
@@ -104,7 +105,7 @@ public final class ScanCommand extends PartitionCommand {
   private static String text(String line) throws CommandException {
     StringJoiner fields = new StringJoiner("\t", "", "\n");
     try {
-      JsonObject entry = new JsonObject(line);
+      JsonObject entry = GatewayResponse.objectOf(line);
       for (String field : new String[] {"key", "value"}) {
         if (entry.containsKey(field)) {
           fields.add(escaped(entry.getString(field)));

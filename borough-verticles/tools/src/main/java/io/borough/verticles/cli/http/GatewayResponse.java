@@ -2,6 +2,8 @@ package io.borough.verticles.cli.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.borough.error.ErrorCode;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
@@ -13,8 +15,10 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,9 @@ import java.util.concurrent.TimeUnit;
 public record GatewayResponse(int status, MultiMap headers, BodyStream body) {
   /** 16 MiB: far more than any JSON response that is read as a whole. */
   private static final int MAX_WHOLE_BYTES = 16 * 1024 * 1024;
+  /** The largest value has more characters in base64 than Jackson reads by default. */
+  private static final JsonFactory LINES = JsonFactory.builder()
+      .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()).build();
 
   private static final String REVISION = "Borough-Revision";
 
@@ -85,6 +92,22 @@ public record GatewayResponse(int status, MultiMap headers, BodyStream body) {
   public long entityTag() throws CommandException {
     String tag = headers.get("ETag");
     return number(tag == null ? null : tag.replace("\"", ""), "ETag");
+  }
+
+  /**
+   * Parses a line of a scan or a feed.
+   *
+   * @throws DecodeException when the line is not a JSON object
+   */
+  public static JsonObject objectOf(String line) {
+    try {
+      if (JacksonCodec.fromParser(LINES.createParser(line), Object.class) instanceof JsonObject object) {
+        return object;
+      }
+      throw new DecodeException("the line is not a JSON object");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // a text in memory can always be read
+    }
   }
 
   /** Returns the JSON value of a text, or the text itself when it is not JSON. */

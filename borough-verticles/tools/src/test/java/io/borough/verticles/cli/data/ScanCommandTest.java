@@ -107,4 +107,14 @@ class ScanCommandTest {
     begun.get().end();
     assertThat(run.get()).isZero();
   }
+
+  /** The largest value has more characters in base64 than Jackson reads by default. */
+  @Test
+  void aValueOfAnySizeIsPrinted() {
+    String value = "A".repeat(20_000_004);
+    gateway.answering(200, "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}\n");
+
+    assertThat(Run.of("scan", "p", "--encoding", "base64", "--url", gateway.url()).bytes().length)
+        .isEqualTo("YQ==\t\n".length() + value.length());
+  }
 }
