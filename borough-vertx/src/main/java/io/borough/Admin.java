@@ -62,7 +62,8 @@ public interface Admin {
   /**
    * Lists this cluster's complete backups in the target. One whose manifest is damaged is not complete.
    *
-   * @return the backups, the oldest first; fails with {@code BACKUP_FAILED} when the target cannot be read
+   * @return the backups, the oldest first; fails with {@code BACKUP_FAILED} when the target cannot be read. Waits for
+   *     the target for a minute
    */
   Future<List<BackupInfo>> backups();
 

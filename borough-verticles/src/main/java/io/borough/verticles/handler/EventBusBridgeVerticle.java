@@ -15,6 +15,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.bus.PlainReplies;
+import io.borough.options.OptionValues;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -121,9 +122,9 @@ public final class EventBusBridgeVerticle extends VerticleBase {
         options.setRequestId(RequestIds.ofKey(headers.get(REQUEST_ID), features.level()));
       }
       if (headers.contains(TIMEOUT)) {
-        options.setTimeoutMs(Long.parseLong(headers.get(TIMEOUT)));
+        options.setTimeoutMs(OptionValues.millis(TIMEOUT, headers.get(TIMEOUT)));
       }
-    } catch (RuntimeException e) { // an unsupported body or a malformed number
+    } catch (RuntimeException e) { // an unsupported body or a malformed time
       fail(message, ErrorCode.INVALID_ARGUMENT.failure(Failures.messageOf(e), e));
       return;
     }

@@ -50,7 +50,7 @@ class BatchHttpTest {
 
   @Test
   void aPutOfABatchCanHaveATimeToLive() {
-    batch("[{'type':'put','key':'a','value':'1','ttlMs':1500},{'type':'put','key':'b','value':'1'}]");
+    batch("[{'type':'put','key':'a','value':'1','ttlMs':'1s500ms'},{'type':'put','key':'b','value':'1'}]");
     assertThat(reads("[\"a\",\"b\"]").array().encode()).isEqualTo(
         "[{\"value\":\"1\",\"revision\":1,\"expires\":\"1970-01-01T00:00:01.500Z\"},{\"value\":\"1\",\"revision\":1}]");
   }
@@ -110,7 +110,8 @@ class BatchHttpTest {
   void deeplyNestedJsonIsRefused() {
     assertThat(batch("[".repeat(60_000)).status()).isEqualTo(400);
     assertThat(batch("[".repeat(1_000_000)).status()).isEqualTo(400);
-    assertThat(batch("[".repeat(21) + "]".repeat(21)).json().getString("message")).contains("nesting depth");
+    assertThat(batch("[".repeat(21) + "]".repeat(21)).json().getString("message"))
+        .startsWith("the body exceeds a limit of the JSON parser").contains("nesting depth");
     assertThat(batch("[".repeat(20) + "]".repeat(20)).json().getString("message")).startsWith("item 0");
   }
 

@@ -223,7 +223,7 @@ public final class ClusterClient {
     return admin(defaultTimeoutMs);
   }
 
-  /** Returns the calls for operators, with this deadline for each but a whole backup and the sweeps. */
+  /** Returns the calls for operators, with this deadline for each but the sweeps and those that wait for a target. */
   public Admin admin(long timeoutMs) {
     return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps(), erasures(timeoutMs),
         new SplitClient(state, timeoutMs), schedules(timeoutMs));

@@ -438,7 +438,7 @@ class IdentityTest {
 
   private Future<Object> overBus(String method, JsonArray arguments) {
     DeliveryOptions options = new DeliveryOptions().addHeader("partition", "witness/bus")
-        .addHeader(ServiceActor.METHOD, method).addHeader("timeoutMs", "60000");
+        .addHeader(ServiceActor.METHOD, method).addHeader("timeoutMs", "1m");
     IntStream.range(0, POSING.size() / 2).forEach(i -> options.addHeader(POSING.get(2 * i), POSING.get(2 * i + 1)));
     String address = "borough." + await(cluster.borough().ring()).clusterName();
     return cluster.node(0).vertx().eventBus().request(address, arguments, options).map(reply -> reply.body());

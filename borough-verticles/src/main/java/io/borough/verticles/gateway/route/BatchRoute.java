@@ -4,6 +4,7 @@ import io.borough.KeyRange;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.options.OptionValues;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -146,7 +147,15 @@ public final class BatchRoute {
         if (json.getValue("ttlMs") instanceof Integer || json.getValue("ttlMs") instanceof Long) {
           return Duration.ofMillis(json.getLong("ttlMs"));
         }
-        throw bad("ttlMs", "must be a whole number");
+        String expected = "must be a whole number, or a text such as 30s or 1h30m";
+        if (json.getValue("ttlMs") instanceof String text && text.matches(".{1,100}[a-zA-Z]")) {
+          try {
+            return Duration.ofMillis(OptionValues.millis("ttlMs", text));
+          } catch (IllegalArgumentException e) {
+            throw bad("ttlMs", expected);
+          }
+        }
+        throw bad("ttlMs", expected);
       }
 
       private Buffer required(String name) {

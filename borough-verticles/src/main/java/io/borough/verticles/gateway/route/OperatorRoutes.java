@@ -2,12 +2,15 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.Admin;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.admin.BackupClient;
+import io.borough.impl.client.admin.SplitClient;
 import io.borough.impl.topology.LeaveProgress;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
+import io.borough.options.RequestOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.GatewayMetrics;
@@ -32,6 +35,7 @@ import java.util.stream.Stream;
  */
 public final class OperatorRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+  private static final long DEFAULT_MS = RequestOptions.DEFAULT_TIMEOUT_MS;
   private static final int NODE = 1;
   private static final int SHARD = 1;
 
@@ -60,14 +64,14 @@ public final class OperatorRoutes {
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::leave);
     routes.add("/shards/{shard}/split").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::split);
     routes.add("/backups")
-        .onGet(Permission.VIEW, Heeds.reading(), admin(200, false, OperatorRoutes::backups))
+        .onGet(Permission.VIEW, Heeds.reading(), admin(200, false, BackupClient.PATIENCE_MS, OperatorRoutes::backups))
         .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
-            admin(202, true, admin -> admin.startBackup().map(BackupStatus::toJson)));
-    get("/backups/status", Permission.VIEW, admin(200, false, admin -> admin.backupStatus().map(BackupStatus::toJson)));
-    routes.add("/backups/log").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
-        admin(200, true, admin -> admin.backupLog().map(time -> JsonObject.of("time", time.toString()))));
+            admin(202, true, DEFAULT_MS, admin -> admin.startBackup().map(BackupStatus::toJson)));
+    get("/backups/status", Permission.VIEW,
+        admin(200, false, DEFAULT_MS, admin -> admin.backupStatus().map(BackupStatus::toJson)));
+    routes.add("/backups/log").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::backupLog);
     routes.add("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
-        admin(200, true, admin -> admin.resume().map(JsonObject.of("resting", false))));
+        admin(200, true, DEFAULT_MS, admin -> admin.resume().map(JsonObject.of("resting", false))));
     get("/access", Permission.VIEW,
         (exchange, path) -> respond(exchange, 200, Future.succeededFuture(AccessControl.describe(exchange.client()))));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
@@ -125,16 +129,24 @@ public final class OperatorRoutes {
       throw ErrorCode.INVALID_ARGUMENT.failure("a shard is named by its number, from 1 on");
     }
     int shard = Integer.parseInt(number);
-    admin(200, true, admin -> admin.split(shard).map(child -> JsonObject.of("shard", shard, "newShard", child)))
+    admin(200, true, SplitClient.PATIENCE_MS,
+        admin -> admin.split(shard).map(child -> JsonObject.of("shard", shard, "newShard", child)))
         .accept(exchange, path);
   }
 
+  private void backupLog(HttpExchange exchange, RawPath path) {
+    admin(200, true, DEFAULT_MS, admin -> {
+      exchange.setTimeoutMs(Math.max(exchange.remainingMs(), BackupClient.PATIENCE_MS)); // as long as the call waits
+      return admin.backupLog().map(time -> JsonObject.of("time", time.toString()));
+    }).accept(exchange, path);
+  }
+
   /** Responds with the result of a call to the node that leads the system shard. */
-  private BiConsumer<HttpExchange, RawPath> admin(int status, boolean writes,
+  private BiConsumer<HttpExchange, RawPath> admin(int status, boolean writes, long defaultTimeoutMs,
       Function<Admin, Future<JsonObject>> call) {
     return (exchange, path) -> {
       QueryParameters parameters = QueryParameters.parse(path.query());
-      long timeoutMs = parameters.timeoutMs();
+      long timeoutMs = parameters.timeoutMs(defaultTimeoutMs);
       exchange.setTimeoutMs(timeoutMs);
       parameters.end();
       if (writes) {

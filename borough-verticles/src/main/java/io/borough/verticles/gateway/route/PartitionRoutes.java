@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.options.SweepOptions;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -119,7 +120,7 @@ public final class PartitionRoutes {
         : ofPattern ? path.text(PARTITION) : path.size() == PARTITION ? parameters.prefix()
         : path.is(0, "schedules") ? ScheduleClient.partitionOf(path.text(1)) : nameOf(path);
     exchange.requirePermission(action.needed(), ofPattern ? SweepClient.prefixOf(name) : name);
-    exchange.setTimeoutMs(parameters.timeoutMs());
+    exchange.setTimeoutMs(ofPattern ? parameters.timeoutMs(SweepOptions.DEFAULT_TIMEOUT_MS) : parameters.timeoutMs());
     action.run(exchange, bodies, new Target(name, path.size() > KEY ? path.bytes(KEY) : null, parameters));
   }
 

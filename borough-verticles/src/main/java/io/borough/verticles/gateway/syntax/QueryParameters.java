@@ -8,6 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.admin.PartitionSearch;
 import io.borough.options.Consistency;
+import io.borough.options.OptionValues;
 import io.borough.options.RequestOptions;
 import io.borough.options.SweepOptions;
 import io.vertx.core.buffer.Buffer;
@@ -54,8 +55,13 @@ public final class QueryParameters {
 
   /** Returns the deadline in milliseconds. */
   public long timeoutMs() {
+    return timeoutMs(RequestOptions.DEFAULT_TIMEOUT_MS);
+  }
+
+  /** Returns the deadline of a route with a default of its own. */
+  public long timeoutMs(long defaultMs) {
     String text = text("timeoutMs");
-    long timeoutMs = text == null ? RequestOptions.DEFAULT_TIMEOUT_MS : wholeNumber("timeoutMs", text);
+    long timeoutMs = text == null ? defaultMs : millis("timeoutMs", text);
     if (timeoutMs < 1 || timeoutMs > RequestOptions.MAX_TIMEOUT_MS) {
       throw bad("timeoutMs", timeoutMs + " is not within 1 to " + RequestOptions.MAX_TIMEOUT_MS);
     }
@@ -76,7 +82,7 @@ public final class QueryParameters {
   /** Returns the time to live of a written value; null when there is none. */
   public Duration ttl() {
     String text = text("ttlMs");
-    return text == null ? null : Duration.ofMillis(wholeNumber("ttlMs", text));
+    return text == null ? null : Duration.ofMillis(millis("ttlMs", text));
   }
 
   public ByteEncoding encoding() {
@@ -207,7 +213,7 @@ public final class QueryParameters {
   /** Returns for how long a list of partitions is searched; 0 for as long as it takes. */
   public long searchMs() {
     String text = text("searchMs");
-    long searchMs = text == null ? 0 : wholeNumber("searchMs", text);
+    long searchMs = text == null ? 0 : millis("searchMs", text);
     if (text != null && (searchMs < 1 || searchMs >= timeoutMs())) {
       throw bad("searchMs", searchMs + " is not within 1 to " + (timeoutMs() - 1) + ", below timeoutMs");
     }
@@ -273,6 +279,17 @@ public final class QueryParameters {
       throw bad(name, "needs a value");
     }
     return text;
+  }
+
+  private static long millis(String name, String text) {
+    if (text.chars().noneMatch(Character::isLetter)) {
+      return wholeNumber(name, text);
+    }
+    try {
+      return OptionValues.millis(name, text);
+    } catch (IllegalArgumentException e) {
+      throw bad(name, "must be a whole number of milliseconds, or a time such as 30s or 1h30m");
+    }
   }
 
   private static long wholeNumber(String name, String text) {

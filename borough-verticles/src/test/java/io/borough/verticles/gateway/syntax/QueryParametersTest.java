@@ -127,4 +127,13 @@ class QueryParametersTest {
       }
     });
   }
+
+  @Test
+  void aTimeMayHaveUnitsAsInOptions() {
+    QueryParameters parameters = QueryParameters.parse("timeoutMs=1m30s&ttlMs=1.5h&searchMs=2s");
+
+    assertThat(parameters.timeoutMs()).isEqualTo(90_000);
+    assertThat(parameters.ttl()).hasMinutes(90);
+    assertThat(parameters.searchMs()).isEqualTo(2_000);
+  }
 }

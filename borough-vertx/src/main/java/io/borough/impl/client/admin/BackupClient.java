@@ -30,7 +30,9 @@ import java.util.List;
 
 /** Sends the calls for backups to the node that leads the system shard. Thread: any. */
 public final class BackupClient {
-  private static final long PATIENCE_MS = 60_000; // of each question while a backup is awaited
+  /** The deadline of a call that waits for the target, and of each question while a backup is awaited. */
+  public static final long PATIENCE_MS = 60_000;
+
   private static final Backoff POLLS = new Backoff(20, 500);
 
   private final ClientState state;
@@ -41,8 +43,12 @@ public final class BackupClient {
     this.timeoutMs = timeoutMs;
   }
 
+  private BackupClient patient() {
+    return new BackupClient(state, Math.max(timeoutMs, PATIENCE_MS));
+  }
+
   Future<BackupInfo> backup() {
-    BackupClient patient = new BackupClient(state, Math.max(timeoutMs, PATIENCE_MS));
+    BackupClient patient = patient();
     return patient.startBackup().compose(started -> {
       Promise<BackupInfo> ended = CallerContext.promise(state.parts().vertx());
       patient.poll(started.wanted(), 0, ended);
@@ -77,8 +83,7 @@ public final class BackupClient {
   }
 
   Future<Instant> backupLog() {
-    return new BackupClient(state, Math.max(timeoutMs, PATIENCE_MS))
-        .<MomentMade>call(Feature.MOMENTS, new MomentRequest(), RetryPolicy.WRITE)
+    return patient().<MomentMade>call(Feature.MOMENTS, new MomentRequest(), RetryPolicy.WRITE)
         .map(made -> Instant.ofEpochMilli(made.timeMs()));
   }
 
@@ -108,11 +113,11 @@ public final class BackupClient {
   }
 
   Future<List<BackupInfo>> backups() {
-    return this.<BackupList>call(new BackupListRequest(false), RetryPolicy.LONG_READ).map(BackupList::backups);
+    return patient().<BackupList>call(new BackupListRequest(false), RetryPolicy.LONG_READ).map(BackupList::backups);
   }
 
   Future<List<BackupSpan>> backupSpans() {
-    return this.<BackupList>call(new BackupListRequest(true), RetryPolicy.LONG_READ).map(BackupList::spans);
+    return patient().<BackupList>call(new BackupListRequest(true), RetryPolicy.LONG_READ).map(BackupList::spans);
   }
 
   Future<Void> resume() {

@@ -21,7 +21,9 @@ import java.util.UUID;
 
 /** Asks the coordinator for a split, and follows the ring until the split has ended. Thread: any. */
 public final class SplitClient {
-  private static final long PATIENCE_MS = 60_000; // of each question while the split is open
+  /** The deadline of each question while a split is open, and the default of a request that waits for its end. */
+  public static final long PATIENCE_MS = 60_000;
+
   private static final long POLL_MS = 100;
 
   private final ClientState state;

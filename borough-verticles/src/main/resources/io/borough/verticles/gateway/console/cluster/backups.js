@@ -10,6 +10,7 @@ import { empty, failed, live, loaded } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
 
 const PROGRESS_MS = 1_000;
+const LIST_TIMEOUT_MS = 15_000;
 
 export function lastBackup({ configured, ageSeconds }) {
   if (ageSeconds !== null && ageSeconds !== undefined) {
@@ -62,7 +63,8 @@ async function lastAttempt(page) {
 
 async function backups(page) {
   const { backup } = cluster.status ?? await json(['status'], { signal: page.signal });
-  const { backups: all = [], spans = [] } = backup.configured ? await json(['backups'], { signal: page.signal }) : {};
+  const { backups: all = [], spans = [] } = !backup.configured ? {}
+    : await json(['backups'], { query: { timeoutMs: LIST_TIMEOUT_MS }, signal: page.signal });
   const newest = all.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
   const first = Math.max(0, Number(page.query.after) || 0);
   return [

@@ -3,6 +3,7 @@ package io.borough.verticles.cli.operator;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.client.admin.BackupClient;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -113,8 +114,9 @@ public final class BackupCommands {
       return ExitCodes.DONE;
     }
 
-    private static JsonObject ask(GatewayClient gateway, String path) throws IOException, CommandException {
-      return gateway.send(GatewayRequest.get(RequestUri.of(path).parameter("timeoutMs", PATIENCE_MS)), PATIENCE_MS)
+    private JsonObject ask(GatewayClient gateway, String path) throws IOException, CommandException {
+      long timeoutMs = Math.max(PATIENCE_MS, timeoutMs());
+      return gateway.send(GatewayRequest.get(RequestUri.of(path).parameter("timeoutMs", timeoutMs)), timeoutMs)
           .orFail().object();
     }
 
@@ -126,7 +128,7 @@ public final class BackupCommands {
   /** Lists the backups of a cluster, or all that a target has. */
   @Command(name = "backups", description = {
     "Lists a cluster's complete backups and the times that its log reaches, and says how far the last backup is.",
-    "With --from it needs no cluster, and lists those of all clusters in that target."
+    "With --from it needs no cluster, and lists those of all clusters in that target. --timeout-ms is 60000 by default."
   })
   public static final class Backups extends ClientCommand {
     @Option(names = "--from", paramLabel = "FOLDER|URI", description = "A target to read, in place of --url.")
@@ -134,6 +136,11 @@ public final class BackupCommands {
 
     @Spec
     private CommandSpec command;
+
+    @Override
+    protected long defaultTimeoutMs() {
+      return BackupClient.PATIENCE_MS;
+    }
 
     @Override
     protected boolean runWithoutNode() throws IOException, CommandException {
@@ -178,7 +185,8 @@ public final class BackupCommands {
 
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
-      JsonObject all = send(gateway, GatewayRequest.get(withTimeout(RequestUri.of("/backups")))).orFail().object();
+      RequestUri uri = RequestUri.of("/backups").parameter("timeoutMs", timeoutMs());
+      JsonObject all = send(gateway, GatewayRequest.get(uri)).orFail().object();
       print(all, table(all.getJsonArray("backups")) + reach(all.getJsonArray("spans", new JsonArray()))
           + "\n\nbackup  " + summary(all));
       return ExitCodes.DONE;

@@ -18,7 +18,7 @@ public final class TimeFlag implements ITypeConverter<Long> {
 
   private static final DateTimeFormatter PRINTED =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT).withZone(ZoneOffset.UTC);
-  private static final Pattern AGO = Pattern.compile("([0-9.]+ ?[a-zA-Z]+)( ago)?");
+  private static final Pattern AGO = Pattern.compile("(?i)([0-9.]+\\s*[a-z][\\w.\\s]*?)(\\s+ago)?");
   private static final Pattern LOCAL = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[Tt ][0-9:.,]+");
 
   /** Returns a time as a text of constant width, which this class reads exactly. */

@@ -16,7 +16,8 @@ class TimeFlagTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2027-01-05T09:41:00.000Z", "2027-01-05T09:41Z", "2027-01-05T10:41+01:00",
-    "2027-01-05 04:41:00 -0500", "2027-01-05T09:41:00,000999999+00:00", "10m", "600s ago"})
+    "2027-01-05 04:41:00 -0500", "2027-01-05T09:41:00,000999999+00:00", "10m", "600s ago", "9m60s",
+    "0h 9 min 60 s  AGO"})
   void theUsualFormsAreRead(String text) {
     assertThat(TimeFlag.text(TimeFlag.read(text, NOW_MS))).isEqualTo("2027-01-05T09:41:00.000Z");
   }
