@@ -289,7 +289,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
           NodeGauges gauges = new NodeGauges(
               List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures,
-                  new ViewMetrics(client.views()), splits),
+                  new ViewMetrics(client.views()), splits, new CopyMetrics(client.routes(), client.membership())),
               client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);

@@ -49,6 +49,7 @@ public final class Attention {
   public static List<Concern> of(ClusterStatus status) {
     Attention attention = new Attention(status);
     attention.judgeShards();
+    attention.judgeCopies();
     attention.judgeReplicas();
     status.ring().nodes().forEach(attention::judgeReach);
     for (NodeReport node : status.answered()) {
@@ -83,6 +84,20 @@ public final class Attention {
       ofShards(Kind.NO_LEADER, true, null, leaderless, have(leaderless) + " no leader. An election takes a few "
           + "seconds; if this lasts, read the logs of the replicas' nodes.");
     }
+  }
+
+  /** A copy on a node that is down counts here, since that node has its own concern. */
+  private void judgeCopies() {
+    int wanted = status.wantedCopies();
+    Map<Integer, List<Integer>> byCopies = new TreeMap<>();
+    status.ring().shards().stream().filter(shard -> shard.replicas().size() < wanted)
+        .forEach(shard -> byCopies.computeIfAbsent(shard.replicas().size(), any -> new ArrayList<>())
+            .add(shard.shard()));
+    long lacking = wanted - status.ring().nodes().stream()
+        .filter(node -> node.state() != NodeState.LEFT && node.state() != NodeState.DRAINING).count();
+    byCopies.forEach((copies, shards) -> ofShards(Kind.COPIES, false, null, shards, have(shards) + " " + copies
+        + " of " + wanted + " copies. " + (lacking > 0 ? "Let " + counted(lacking, "more node", "more nodes") + " join."
+            : "The cluster makes the others; if this lasts, look at the moves in \"borough shards\".")));
   }
 
   private void judgeReplicas() {

@@ -23,11 +23,12 @@ import java.util.stream.Stream;
  *
  * @param nodeId the node that has asked
  * @param timeMs by its clock, since 1970
+ * @param wantedCopies as {@link Ring#wantedCopies} returns it
  * @param unreachable the ids of the nodes that it cannot reach
  * @param nodes all nodes that have not left, by id
  * @param unkeptViews the views whose version no running node has declared
  */
-public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, List<String> unreachable,
+public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, int wantedCopies, List<String> unreachable,
     List<NodeReport> nodes, BackupAge backup, List<ViewInfo> unkeptViews) {
 
   /** The figures of a node, or the reason why there are none. The other one is null. */

@@ -67,7 +67,7 @@ class AttentionTest {
         .toList();
     StatusReply figures =
         new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null, split);
-    return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting),
+    return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting), 3,
         unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup,
         List.of()));
   }
@@ -106,7 +106,7 @@ class AttentionTest {
         new MemoryFigures(0, 0, 0, 0, 0), null, new LoadFigures(0, 0, 0, 0, 0, 0, none, none), led, turns, troubles,
         List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null)), null)).toList();
     RingInfo ring = new RingInfo("name", "id", 1, 2, 11, List.of(), List.of(shard(0, "b")), false);
-    ClusterStatus status = new ClusterStatus("a", 0, ring, List.of(), reports, backup, List.of());
+    ClusterStatus status = new ClusterStatus("a", 0, ring, 3, List.of(), reports, backup, List.of());
 
     assertThat(StatusJson.of(status, (permission, partition) -> true).getJsonObject("split"))
         .isEqualTo(JsonObject.of("shard", 1, "waitsFor", "TIME", "message", "says b"));
@@ -136,7 +136,7 @@ class AttentionTest {
     shards = List.of(shard(0, "a"), shard(1, null), new ShardInfo(2, 1, "a", List.of("a", "c"), null),
         new ShardInfo(3, 1, "a", List.of("a"), null));
 
-    assertThat(kinds()).isEqualTo("NO_MAJORITY! NO_MAJORITY! NODE_DOWN NODE_DOWN");
+    assertThat(kinds()).isEqualTo("NO_MAJORITY! NO_MAJORITY! NODE_DOWN NODE_DOWN COPIES COPIES");
     assertThat(concerns().get(0).message()).startsWith("Shards 0 and 1 have no majority").contains("b and c cannot");
     assertThat(concerns().get(1).message()).startsWith("Shard 2 has no majority").contains(": c cannot");
   }

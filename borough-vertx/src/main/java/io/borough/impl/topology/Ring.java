@@ -323,6 +323,14 @@ public final class Ring implements WireMessage {
     return epoch - moments.changes() >= EPOCH_LEAP; // moments alone take that many epochs in a year
   }
 
+  /**
+   * Returns how many copies of each shard the cluster needs to be healthy. A node that has always been alone needs one,
+   * whatever its redundancy is: it has lost nothing, and the default redundancy does not say that others will join.
+   */
+  public int wantedCopies() {
+    return nodes.size() == 1 && !mayBeRestored() ? 1 : redundancy + 1;
+  }
+
   /** Returns whether the ring has a node of this id that is UP. */
   public boolean isUp(NodeId nodeId) {
     RingNode node = node(nodeId);

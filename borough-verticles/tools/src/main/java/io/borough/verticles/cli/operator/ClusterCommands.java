@@ -146,9 +146,12 @@ public final class ClusterCommands {
     "Shows whether the node is ready, how many nodes are up and how many shards have a leader.",
     "Where actors have versions, it shows which nodes run each.",
     "It also says what a split of a shard waits for, and why one was abandoned.",
+    "It warns on stderr of all that needs an operator, such as missing copies.",
     "Exit code 0 when the node is ready and every shard has a leader, else 2."
   })
   public static final class Status extends ClientCommand {
+    private static final String NAME = "borough status";
+
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       GatewayResponse health = send(gateway, GatewayRequest.get(RequestUri.of("/health/ready")));
@@ -182,7 +185,11 @@ public final class ClusterCommands {
       if (!versions.isEmpty()) {
         status.put("versions", new JsonArray(versions));
       }
-      JsonObject splits = splitsOf(gateway);
+      JsonObject judged = judgement(gateway);
+      JsonObject splits = splitsOf(judged);
+      if (!attentionOf(judged).isEmpty()) {
+        status.put("attention", judged.getJsonArray("attention"));
+      }
       status.mergeIn(splits);
       long members = nodes.stream().filter(node -> !"LEFT".equals(node.getString("state"))).count();
       print(status, "cluster " + ring.getString("clusterName") + ", epoch " + ring.getValue("epoch")
@@ -197,23 +204,44 @@ public final class ClusterCommands {
               + TextTable.cell(splits.getJsonObject(name).getString("message"))).collect(Collectors.joining())
           + (resting ? "\nresting restored from a backup: timers, messages and tasks wait for"
               + " 'borough resume'" : ""));
+      warnOf(judged);
       return ready && led == shards.size() ? ExitCodes.DONE : ExitCodes.FAILED;
     }
 
-    /** Returns the fields {@code split} and {@code abandonedSplit}, where they apply and the gateway has a status. */
-    private JsonObject splitsOf(GatewayClient gateway) {
-      JsonObject splits = new JsonObject();
-      JsonObject status;
+    /** Returns the gateway's status, or else an empty object: the other lines and the exit code do not need it. */
+    private JsonObject judgement(GatewayClient gateway) {
       try {
-        status = send(gateway, GatewayRequest.get(RequestUri.of("/status"))).orFail().object();
+        return send(gateway, GatewayRequest.get(RequestUri.of("/status"))).orFail().object();
       } catch (IOException | CommandException e) {
-        return splits; // the other lines and the exit code do not depend on that route
+        console().warn(NAME, "what needs an operator is not known: " + e.getMessage());
+        return new JsonObject();
       }
+    }
+
+    private static List<JsonObject> attentionOf(JsonObject status) {
+      return TextTable.objects(status.getJsonArray("attention", new JsonArray()));
+    }
+
+    private void warnOf(JsonObject status) {
+      for (JsonObject item : attentionOf(status)) {
+        console().warn(NAME, item.getValue("kind") + ": " + item.getValue("message"));
+      }
+      for (JsonObject node : TextTable.objects(status.getJsonArray("nodes", new JsonArray()))) {
+        if (node.containsKey("error")) {
+          console().warn(NAME, "what needs an operator on " + node.getValue("nodeId") + " is not known. "
+              + node.getValue("error"));
+        }
+      }
+    }
+
+    /** Returns the fields {@code split} and {@code abandonedSplit}, where they apply. */
+    private static JsonObject splitsOf(JsonObject status) {
+      JsonObject splits = new JsonObject();
       if (status.containsKey("split")) {
         splits.put("split", status.getJsonObject("split"));
       }
-      TextTable.objects(status.getJsonArray("attention", new JsonArray())).stream()
-          .filter(item -> "SPLIT".equals(item.getString("kind"))).forEach(item -> splits.put("abandonedSplit", item));
+      attentionOf(status).stream().filter(item -> "SPLIT".equals(item.getString("kind")))
+          .forEach(item -> splits.put("abandonedSplit", item));
       return splits;
     }
   }
@@ -287,7 +315,7 @@ public final class ClusterCommands {
     protected int run(GatewayClient gateway) throws IOException, CommandException {
       byte[] id = node.getBytes(UTF_8);
       RequestUri leave = RequestUri.of("/nodes").segment(id).segment("leave".getBytes(UTF_8));
-      JsonObject state = send(gateway, GatewayRequest.post(leave)).orFail().object();
+      JsonObject state = send(gateway, GatewayRequest.post(withTimeout(leave))).orFail().object();
       JsonObject shown = null;
       while (true) {
         if (!state.equals(shown)) {

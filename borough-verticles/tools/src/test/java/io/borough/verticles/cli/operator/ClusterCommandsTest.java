@@ -192,6 +192,17 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void statusWarnsOfWhatNeedsAnOperatorAndOfWhatItCannotJudge() {
+    gateway.handling(request -> request.response().end(!request.path().equals("/status") ? RING : """
+        {"attention":[{"kind":"DISK","message":"Full."}],"nodes":[{"nodeId":"n1","error":"It is busy."}]}"""));
+    assertThat(Run.of("status", "--url", gateway.url()).err()).contains("warning: DISK: Full.", "n1", "It is busy.");
+
+    gateway.handling(request -> request.response().setStatusCode(request.path().equals("/status") ? 503 : 200)
+        .end(RING));
+    assertThat(Run.of("status", "--url", gateway.url()).err()).contains("what needs an operator is not known");
+  }
+
+  @Test
   void statusShowsWhichNodesRunWhichVersion() {
     JsonObject ring = new JsonObject(RING);
     ring.getJsonArray("nodes").getJsonObject(0).put("versions", JsonObject.of("order/*", 9, "a\nb", 1));
