@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -41,7 +42,12 @@ public final class Chain {
    * @param moments those after the backup, in order. The first may have entries that the backup has too
    * @param timeMs of the last moment, or of the backup
    */
-  public record Route(Manifest base, List<MomentId> moments, long timeMs) {}
+  public record Route(Manifest base, List<MomentId> moments, long timeMs) {
+    /** Returns the route to a backup, without its log. */
+    public static Route of(Manifest backup) {
+      return new Route(backup, List.of(), backup.timeMs());
+    }
+  }
 
   /** The way back from a moment: to the one before it, or null, and to the first number of its run. */
   private record Link(MomentId before, long first) {}
@@ -94,6 +100,11 @@ public final class Chain {
   /** Returns whether a moment ends at a time or later, whether or not a backup leads to that moment. */
   public boolean hasMomentFrom(long timeMs) {
     return moments.values().stream().anyMatch(moment -> moment.untilMs() >= timeMs);
+  }
+
+  /** Returns whether the log has a moment from before a backup. */
+  public boolean hasMomentBefore(BackupId backup) {
+    return moments.lowerKey(backup.number()) != null;
   }
 
   /** Returns the times that can be reached, the oldest first. */
@@ -209,9 +220,18 @@ public final class Chain {
 
   /** Returns a clause that names the gap at which a route ends, or null when the route ends with the log. */
   public String gapAfter(Route route) {
-    Long next = moments.higherKey(route.moments().isEmpty() ? route.base().number() : last(route.moments()).number());
+    Long next = moments.higherKey(endOf(route));
     return next == null ? null
         : "the log has a gap after " + Instant.ofEpochMilli(route.timeMs()) + ": " + whyGap(next);
+  }
+
+  /** Returns the log's last moment, unless a route ends with it or later. */
+  public Optional<MomentId> lastAfter(Route route) {
+    return Optional.ofNullable(moments.tailMap(endOf(route), false).lastEntry()).map(Map.Entry::getValue);
+  }
+
+  private static long endOf(Route route) {
+    return route.moments().isEmpty() ? route.base().number() : last(route.moments()).number();
   }
 
   private String whyGap(long next) {

@@ -63,8 +63,8 @@ import picocli.CommandLine.ParseResult;
       "", "'borough COMMAND --help' describes a command.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
-      "But --retry, --drop, --remove, --backup, --at, --before, --since, --until and the --from of export have no"
-          + " variable."
+      "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until and the --from of export"
+          + " have no variable."
     })
 public final class BoroughCommand implements Supplier<Console> {
   private final Console console;
@@ -173,6 +173,7 @@ public final class BoroughCommand implements Supplier<Console> {
           environment.unknown(command).forEach(
               variable -> console.warn(name, variable + " is ignored: no option and no flag has this variable"));
           UnusedFlags.of(parsed).forEach(warning -> console.warn(name, warning));
+          LiteralStars.of(last).forEach(warning -> console.warn(name, warning));
           FlagValues.quotedPaths(last).forEach(warning -> console.warn(name, warning));
           return new CommandLine.RunLast().execute(parsed);
         })

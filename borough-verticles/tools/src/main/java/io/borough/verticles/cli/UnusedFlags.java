@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -16,6 +17,10 @@ import picocli.CommandLine.ParseResult;
  * them keeps working. Variables do not count, since one environment serves all commands.
  */
 final class UnusedFlags {
+  /** The headers of a request that reach its handler, or that HTTP or the gateway heeds. */
+  private static final Pattern USED_HEADER = Pattern.compile(
+      "(?i)(content|borough|x|if|accept)-.*|accept|idempotency-key|traceparent|tracestate|(proxy-)?authorization");
+
   private final ParseResult typed;
   private final List<String> warnings = new ArrayList<>();
 
@@ -44,10 +49,28 @@ final class UnusedFlags {
     if (typed.hasMatchedOption("--retry") || typed.hasMatchedOption("--drop")) {
       add("--retry and --drop list nothing", "--limit");
     }
+    checkOverridden("--gte", "--gt");
+    checkOverridden("--lte", "--lt");
+    checkOverridden("--after", "--snapshot");
+    if (typed.hasMatchedOption("--dry-run")) {
+      add("--dry-run changes nothing", "--undo", "--force");
+    }
+    typed.matchedOptionValue("--header", List.<String>of()).stream().filter(header -> header.indexOf(':') > 0)
+        .map(header -> header.split(":", 2)[0].strip()).filter(name -> !USED_HEADER.matcher(name).matches())
+        .forEach(name -> warnings.add("--header " + name + ": not used, because a handler gets only Content-Type,"
+            + " Borough-* and X-*"));
     if (typed.commandSpec().userObject() instanceof BenchCommand) {
       checkBench();
     }
     typed.matchedOptionsSet().stream().filter(flag -> flag.typeInfo().isMap()).forEach(this::checkRepeatedKeys);
+  }
+
+  /** The overriding flag may also come from its variable. */
+  private void checkOverridden(String overriding, String flag) {
+    OptionSpec other = typed.commandSpec().findOption(overriding);
+    if (other != null && other.getValue() != null) {
+      add(overriding + " overrides it", flag);
+    }
   }
 
   private void checkBench() {

@@ -143,6 +143,11 @@ public record RecoveryPlan(Ring ring, List<Copy> copies, List<Copy> chosen, Set<
     return new RecoveryPlan(ring, copies, chosen, Set.copyOf(lives.keySet()), absent);
   }
 
+  /** Returns the shards of which the folders hold no copy. */
+  public List<ShardId> withoutCopy() {
+    return ring.shards().stream().map(RingShard::shard).filter(shard -> newest(copies, shard) == null).toList();
+  }
+
   /** Returns whether a node has acted on the commit of the split that is open in a ring. */
   private static boolean isCommitted(Ring ring, List<Copy> copies) {
     RingSplit split = ring.split();

@@ -41,6 +41,7 @@ public final class Replay implements AutoCloseable {
   private final ShardReplay shard;
   private Chain.Route route;
   private long timeMs;
+  private boolean hasWrites; // of the partition, in what advance has passed
 
   /**
    * Opens a partition as the backup of a route has it.
@@ -118,6 +119,7 @@ public final class Replay implements AutoCloseable {
   public void advance(long untilMs, Consumer<AppliedWrite> writes) {
     shard.advance(untilMs, entry -> {
       for (AppliedWrite write : shard.store().apply(entry.term(), entry.index(), entry.commands(), partition)) {
+        hasWrites = true;
         if (!isErased(write.revision())) {
           writes.accept(write.at(shard.timeMs()));
         }
@@ -137,6 +139,11 @@ public final class Replay implements AutoCloseable {
     timeMs = Math.max(shard.timeMs(), Math.min(untilMs, route.timeMs()));
   }
 
+  /** Returns whether the partition was erased after the time reached, so that earlier writes are passed over. */
+  public boolean isErasedLater() {
+    return isErased(revision());
+  }
+
   private boolean isErased(long revision) {
     return erasure != null && revision < erasure.revision();
   }
@@ -147,7 +154,7 @@ public final class Replay implements AutoCloseable {
    * @throws BoroughException {@code NOT_FOUND}, before any line, when the partition was erased after the time reached
    */
   public ExportInfo export(Consumer<ExportLine> lines) {
-    if (isErased(revision())) {
+    if (isErasedLater()) {
       throw ErrorCode.NOT_FOUND.failure("partition " + partition + " was erased at "
           + Instant.ofEpochMilli(erasure.timeMs()) + ", so no earlier state of it can be read");
     }
@@ -172,6 +179,15 @@ public final class Replay implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns whether the partition has data at the time reached, was erased, or was written while advancing. */
+  public boolean knowsPartition() {
+    if (hasWrites || erasure != null) {
+      return true;
+    }
+    ExportInfo info = export(line -> { });
+    return info.entries() + info.timers() + info.omittedMessages() + info.omittedTasks() > 0;
   }
 
   /** Returns the time reached, at which the partition had the present state. */

@@ -42,7 +42,7 @@ public final class Restore {
 
   /** Prepares the restore of a backup without its log. */
   public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
-    this(target, new Chain.Route(backup, List.of(), backup.timeMs()), progress);
+    this(target, Chain.Route.of(backup), progress);
   }
 
   /**
@@ -64,6 +64,11 @@ public final class Restore {
    *     {@code FORMAT_TOO_NEW}
    */
   public Ring into(Path data, String clusterName) throws IOException {
+    return into(data, clusterName, backup.redundancy());
+  }
+
+  /** Restores likewise, as a cluster that wants so many copies of a shard besides the first. */
+  public Ring into(Path data, String clusterName, int redundancy) throws IOException {
     requireReadable(backup);
     int level = backup.featureLevel();
     long epoch = backup.ringEpoch();
@@ -78,7 +83,7 @@ public final class Restore {
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName)) {
       try {
         requireSpace(folder.shards(), backup.info().bytes() + erasures.spareBytes() + SPARE_BYTES);
-        Ring ring = ring(clusterName, folder.row(level), level, epoch);
+        Ring ring = ring(clusterName, redundancy, folder.row(level), level, epoch);
         for (Manifest.Shard shard : backup.shards()) {
           seed(shard, erasures, new GroupSeed(folder.shards(), ring.shard(shard.shard()).groupId()));
         }
@@ -116,7 +121,7 @@ public final class Restore {
     }
   }
 
-  private Ring ring(String clusterName, RingNode node, int level, long epoch) {
+  private Ring ring(String clusterName, int redundancy, RingNode node, int level, long epoch) {
     List<NodeId> replicas = List.of(node.nodeId());
     List<RingShard> rows = new ArrayList<>();
     rows.add(new RingShard(ShardId.SYSTEM, 0, UUID.randomUUID(), 1, node.nodeId(), replicas, null));
@@ -124,7 +129,7 @@ public final class Restore {
         rows.add(new RingShard(shard.shard(), shard.arcStart(), UUID.randomUUID(), 1, node.nodeId(), replicas, null)));
     String clusterId = Lineage.successorOf(backup.clusterId());
     return new Ring(clusterName, clusterId, epoch + Recovery.LEAP, List.of(), rows, List.of())
-        .withFeatureLevel(level, List.of(node)).withRedundancy(backup.redundancy()).withBackups(RingBackups.RESTORED);
+        .withFeatureLevel(level, List.of(node)).withRedundancy(redundancy).withBackups(RingBackups.RESTORED);
   }
 
   private void seed(Manifest.Shard shard, LaterErasures erasures, GroupSeed group) throws IOException {

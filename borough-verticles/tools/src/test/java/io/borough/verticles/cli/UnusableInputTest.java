@@ -6,6 +6,7 @@ import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,12 +27,41 @@ class UnusableInputTest {
     "bench --embedded 1 --token-file t --keys 0 | --token-file: not used",
     "bench --embedded 1 --op put,batch --batch 5 --rate 9 --keys 0 | --rate: not used",
     "ring --url http://127.0.0.1:1 --ca ca.pem --token-file /no/such | --ca: not used",
+    "scan p --gt a --gte b | --gt: not used",
+    "watch p --lt a --lte b | --lt: not used",
+    "watch p --snapshot --after c | --snapshot: not used",
+    "rewind p --from /no/such --dry-run --undo u --force | --undo, --force: not used",
+    "request p -H X-Tenant:1 -H Tenant:1 -H idempotency-key:k | --header Tenant: not used",
     "backup --no-wait verify --from /no/such | --no-wait: not used",
     "node --actor a/*=First --actor a/*=Second | --actor a/*=First: not used",
     "node --task t=First --task u=Other --task t=Second | --task t=First: not used"
   })
   void aFlagWithoutEffectIsNamed(String line, String warning) {
     assertThat(Run.of(line.split(" ")).err()).contains("warning: " + warning).containsOnlyOnce("not used");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drop a/*", "export a/*", "import a/*", "scan a/*/b", "timers a/*", "tasks a/*", "outbox a/*",
+    "watch a/*", "request a/*", "erasures b a/*", "del p a*", "partitions --prefix a/*", "scan p --prefix a*",
+    "watch p --key-prefix a*", "schedules --prefix a/*"})
+  void aStarThatIsNoPatternIsNamed(String line) {
+    assertThat(Run.of(line.split(" ")).err()).containsOnlyOnce("not as a pattern");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pending a/*", "migrate a/*", "put p k * --if-match *"})
+  void aStarInItsPlaceIsNotNamed(String line) {
+    assertThat(Run.of(line.split(" ")).err()).doesNotContain("warning");
+  }
+
+  @Test
+  void aLimitOfTheJsonParserIsNamedInFiles() throws IOException {
+    Path deep = Files.writeString(folder.resolve("deep"), "{\"a\":" + "[".repeat(1_001) + "]".repeat(1_001) + "}\n");
+
+    for (Run run : List.of(Run.of("node", "--config", deep.toString()),
+        Run.of("import", "p", deep.toString(), "--url", "http://127.0.0.1:1"))) {
+      assertThat(run.err()).contains("a limit of the JSON parser", "nesting depth", "1000").doesNotContain("`");
+    }
   }
 
   @Test

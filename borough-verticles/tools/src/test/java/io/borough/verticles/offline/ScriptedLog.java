@@ -43,6 +43,7 @@ public final class ScriptedLog implements AutoCloseable {
   private final StoreSeed store;
   private final List<LogFile.Entry> pending = new ArrayList<>();
   private long number;
+  private boolean anew; // the next moment continues none
 
   public ScriptedLog(Path folder) throws IOException {
     this.folder = folder;
@@ -82,7 +83,14 @@ public final class ScriptedLog implements AutoCloseable {
     store.apply(1, store.index() + 1, entry);
   }
 
+  /** Lets the log begin anew with the next moment, as it does after a gap. */
+  public void gap() {
+    anew = true;
+  }
+
   public Moment moment(long timeMs) throws IOException {
+    long previous = anew ? 0 : number;
+    anew = false;
     number++;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     LogFile.Writer writer = new LogFile.Writer(bytes, SHARD);
@@ -92,7 +100,7 @@ public final class ScriptedLog implements AutoCloseable {
     writer.finish();
     BackupFile file = pending.isEmpty() ? null : upload(LogFile.NAME, bytes.toByteArray(), id()::logFile);
     pending.clear();
-    Moment moment = new Moment(cluster.toString(), number, number - 1, timeMs, LEVEL, number, List.of(
+    Moment moment = new Moment(cluster.toString(), number, previous, timeMs, LEVEL, number, List.of(
         new Moment.Cut(SHARD, cluster, NODE, 1, store.index(), store.revision(), store.digest(), timeMs, file)));
     target.log().complete(moment);
     return moment;

@@ -6,6 +6,7 @@ import io.borough.impl.client.export.ExportReader;
 import io.borough.info.ExportInfo;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.PartitionCommand;
@@ -143,7 +144,7 @@ public final class ExportCommands {
   })
   public static final class Export extends FileCommand {
     private static final Set<String> FOR_ANY_SOURCE = Set.of("--output", "--allow-empty");
-    private static final Set<String> FOR_TARGET = Set.of("--from", "--backup", "--at", "--scratch");
+    private static final Set<String> FOR_TARGET = Set.of("--from", "--backup", "--of-cluster", "--at", "--scratch");
 
     @Option(names = "--allow-empty", description = "Replaces FILE also when the partition" + HAS_NOTHING + ".")
     private boolean allowEmpty;
@@ -157,6 +158,9 @@ public final class ExportCommands {
       "With --from: the state in this backup. With --at it only chooses the cluster."
     })
     private String backup;
+
+    @Option(names = "--of-cluster", paramLabel = "ID", description = BackupChoice.OF_CLUSTER)
+    private String cluster;
 
     @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class,
         description = "With --from: the state at this time, " + TimeFlag.FORMS + ".")
@@ -179,7 +183,7 @@ public final class ExportCommands {
       if (from == null) {
         return false;
       }
-      BackupChoice choice = new BackupChoice(from, backup);
+      BackupChoice choice = new BackupChoice(from, backup, cluster);
       try (BackupTarget target = choice.open(); Replay replay = replay(target, choice.in(target))) {
         String time = TimeFlag.text(replay.timeMs());
         export(replay::exportTo, JsonObject.of("time", time, "backup", replay.backup().id().toString()));
@@ -203,6 +207,11 @@ public final class ExportCommands {
     private Replay replay(BackupTarget target, BackupId id) throws CommandException {
       LongConsumer progress = new ProgressLines(console()).adding("reading the partition's shard");
       try {
+        if (atMs == null) {
+          Chain chain = target.log().chain(id);
+          BackupChoice.leftOut(chain, backup == null ? chain.toNewest() : Chain.Route.of(target.manifest(id)),
+              backup == null).ifPresent(warning -> console().warn("borough export", warning));
+        }
         return atMs == null && backup != null
             ? Replay.of(target, target.manifest(id), partitionName(), scratch.folder(), progress)
             : Replay.open(target, id, partitionName(), atMs == null ? Replay.END : atMs, scratch.folder(), progress);

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,8 +49,11 @@ public final class HistoryCommand extends PartitionCommand {
   private long untilMs = Replay.END;
 
   @Option(names = "--backup", paramLabel = "ID",
-      description = "Any backup of the cluster that is meant, if the target has several and --url is not given.")
+      description = "As --of-cluster, by any backup of that cluster.")
   private String backup;
+
+  @Option(names = "--of-cluster", paramLabel = "ID", description = BackupChoice.OF_CLUSTER)
+  private String ofCluster;
 
   @Mixin
   private ScratchFlag scratch;
@@ -79,21 +83,29 @@ public final class HistoryCommand extends PartitionCommand {
 
   /** Lists the writes; the cluster may be null. */
   private void list(ServingCluster cluster) throws IOException, CommandException {
-    BackupChoice choice = new BackupChoice(from, backup);
+    BackupChoice choice = new BackupChoice(from, backup, ofCluster);
     try (BackupTarget target = choice.open()) {
       BackupId any = cluster == null ? choice.in(target) : cluster.backupIn(target, choice);
-      if (cluster != null) {
-        cluster.makeMoment(NAME);
-      }
+      boolean hasMoment = cluster != null && cluster.makeMoment(NAME);
       long erasedAt = cluster == null ? 0 : cluster.erasedAt();
-      long startMs = start(target.log().chain(any));
+      Chain chain = target.log().chain(any);
+      long startMs = start(chain);
+      requireUnbrokenFrom(startMs, chain);
       try (Replay replay = open(target, any, startMs); OutputStream out = stdout()) {
+        if (replay.isErasedLater() || replay.revision() < erasedAt) {
+          console().warn(NAME, "the partition was erased, and its writes from before the erasure are left out");
+        }
         replay.advance(untilMs, write -> {
           if (write.revision() >= erasedAt) {
             print(write, out);
           }
         });
         out.flush();
+        requireNoPattern(partitionName(), replay);
+        String behind = hasMoment && replay.timeMs() < untilMs ? cluster.whyBehind(chain) : null;
+        if (behind != null) {
+          console().warn(NAME, behind);
+        }
         console().err().println("writes after " + TimeFlag.text(startMs) + " and up to "
             + TimeFlag.text(replay.timeMs()) + ": " + listed);
       }
@@ -106,18 +118,38 @@ public final class HistoryCommand extends PartitionCommand {
     }
   }
 
-  /** Returns the time after which the list begins. Fails unless the log is unbroken from there to the list's end. */
-  private long start(Chain chain) throws CommandException {
-    long startMs = sinceMs != null ? sinceMs : chain.spans().stream().mapToLong(BackupSpan::fromMs)
-        .filter(fromMs -> fromMs <= untilMs).max().orElse(Math.min(untilMs, System.currentTimeMillis()));
+  /** Refuses a name with a star unless the replay has met a partition of that name. */
+  static void requireNoPattern(String name, Replay replay) throws CommandException {
+    if (name.contains("*") && !replay.knowsPartition()) {
+      throw new CommandException(ExitCodes.FAILED, "this command takes no pattern, and no partition has the name "
+          + name + "; 'borough partitions --prefix' lists names");
+    }
+  }
+
+  /** Returns the time after which the list begins, and warns if the log lacks a part of what was asked before it. */
+  private long start(Chain chain) {
+    List<BackupSpan> spans = chain.spans().stream().filter(span -> span.fromMs() <= untilMs).toList();
+    long startMs = sinceMs == null
+        ? spans.stream().mapToLong(BackupSpan::fromMs).max().orElse(Math.min(untilMs, System.currentTimeMillis()))
+        : spans.stream().filter(span -> span.toMs() >= sinceMs).mapToLong(span -> Math.max(sinceMs, span.fromMs()))
+            .min().orElse(sinceMs);
+    boolean followsGap = spans.stream().anyMatch(span -> span.fromMs() < startMs);
+    if (sinceMs == null ? followsGap : startMs > sinceMs) {
+      console().warn(NAME, (followsGap ? "the log has a gap before " : "the log begins at ") + TimeFlag.text(startMs)
+          + ", so earlier writes are left out; 'borough backups' lists the times that it reaches");
+    }
+    return startMs;
+  }
+
+  /** Fails if the log has a gap between the list's beginning and its end, and warns if the log ends earlier. */
+  private void requireUnbrokenFrom(long startMs, Chain chain) throws CommandException {
     Chain.Route route = chain.through(startMs);
     String gap = untilMs > route.timeMs() ? chain.gapAfter(route) : null;
     if (gap != null) {
       throw new CommandException(ExitCodes.FAILED, gap + ". Give that time as --until, or a --since after the gap");
-    } else if (untilMs != Replay.END) {
-      chain.through(untilMs); // fails for a time after the log
+    } else if (untilMs != Replay.END && !chain.hasMomentFrom(untilMs)) {
+      console().warn(NAME, "the log ends at " + TimeFlag.text(route.timeMs()) + ", so later writes are left out");
     }
-    return startMs;
   }
 
   private Replay open(BackupTarget target, BackupId any, long startMs) throws CommandException {

@@ -52,9 +52,9 @@ public final class ListCommands {
         }
         after = page.getString(page.size() - 1);
         left -= asked;
-        if (left == 0) {
-          warnCut("partitions", "more partitions may follow than --limit " + limit);
-        }
+      }
+      if (left <= 0) {
+        warnCut("partitions", "more partitions may follow than --limit " + limit);
       }
       return ExitCodes.DONE;
     }

@@ -110,7 +110,7 @@ public final class RewindCommand extends PartitionCommand {
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
     cluster = new ServingCluster(this, gateway);
-    BackupChoice choice = new BackupChoice(from, backup);
+    BackupChoice choice = new BackupChoice(from, backup, null);
     try (BackupTarget target = choice.open(); ScratchFolder folder = scratchFolder();
         Replay replay = open(target, cluster.backupIn(target, choice))) {
       rewind(target, replay, folder.path());
@@ -172,6 +172,9 @@ public final class RewindCommand extends PartitionCommand {
     }
     plan.compare(selected, present, cluster.nowMs());
     requireNotErased(revision);
+    if (!plan.hasChanges()) {
+      HistoryCommand.requireNoPattern(partitionName(), replay);
+    }
     if (show(plan, time)) {
       saveUndo(present, revision);
       replace(sha256, selected);

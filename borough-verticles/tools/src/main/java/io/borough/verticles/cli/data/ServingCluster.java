@@ -45,29 +45,31 @@ final class ServingCluster {
     ring = command.send(gateway, GatewayRequest.get(RequestUri.of("/ring"))).orFail().object();
   }
 
-  /** Returns the named backup, or else this cluster's newest. Refuses those of other clusters. */
+  /** Returns the chosen backup, or else this cluster's newest. Refuses those of other clusters. */
   BackupId backupIn(BackupTarget target, BackupChoice choice) throws CommandException {
     String cluster = BackupId.of(ring.getString("clusterId"), 1).cluster();
-    Stream<BackupId> offered = choice.isNamed() ? Stream.of(choice.in(target)) : target.ids().stream();
+    Stream<BackupId> offered = choice.flag() != null ? Stream.of(choice.in(target)) : target.ids().stream();
     return offered.filter(id -> id.cluster().equals(cluster)).max(BackupId::compareTo)
         .orElseThrow(() -> new CommandException(ExitCodes.FAILED,
-            (choice.isNamed() ? "--backup: this is" : "--from: " + target + " has") + " no backup of cluster " + cluster
-                + ", which --url names; 'borough export --from' reads those of any cluster"));
+            (choice.flag() != null ? choice.flag() + ": this is" : "--from: " + target + " has") + " no backup of"
+                + " cluster " + cluster + ", which --url names; 'borough export --from' reads those of any cluster"));
   }
 
-  /** Has the log backed up now. After a failure it warns, and asks no more. */
-  void makeMoment(String commandName) throws IOException {
+  /** Has the log backed up now, and returns whether it is. After a failure it warns, and asks no more. */
+  boolean makeMoment(String commandName) throws IOException {
     if (momentFailure != null) {
-      return;
+      return false;
     }
     try {
-      GatewayRequest request = GatewayRequest.post(command.withTimeout(RequestUri.of("/backups/log")));
-      JsonObject moment = gateway.send(request, Math.max(TIMEOUT_MS, command.timeoutMs())).orFail().object();
+      long timeoutMs = Math.max(TIMEOUT_MS, command.timeoutMs());
+      GatewayRequest request = GatewayRequest.post(RequestUri.of("/backups/log").parameter("timeoutMs", timeoutMs));
+      JsonObject moment = gateway.send(request, timeoutMs).orFail().object();
       momentMs = moment.getInstant("time").toEpochMilli();
     } catch (CommandException e) {
       momentFailure = "the cluster has not backed up its log: " + e.getMessage();
       command.console().warn(commandName, momentFailure);
     }
+    return momentFailure == null;
   }
 
   /** Returns why a target may lack writes from before the last {@link #makeMoment}, or null when it has all. */

@@ -7,6 +7,7 @@ import io.borough.impl.text.Escapes;
 import io.borough.info.BackupSpan;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ChainVerifier;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cli.operator.BackupCommands;
@@ -100,8 +101,18 @@ public final class BackupVerifyCommand implements Callable<Integer> {
   }
 
   private ChainVerifier.Found verifyLog(BackupTarget target, BackupId id) {
-    boolean isWhole = command.findOption("--backup").getValue() == null;
-    return new ChainVerifier(target, new ProgressLines(console)::say).verify(id, isWhole);
+    ChainVerifier.Found found =
+        new ChainVerifier(target, new ProgressLines(console)::say).verify(id, !choice.isNamed());
+    Chain chain = target.log().chain(id);
+    if (choice.isNamed() && chain.hasMomentBefore(id)) {
+      console.warn(command.qualifiedName(), "the log before backup " + id + " is not verified; --of-cluster "
+          + id.cluster() + " in place of --backup reads all of it");
+    }
+    if (found.moments() > 0 && !chain.isWhole()) {
+      console.warn(command.qualifiedName(), "no complete backup leads to the log's last moment, so the newest writes"
+          + " cannot be restored; make a backup");
+    }
+    return found;
   }
 
   private int report(BackupId id, long bytes, List<BackupVerifier.Found> found, List<String> ofBackup,

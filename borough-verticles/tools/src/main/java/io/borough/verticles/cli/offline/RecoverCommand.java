@@ -68,6 +68,11 @@ public final class RecoverCommand implements Callable<Integer> {
       List<Path> kept = confirmed && !plan.chosen().isEmpty() ? Recovery.run(plan, folders) : List.of();
       String text = output == Output.JSON ? json(plan, kept).encode() : text(plan, kept);
       console.print(text + "\n");
+      List<ShardId> lacking = plan.withoutCopy();
+      if (!lacking.isEmpty()) {
+        console.warn("borough recover", "these folders hold no copy of the shards " + lacking + ", which are not"
+            + " recovered: they need a majority on other nodes, or a restore");
+      }
       return ExitCodes.DONE;
     } catch (BoroughException e) {
       throw CommandException.of(e);

@@ -7,7 +7,6 @@ import io.borough.options.BoroughOptions;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
-import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;
@@ -19,7 +18,6 @@ import io.borough.verticles.offline.Restore;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
@@ -57,6 +55,10 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--cluster", paramLabel = "NAME", description = "The new cluster's name; the backup's by default.")
   private String cluster;
 
+  @Option(names = "--copies", paramLabel = "COUNT",
+      description = "How many copies of each shard the new cluster wants, 1 to 7; as many as the former by default.")
+  private Integer copies;
+
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
   private Output output = Output.TEXT;
 
@@ -67,6 +69,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, CommandException {
     String name = checkedName();
+    Integer redundancy = checkedRedundancy();
     BackupInfo backup;
     Chain.Route route;
     Restore restore;
@@ -78,7 +81,8 @@ public final class RestoreCommand implements Callable<Integer> {
       LongConsumer progress = route.moments().isEmpty() ? lines.adding("restoring " + backup.id(), backup.bytes())
           : lines.adding("restoring " + backup.id() + " and its log");
       restore = new Restore(target, route, progress);
-      ring = restore.into(data, name == null ? backup.clusterName() : name);
+      ring = restore.into(data, name == null ? backup.clusterName() : name,
+          redundancy == null ? route.base().redundancy() : redundancy);
     } catch (BoroughException e) {
       throw CommandException.of(e);
     } catch (IOException e) {
@@ -95,17 +99,28 @@ public final class RestoreCommand implements Callable<Integer> {
             + (restore.erased() == 0 ? "" : "partitions left out because they were erased: " + restore.erased() + "\n")
             + "start its first node from " + TextTable.cell(data) + ", and let empty nodes join it\n"
             + "timers, messages and tasks rest until 'borough resume'\n");
+    if (ring.wantedCopies() > 1) {
+      console.err().println("each shard has 1 of " + ring.wantedCopies() + " copies until further nodes join");
+    }
     return ExitCodes.DONE;
   }
 
   private Chain.Route route(BackupTarget target) {
     BackupId id = choice.in(target);
-    if (atMs == null && choice.isNamed()) {
-      Manifest backup = target.manifest(id);
-      return new Chain.Route(backup, List.of(), backup.timeMs());
-    }
     Chain chain = target.log().chain(id);
-    return atMs == null ? chain.toNewest() : chain.toMoment(atMs);
+    boolean isNewest = atMs == null && !choice.isNamed();
+    Chain.Route route = isNewest ? chain.toNewest() : atMs != null ? chain.toMoment(atMs)
+        : Chain.Route.of(target.manifest(id));
+    BackupChoice.leftOut(chain, route, isNewest).ifPresent(warning -> console.warn("borough restore", warning));
+    return route;
+  }
+
+  private Integer checkedRedundancy() throws CommandException {
+    try {
+      return copies == null ? null : new BoroughOptions().setRedundancy(copies - 1).getRedundancy();
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(ExitCodes.FAILED, "--copies: " + copies + " is not within 1 to 7", e);
+    }
   }
 
   private String checkedName() throws CommandException {

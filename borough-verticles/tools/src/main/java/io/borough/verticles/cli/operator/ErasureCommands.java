@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
 /** The commands that erase partitions, and list erasures. */
 public final class ErasureCommands {
   private static final int SHOWN_HASH_DIGITS = 12;
+  private static final int MAX_COMPLETE = 100; // that a shard lists
 
   private ErasureCommands() {}
 
@@ -87,9 +88,6 @@ public final class ErasureCommands {
         if (!outbox.isEmpty()) {
           console().warn("borough erase", partition + " has sent messages that have not arrived; they are not erased");
         }
-        if (partition.endsWith("*")) {
-          console().warn("borough erase", partition + " is taken as one partition's name, and not as a pattern");
-        }
       }
       JsonArray erasures = new JsonArray();
       for (Map.Entry<String, Long> begun : begin(gateway).entrySet()) {
@@ -115,10 +113,11 @@ public final class ErasureCommands {
 
     private JsonObject await(GatewayClient gateway, String partition, long revision)
         throws IOException, CommandException {
-      RequestUri uri = uri(partition, "erasures").parameter("revision", revision).parameter("timeoutMs", PATIENCE_MS);
+      long timeoutMs = Math.max(PATIENCE_MS, timeoutMs());
+      RequestUri uri = uri(partition, "erasures").parameter("revision", revision).parameter("timeoutMs", timeoutMs);
       String said = "";
       for (int polls = 0;; polls++) {
-        JsonObject erasure = gateway.send(GatewayRequest.get(uri), PATIENCE_MS).orFail().array().getJsonObject(0);
+        JsonObject erasure = gateway.send(GatewayRequest.get(uri), timeoutMs).orFail().array().getJsonObject(0);
         if (noWait || erasure.getString("completed") != null) {
           return erasure;
         } else if (POLLS.delayMs(polls) == POLLS.maxMs() && !remainsOf(erasure).equals(said)) {
@@ -145,7 +144,13 @@ public final class ErasureCommands {
       JsonArray erasures = new JsonArray();
       for (RequestUri uri : partitions.isEmpty() ? List.of(RequestUri.of("/erasures"))
           : partitions.stream().map(each -> uri(each, "erasures")).toList()) {
-        erasures.addAll(send(gateway, GatewayRequest.get(withTimeout(uri))).orFail().array());
+        JsonArray listed = send(gateway, GatewayRequest.get(withTimeout(uri))).orFail().array();
+        if (TextTable.objects(listed).stream().filter(each -> each.getString("completed") != null).count()
+            >= MAX_COMPLETE) {
+          warnCut("erasures", "a shard lists its last " + MAX_COMPLETE + " complete erasures, so older ones may be"
+              + " missing; ask by a partition's name");
+        }
+        erasures.addAll(listed);
       }
       print(erasures, tableOf(erasures));
       return ExitCodes.DONE;

@@ -96,7 +96,9 @@ public final class PatternCommands {
             + " failed");
       } while (cursor != null);
       print(report.toJson(), tablesOf(report));
-      if (report.failed() > 0) {
+      if (report.visited() == 0) {
+        console().warn("borough migrate", "no partition matches the pattern; a prefix needs a star behind it");
+      } else if (report.failed() > 0) {
         throw new CommandException(ExitCodes.FAILED,
             report.failed() + " of " + report.visited() + " partitions failed");
       }

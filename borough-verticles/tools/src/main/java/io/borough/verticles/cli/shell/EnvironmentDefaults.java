@@ -57,8 +57,8 @@ public record EnvironmentDefaults(Map<String, String> environment) implements ID
   private static boolean hasVariable(OptionSpec option) {
     String flag = option.longestName();
     return option.arity().max() > 0
-        && !Set.of("--retry", "--drop", "--remove", "--backup", "--at", "--before", "--since", "--until")
-            .contains(flag)
+        && !Set.of("--retry", "--drop", "--remove", "--backup", "--of-cluster", "--at", "--before", "--since",
+            "--until").contains(flag)
         && !(flag.equals("--from") && option.command().name().equals("export"));
   }
 

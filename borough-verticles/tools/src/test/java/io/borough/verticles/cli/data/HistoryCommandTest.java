@@ -36,8 +36,12 @@ class HistoryCommandTest {
   private Path folder;
 
   private Run history(String... flags) {
+    return historyOf("p", flags);
+  }
+
+  private Run historyOf(String partition, String... flags) {
     return Run.with().variable("BOROUGH_FROM", folder.resolve("target").toString())
-        .run(Stream.concat(Stream.of("history", "p"), Stream.of(flags)).toArray(String[]::new));
+        .run(Stream.concat(Stream.of("history", partition), Stream.of(flags)).toArray(String[]::new));
   }
 
   private static Command write(Mutation... mutations) {
@@ -89,8 +93,8 @@ class HistoryCommandTest {
       log.moment(3_000);
       Moment lost = log.moment(4_000);
       log.moment(5_000);
-      assertThat(history("--since", MINUTE + "00Z").err()).contains("before the oldest backup");
-      assertThat(history("--until", MINUTE + "06Z").err()).contains("after the log's last moment");
+      assertThat(history("--until", MINUTE + "00Z").err()).contains("before the oldest backup");
+      assertThat(history("--since", MINUTE + "06Z").err()).contains("after the log's last moment");
       assertThat(history("--since", "1m", "--until", "2m").err()).contains("--until is before --since");
       Files.delete(folder.resolve("target").resolve(lost.id().manifest()));
     }
@@ -99,5 +103,60 @@ class HistoryCommandTest {
     assertThat(run.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(run.err()).contains("a gap after " + MINUTE + "03Z", "is missing");
     assertThat(history("--until", MINUTE + "03Z").out()).endsWith("drop\n");
+  }
+
+  private void assertPart(String key, String note, String... flags) {
+    Run run = history(flags);
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.out()).hasLineCount(1).contains("put " + key);
+    assertThat(run.err().replace(MINUTE, "")).contains("warning: " + note);
+  }
+
+  @Test
+  void aTimeThatTheLogCoversInPartGivesThatPartAndANote() throws IOException {
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, write(new Mutation.Put(buffer("early"), buffer("1"))));
+      log.moment(3_000);
+      assertPart("early", "the log begins at 01.000Z", "--since", MINUTE + "00Z");
+      assertPart("early", "the log ends at 03.000Z", "--until", "1h30m");
+      assertThat(history().err()).doesNotContain("warning");
+      log.gap();
+      log.backup(5_000);
+      log.write(6_000, write(new Mutation.Put(buffer("late"), buffer("2"))));
+      log.moment(7_000);
+      assertPart("late", "the log has a gap before 05.000Z", "--since", MINUTE + "04Z");
+      assertPart("late", "the log has a gap before 05.000Z");
+    }
+  }
+
+  @Test
+  void aPatternIsRefusedAndAPartitionOfSuchANameIsListed() throws IOException {
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, Command.of("customer/1", new Mutation.Put(buffer("k"), buffer("v"))),
+          Command.of("odd/*", new Mutation.Put(buffer("k"), buffer("v"))));
+      log.moment(3_000);
+    }
+    Run pattern = historyOf("customer/*");
+    assertThat(pattern.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(pattern.err()).contains("takes no pattern");
+    assertThat(historyOf("odd/*").out()).endsWith("put k = v\n");
+    assertThat(historyOf("odd/*", "--since", MINUTE + "02.5Z").exitCode()).isZero();
+  }
+
+  @Test
+  void aLogThatNoBackupLeadsToIsNamedByAllThatLeaveItOut() throws IOException {
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.moment(2_000);
+      log.gap();
+      log.moment(3_000);
+    }
+    String from = "--from=" + folder.resolve("target");
+    assertThat(Run.of("export", "p", from).err()).contains("left out", "whose backup is not complete");
+    assertThat(Run.of("restore", from, "--data=" + folder.resolve("data")).err())
+        .contains("left out", "whose backup is not complete");
+    assertThat(Run.of("backup", "verify", from).err()).contains("warning: no complete backup leads to");
   }
 }

@@ -82,4 +82,9 @@ class ListCommandsTest {
         a   2026-01-01T00:00:00Z  -         0         -     -
         """);
   }
+
+  @Test
+  void aLimitThatLeavesNoPartitionIsNamed() {
+    assertThat(Run.of("partitions", "--limit", "0", "--url", gateway.url()).err()).contains("than --limit 0");
+  }
 }

@@ -20,6 +20,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.cli.BoroughCommand;
 import io.borough.verticles.cli.Run;
 import io.borough.verticles.cli.shell.ExitCodes;
+import io.borough.verticles.cluster.lives.DataFiles;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -348,5 +349,25 @@ class RewindCommandTest {
 
     assertThat(done("get", "kept", "k")).isEqualTo("bad");
     assertThat(undo()).doesNotExist();
+  }
+
+  @Test
+  void aPatternIsRefusedAndAPartitionOfSuchANameIsRewound() {
+    await(node.partition("star/*").put(KEY, buffer("right")));
+    String backup = await(node.admin().backup()).id();
+    await(node.partition("star/*").put(KEY, buffer("wrong")));
+
+    assertThat(failed("rewind", "customer/*", "--backup", backup)).contains("takes no pattern");
+    done("rewind", "star/*", "--backup", backup);
+    assertThat(await(node.partition("star/*").get(KEY))).hasToString("right");
+    assertThat(done("rewind", "star/*", "--backup", backup, "--undo", folder + "/again")).contains("changes nothing");
+  }
+
+  @Test
+  void aHistoryFromACopyOfTheTargetSaysThatItLacksTheLastWrites() throws IOException {
+    DataFiles.copy(target, folder.resolve("copy"));
+    target = folder.resolve("copy");
+
+    assertThat(run("history", "p").err()).contains("warning: the target lacks the cluster's moment");
   }
 }
