@@ -19,6 +19,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -38,6 +39,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private final long begunNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private final AtomicLong unsentCost = new AtomicLong(); // of the buffers that the source has given
+  private final AtomicInteger queuedEvents = new AtomicInteger(); // of the source, which wait for the context
   private volatile boolean paused = true;
 
   private final SendCredit credit = new SendCredit();
@@ -76,8 +78,8 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     }
     try {
       source.pause();
-      source.exceptionHandler(failure -> CallerContext.run(context, () -> sourceFailed(failure)));
-      source.endHandler(end -> CallerContext.run(context, this::sourceEnded));
+      source.exceptionHandler(failure -> passOn(() -> sourceFailed(failure)));
+      source.endHandler(end -> passOn(this::sourceEnded));
     } catch (Throwable e) { // the source has ended or was closed
       CallerContext.run(context, () -> sourceFailed(e));
     }
@@ -134,7 +136,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       return;
     }
     long waitingCost = unsentCost.addAndGet(SendCredit.cost(buffer.length()));
-    if (Contexts.inThread(context)) {
+    if (isNext()) {
       add(buffer);
       return;
     }
@@ -142,7 +144,25 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       source.pause();
       paused = true; // before the buffer is passed on, so that its sender sees that the source must be resumed
     }
-    CallerContext.run(context, () -> add(buffer));
+    passOn(() -> add(buffer));
+  }
+
+  /** Returns whether an event may be handled at once. A source may also give some on the thread that resumes it. */
+  private boolean isNext() {
+    return Contexts.inThread(context) && queuedEvents.get() == 0;
+  }
+
+  /** Has the context handle an event of the source, after the former ones. */
+  private void passOn(Runnable event) {
+    if (isNext()) {
+      CallerContext.run(context, event);
+      return;
+    }
+    queuedEvents.incrementAndGet();
+    CallerContext.runLater(context, () -> {
+      queuedEvents.decrementAndGet();
+      event.run();
+    });
   }
 
   // The stream's own context

@@ -6,8 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,6 +41,42 @@ class SameNodeStreamsTest extends StreamTransportContract {
   @Override
   End reader() {
     return node;
+  }
+
+  /** Gives its first part on another thread, and the rest on the thread that has resumed it. */
+  private static final class TwoThreadSource extends PullStream<Buffer, ReadStream<Buffer>> {
+    private final Queue<Buffer> parts = new ArrayDeque<>();
+
+    TwoThreadSource() {
+      super(null);
+    }
+
+    @Override
+    protected void scheduleDelivery() {
+      if (isWanted() && !isDone()) {
+        parts.add(Buffer.buffer("first, "));
+        CompletableFuture.runAsync(this::deliver).join();
+        parts.add(Buffer.buffer("second"));
+        deliver();
+        emitEnd();
+      }
+    }
+
+    @Override
+    protected Buffer poll() {
+      return parts.poll();
+    }
+
+    @Override
+    protected void advance() {}
+  }
+
+  @Test
+  void whatASourceGivesOnTheSendersThreadStaysBehindWhatItGaveOnAnother() {
+    InboundStream reader = receive(send(new TwoThreadSource()));
+    Future<String> read = reader.collect(Collectors.mapping(Buffer::toString, Collectors.joining()));
+    reader.resume();
+    assertThat(await(read)).isEqualTo("first, second");
   }
 
   /** A node that stops leaves neither sources nor readers hanging. */
