@@ -69,7 +69,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
   private Future<Void> attempt() {
     smaller = null;
     rows = new StepRows(troubles.sizes().of(partition));
-    view = views.dated(views.ofTrigger(chain.leader(), Payload.of(null), rows, chain.pending()));
+    view = rows.serve(views.dated(views.ofTrigger(chain.leader(), Payload.of(null), rows, chain.pending())));
     Map<String, String> progress = new HashMap<>(begun);
     Future<Void> checked = withActor(own -> {
       AtomicBoolean failed = new AtomicBoolean();
@@ -122,7 +122,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
 
   @Override
   public BoroughException shrink() {
-    if (troubles.sizes().shrink(partition, rows)) {
+    if (troubles.sizes().shrink(partition, rows.mostRows())) {
       smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with fewer rows, because a step of "
           + rows.mostRows() + " took too long or wrote too much");
     }

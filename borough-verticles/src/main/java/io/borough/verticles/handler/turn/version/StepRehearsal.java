@@ -73,7 +73,7 @@ public final class StepRehearsal {
   }
 
   private Future<Run> run(TurnView model, boolean follows, StepRows rows, Map<String, String> from) {
-    TurnView view = model.rehearsal(rows, follows);
+    TurnView view = rows.serve(model.rehearsal(rows, follows));
     Map<String, String> progress = new HashMap<>(from);
     return actors.migrate(view, progress).transform(done -> {
       view.end();

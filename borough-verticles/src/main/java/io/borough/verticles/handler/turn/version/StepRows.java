@@ -24,8 +24,6 @@ import java.util.stream.Stream;
  * run is a step, or a rehearsal whose writes are discarded. Thread: the actor's context.
  */
 public final class StepRows implements TurnOrigin {
-  static final int MAX_ROWS = 1_000;
-
   private static final int MAX_BYTES = 256 * 1_024; // so that the rows may grow, and still fit one write
   private static final int FEW_ROWS_STEPS = 16; // after so many steps of few rows, the rows double
 
@@ -102,10 +100,17 @@ public final class StepRows implements TurnOrigin {
     return run == Run.LAST || run == Run.BOTH;
   }
 
-  @Override
-  public Future<Rows> nextRows(TurnView turn, Buffer table, Buffer after) {
-    List<KeyRange> ranges = given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after)));
-    return read(turn, table, ranges, run == Run.BOTH && given.containsKey(table) ? 2 * MAX_ROWS : limit);
+  /** Lets the run's turn read its rows from here, and returns that turn. */
+  public TurnView serve(TurnView turn) {
+    turn.walkBy((table, after) -> read(turn, table,
+        given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after))),
+        replays(table) ? 2 * StepSizes.MAX_ROWS : limit));
+    return turn;
+  }
+
+  /** Returns whether the run gets all rows that two other runs have got from a table. */
+  private boolean replays(Buffer table) {
+    return run == Run.BOTH && given.containsKey(table);
   }
 
   private Future<Rows> read(TurnView turn, Buffer table, List<KeyRange> ranges, int most) {
@@ -116,7 +121,7 @@ public final class StepRows implements TurnOrigin {
     Future<List<Entry>> last = lists.get(lists.size() - 1);
     return lists.get(0).compose(first -> last).compose(read -> {
       List<Entry> found = lists.stream().flatMap(list -> list.result().stream()).toList();
-      int count = run == Run.BOTH && given.containsKey(table) ? found.size() : fitting(found);
+      int count = replays(table) ? found.size() : fitting(found);
       boolean more = count < found.size() || Listing.isCut(read);
       Buffer end = more ? found.get(count - 1).key() : null;
       walks.put(table,

@@ -8,8 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * size again. Thread: any, and one for each partition. Bound: {@link #MAX_KEPT} partitions.
  */
 public final class StepSizes {
+  static final int MAX_ROWS = 1_000;
+
   private static final int MAX_KEPT = 10_000;
-  private static final Size FIRST = new Size(0, StepRows.MAX_ROWS);
+  private static final Size FIRST = new Size(0, MAX_ROWS);
 
   private final Map<String, Size> sizes = new ConcurrentHashMap<>();
 
@@ -31,12 +33,12 @@ public final class StepSizes {
     put(partition, new Size(last.formerSteps + 1, last.rows));
   }
 
-  /** Makes the steps smaller than one that took too long or wrote too much. Returns false when that is impossible. */
-  public boolean shrink(String partition, StepRows tooLarge) {
-    if (tooLarge.mostRows() <= 1) {
+  /** Makes the steps smaller than one of so many rows, which was too large. Returns false when that is impossible. */
+  public boolean shrink(String partition, int rows) {
+    if (rows <= 1) {
       return false;
     }
-    put(partition, new Size(of(partition).formerSteps, Math.max(1, tooLarge.mostRows() / 4)));
+    put(partition, new Size(of(partition).formerSteps, Math.max(1, rows / 4)));
     return true;
   }
 

@@ -7,9 +7,6 @@ import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.Timer;
-import io.borough.impl.spi.TableWalks;
-import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 
 /** What an actor is told about a turn without a caller. Most methods are those of {@link io.borough.Turn}. */
 public interface TurnOrigin {
@@ -41,11 +38,6 @@ public interface TurnOrigin {
   /** Returns whether the turn is a step of a migration, which passes no interceptor and stores its own version. */
   default boolean isMigration() {
     return false;
-  }
-
-  /** Returns the rows of a migration's step: see {@link TableWalks#nextRows}. */
-  default Future<TableWalks.Rows> nextRows(TurnView turn, Buffer table, Buffer after) {
-    throw new IllegalStateException("only a migration walks a table in steps");
   }
 
   /** Notes a call that may change another partition, and returns whether it may leave. */

@@ -83,6 +83,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   private BatchClient queuedWrites; // checks and counts the writes that have had to wait; null before the first
   private TurnOutbox outbox; // null until the turn sends a message
   private TurnTasks tasks; // null until the turn changes a task
+  private TableWalks walks; // null outside of a migration
   private BoroughException refusedUse; // null unless the actor has broken a rule of messages or tasks
   private HandlerException aborted; // null unless the actor has called abort
 
@@ -157,9 +158,14 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
     return new TurnView(this, payload(), run, before, new Overlay());
   }
 
+  /** Sets what chooses the rows of a migration, before the actor is called. */
+  public void walkBy(TableWalks rows) {
+    walks = rows;
+  }
+
   @Override
   public Future<Rows> nextRows(Buffer table, Buffer after) {
-    return origin.nextRows(this, table, after);
+    return walks.nextRows(table, after);
   }
 
   /** Passes on the puts, deletions, clears and timers that a read sees which is called now, before that read begins. */
