@@ -32,8 +32,9 @@ import java.util.function.Consumer;
  * passed to their actions, so that each is converted once. An action writes before it returns. After a walk that has
  * left rows, the step converts nothing more, so walks and values keep their order.
  *
- * <p>Before a step that leaves rows is written, the code runs again without effect, and the step fails if its end would
- * change the result. So keep sums in values, and write outside of an action only after a walk's last row.
+ * <p>Before a step that leaves rows is written, the code runs again on tables that seem to end soon. These runs write
+ * nothing, and fail the step if its end would change the result. So keep sums in values, write outside of an action
+ * only after a walk's last row, and leave effects outside of the turn to {@link Turn#onCommit} or a task.
  *
  * <p>Thread: the actor's context, until the step ends.
  */

@@ -35,11 +35,11 @@ class VersionRollTest {
         .filteredOn(node -> node.versions().equals(Map.of("hall/*", 1))).hasSize(2));
     Awaitility.await().atMost(LIMIT).until(() -> cluster.leaderOf(NAME) != old);
 
-    AtomicBoolean inLastStep = new AtomicBoolean();
-    Hall.MIGRATIONS.put(NAME, step -> Hall.append(step).compose(ended -> ended && !inLastStep.getAndSet(true)
-        ? Promise.<Boolean>promise().future() : Future.succeededFuture(ended)));
+    AtomicBoolean inLaterStep = new AtomicBoolean();
+    Hall.MIGRATIONS.put(NAME, step -> step.turn().get(Hall.VERSION).compose(progress ->
+        progress != null && !inLaterStep.getAndSet(true) ? Promise.<Boolean>promise().future() : Hall.append(step)));
     Future<Payload> reply = borough.request(NAME, Payload.of("a"), new RequestOptions().setTimeoutMs(120_000));
-    Awaitility.await().atMost(LIMIT).untilTrue(inLastStep);
+    Awaitility.await().atMost(LIMIT).untilTrue(inLaterStep);
     assertThat(Hall.versionOf(borough, NAME)).startsWith("{\"boroughVersion\":0,\"migrating\":{\":log\":\"\",");
     cluster.leaderOf(NAME).crash().restart();
 

@@ -161,8 +161,8 @@ public final class Attention {
         : ". Versions do not work at feature level " + level + ": finish the upgrade of Borough on all nodes.";
     ofPartitions(Kind.VERSION, nodeId, troubles.refusedVersions(), "partition waits for another version",
         "partitions wait for another version", remedy);
-    ofPartitions(Kind.MIGRATION, nodeId, troubles.failedMigrations(), "partition cannot be migrated",
-        "partitions cannot be migrated", ". Repair the migration or the data; that node's log says why it fails.");
+    ofPartitions(Kind.MIGRATION, nodeId, troubles.failedMigrations(), "partition is not migrated",
+        "partitions are not migrated", ". That node's log says whether the migration fails, waits or outlasts calls.");
     ofPartitions(Kind.DEAD_LETTER, nodeId, troubles.deadLetters(), "dead letter waits", "dead letters wait",
         ". Retry or drop each; \"borough outbox\" lists them.");
     ofPartitions(Kind.STUCK_MESSAGE, nodeId, troubles.stuckQueues(), "queue of messages is stuck",
