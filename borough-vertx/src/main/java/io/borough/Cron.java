@@ -21,8 +21,9 @@ import java.util.Objects;
  *
  * <p>An expression has five fields: minute (0-59), hour (0-23), day of the month (1-31), month (1-12 or JAN-DEC) and
  * day of the week (0-7 or SUN-SAT; 0 and 7 are Sunday). A field is a list, separated by commas, of {@code *}, values
- * and ranges such as {@code MON-FRI}. Each may have a step: {@code 0-30/10}, or {@code 5/15} for "from 5 on". When
- * neither field of days is a plain {@code *}, a day matches if either field does.
+ * and ranges such as {@code MON-FRI}. Each may have a step: {@code 0-30/10}, or {@code 5/15} for "from 5 on", which
+ * in a week ends on Saturday. A day must match both fields of days if one of them is {@code *}, alone or with the step
+ * 1. Otherwise a day matches if either field does.
  *
  * <p>When the clocks change, a time that they skip is moved to the end of the gap, and a time that they repeat counts
  * only the first time. An expression that matches all 24 hours keeps its pace instead: it has no times in the gap, and
@@ -50,7 +51,7 @@ public final class Cron {
     this.daysOfMonth = CronField.DAY_OF_MONTH.parse(fields[2]);
     this.months = CronField.MONTH.parse(fields[3]);
     this.daysOfWeek = CronField.DAY_OF_WEEK.parse(fields[4]);
-    this.eitherDay = !fields[2].equals("*") && !fields[4].equals("*");
+    this.eitherDay = !CronField.isUnrestricted(fields[2]) && !CronField.isUnrestricted(fields[4]);
     if (!eitherDay && months.stream().allMatch(month -> Month.of(month).maxLength() < daysOfMonth.nextSetBit(0))) {
       throw new IllegalArgumentException("it never matches, since none of its months has such a day");
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the fields of a {@link Cron} expression. */
 enum CronField {
@@ -15,6 +16,7 @@ enum CronField {
   DAY_OF_WEEK("day of the week", 0, 7, "SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
 
   private static final Pattern ITEM = Pattern.compile("(?:\\*|(?<first>\\w+)(?:-(?<last>\\w+))?)(?:/(?<step>\\w+))?");
+  private static final Pattern EVERY_VALUE = Pattern.compile("\\*(/0*1)?");
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
   private final String label;
@@ -44,7 +46,7 @@ enum CronField {
       String step = parts.group("step");
       int first = parts.group("first") == null ? min : value(parts.group("first"));
       int last = parts.group("last") != null ? value(parts.group("last"))
-          : parts.group("first") == null || step != null ? max : first;
+          : parts.group("first") == null || step != null ? openEnd(first) : first;
       if (this == DAY_OF_WEEK && last == 0 && first > 0) { // FRI-SUN
         last = max;
       }
@@ -60,6 +62,16 @@ enum CronField {
       }
     }
     return values;
+  }
+
+  /** Returns whether a field of days leaves the choice to the other, both in Vixie cron and in robfig/cron. */
+  static boolean isUnrestricted(String field) {
+    return field.startsWith("*") && Stream.of(field.split(",")).anyMatch(EVERY_VALUE.asMatchPredicate());
+  }
+
+  /** Returns the end of a range that names none. A week ends on Saturday, so that MON/2 does not reach Sunday as 7. */
+  private int openEnd(int first) {
+    return this == DAY_OF_WEEK ? Math.max(first, max - 1) : max;
   }
 
   private int value(String text) {

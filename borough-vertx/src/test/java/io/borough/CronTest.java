@@ -69,6 +69,39 @@ class CronTest {
         .isEqualTo(expected);
   }
 
+  /** The days are those from Friday, 1 March 2024, to the 12th. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      */1    | MON       | 4 11
+      */01   | MON       | 4 11
+      *,5    | MON       | 4 11
+      */2,*  | MON       | 4 11
+      1      | */1       | 1
+      1      | *,MON     | 1
+      */5    | */1       | 1 6 11
+      */1    | */3       | 2 3 6 9 10
+      */5    | MON       | 1 4 6 11
+      1      | */3       | 1 2 3 6 9 10
+      5,*    | MON       | 1 2 3 4 5 6 7 8 9 10 11 12
+      1-31   | MON       | 1 2 3 4 5 6 7 8 9 10 11 12
+      1      | 0-6       | 1 2 3 4 5 6 7 8 9 10 11 12
+      *      | MON/2     | 1 4 6 8 11
+      *      | 1/3       | 4 7 11
+      *      | FRI/1     | 1 2 8 9
+      *      | SUN/3     | 2 3 6 9 10
+      *      | 7/2       | 3 10
+      *      | 1-7/2     | 1 3 4 6 8 10 11
+      *      | MON-SUN/2 | 1 3 4 6 8 10 11
+      *      | SUN-SUN   | 3 10
+      """)
+  void theTwoFieldsOfDaysMatchTheseDays(String ofMonth, String ofWeek, String days) {
+    Cron cron = Cron.parse("0 9 " + ofMonth + " * " + ofWeek, UTC);
+
+    assertThat(Stream.iterate(cron.next(Instant.parse("2024-03-01T00:00:00Z")),
+            Instant.parse("2024-03-13T00:00:00Z")::isAfter, cron::next)
+        .map(time -> String.valueOf(time.atZone(UTC).getDayOfMonth()))).containsExactly(days.split(" "));
+  }
+
   @Test
   void aLeapDayIsFoundAfterEightYears() {
     assertThat(Cron.parse("0 0 29 2 *", UTC).next(Instant.parse("2096-03-01T00:00:00Z")))
@@ -95,6 +128,7 @@ class CronTest {
       */0 * * * *           | step that is not 1 to 59
       */90 * * * *          | step that is not 1 to 59
       0 0 30 2 *            | never matches
+      0 0 30 2 */1          | never matches
       0 0 31 4,6,SEP,11 *   | never matches
       """)
   void aBadExpressionIsRefusedByName(String expression, String why) {

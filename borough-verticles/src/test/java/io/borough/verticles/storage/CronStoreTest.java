@@ -51,7 +51,7 @@ class CronStoreTest extends OpenStore {
       commands.forEach(command -> apply(1_000, command));
     }
     ScanEntry found = TimerQueries.list(store, new TimersRequest(SHARD, "p", Buffer.buffer(), 9)).entries().get(0);
-    assertThat(TimerQueries.due(store, new DueTimersRequest(SHARD, DueTimer.firstAt(0), 99 * HOUR_MS, 99, false))
+    assertThat(TimerQueries.due(store, new DueTimersRequest(SHARD, DueTimer.firstAt(0), 999 * HOUR_MS, 99, false))
         .timers()).contains(new DueTimer("p", ID, found.expiresMs()));
     return StoredTimer.of(found.value()).toListed(ID, found.expiresMs());
   }
@@ -96,6 +96,16 @@ class CronStoreTest extends OpenStore {
     assertThatThrownBy(() -> timer.toTimer(ID, HOUR_MS)).hasMessageContaining("Mars/Olympus");
     Mutation.SetTimer failed = (Mutation.SetTimer) timer.failed(ID, HOUR_MS, "unknown", new Random(1));
     assertThat(StoredTimer.of(failed.timer()).cron()).isEqualTo(unknown);
+  }
+
+  /** Level 11 took the day of the week for a restriction, and so ran this on each day of February. */
+  @Test
+  void aStoredExpressionThatCallersCannotSetKeepsItsTimes() {
+    CronText released = new CronText("0 0 30 2 */1", "UTC");
+
+    assertThat(after(false, set(released, "a", HOUR_MS)).cron()).isNotNull();
+    assertThat(after(false, timer(released, "a").succeeded(ID, HOUR_MS, HOUR_MS)).next())
+        .isEqualTo("1970-02-01T00:00:00Z");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.borough.impl.client.export;
 
-import io.borough.Cron;
 import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
@@ -161,7 +160,8 @@ public final class ExportReader {
     }
     follow("id", Buffer.buffer(id));
     long everyMs = fields.has("everyMs") ? StoredTimer.every(Duration.ofMillis(fields.number("everyMs"))) : 0;
-    CronText cron = fields.has("cron") ? CronText.of(Cron.parse(fields.text("cron"), fields.text("zone"))) : null;
+    CronText cron =
+        fields.has("cron") ? CronText.of(new CronText(fields.text("cron"), fields.text("zone")).parse()) : null;
     require(cron == null || everyMs == 0, "it has both \"cron\" and \"everyMs\"");
     return new ExportLine.Timer(id, fields.time("due"), everyMs, payload(fields), cron);
   }

@@ -54,7 +54,16 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
     /** Returns the schedule, or throws {@code INVALID_ARGUMENT}. */
     public Cron parse() {
-      return Cron.parse(expression, zone);
+      try {
+        return Cron.parse(expression, zone);
+      } catch (BoroughException e) {
+        // Level 11 has stored "0 0 30 2 */1" and the like, and ran it on each day of its months. It keeps those times.
+        String eitherDay = expression.replaceFirst("( 0*3[01]\\S* \\S+ )(\\*[/,]\\S+)$", "$1" + "0,$2");
+        if (eitherDay.equals(expression)) {
+          throw e;
+        }
+        return Cron.parse(eitherDay, zone);
+      }
     }
   }
 

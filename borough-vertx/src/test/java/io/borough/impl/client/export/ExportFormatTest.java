@@ -111,6 +111,8 @@ class ExportFormatTest {
 
     assertThat(new String(ExportWriter.bytesOf(read(text).get(1)), UTF_8)).isEqualTo(line);
     assertThatThrownBy(() -> read(text.replace("* * MON", "30 2 *"))).hasMessageContainingAll("line 2", "never");
+    assertThat(new String(ExportWriter.bytesOf(read(text.replace("* * MON", "30 2 */1")).get(1)), UTF_8))
+        .as("what a release has exported").contains("0 9 30 2 0,*/1");
     assertThatThrownBy(() -> read(text.replace("Tokyo", "Atlantis"))).hasMessageContainingAll("line 2", "Atlantis");
     assertThatThrownBy(() -> read(text.replace("zone", "class"))).hasMessageContaining("\"zone\" is missing");
     assertThatThrownBy(() -> read(text.replace("\"cron", "\"everyMs\":100,\"cron"))).hasMessageContaining("both");
