@@ -105,8 +105,22 @@ const GRACE_MS = 1_000; // a gateway reports its own timeout within half of this
 const MAX_LINE_CHARS = 1_048_576;
 const MAX_DEPTH = 500;
 const HEADER_VALUE = /^[!-~]([ -~]*[!-~])?$/;
+// Node.js's codes for a certificate that either side has rejected, and OpenSSL's for a peer that does not fit.
+const CERTIFICATE_ERROR = /CERT|CRL|UNKNOWN_CA|^(UNABLE_TO_|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_|HOSTNAME_MISMATCH)/;
+const PROTOCOL_ERROR = /^ERR_SSL_(?!.*(INTERNAL_ERROR|EOF|BAD_RECORD_MAC))/;
 
 const preferredGateways = new WeakMap<readonly string[], number>();
+
+/** What Node.js 20.16 or newer has met while it connected. The same codes can also follow a request. */
+const connectErrors = new WeakSet<object>();
+(globalThis as unknown as NodeGlobals).process?.getBuiltinModule?.('node:diagnostics_channel')
+  ?.subscribe('undici:client:connectError', ({ error }) => connectErrors.add(Object(error)));
+
+interface NodeGlobals {
+  readonly process?: {
+    getBuiltinModule?(name: string): { subscribe(name: string, on: (event: { error: unknown }) => void): void };
+  };
+}
 
 /**
  * Returns the service of a partition. It holds no connection, so make another one for a call with other options.
@@ -117,7 +131,7 @@ export function service<Paths>(options: Options, partition: string): Service<Pat
   const settings = checked(options);
   const path = `/partitions/${segment(partition)}/requests/`;
   const method = (name: string) => (...args: unknown[]) => {
-    const result = (async () => call(settings, path + segment(name), bodyOf(args)))();
+    const result = (async () => call(checked(settings), path + segment(name), bodyOf(args)))();
     return Object.assign(result, {
       async* [Symbol.asyncIterator]() {
         yield* (await result ?? []) as AsyncIterable<unknown>;
@@ -135,7 +149,7 @@ type Settings = Options & { readonly timeoutMs: number; readonly attemptMs: numb
 
 function checked(options: Options): Settings {
   const { urls, timeoutMs = 30_000, attemptMs = 5_000 } = options;
-  if (!Array.isArray(urls) || urls.length === 0 || !urls.every(isGateway)) {
+  if (!Array.isArray(urls) || urls.length === 0 || !Array.from(urls).every(isGateway)) {
     throw invalid('urls: must be one or more http or https addresses, without credentials or a query');
   }
   for (const [name, ms] of Object.entries({ timeoutMs, attemptMs })) {
@@ -152,9 +166,9 @@ function checked(options: Options): Settings {
   return { ...options, timeoutMs, attemptMs };
 }
 
-function isGateway(url: string): boolean {
+function isGateway(url: unknown): boolean {
   try {
-    return new URL(url).host !== '' && /^https?:\/\/[^/@?#\s]+(\/[^?#\s]*)?$/i.test(url);
+    return typeof url === 'string' && new URL(url).host !== '' && /^https?:\/\/[^/@?#\s]+(\/[^?#\s]*)?$/i.test(url);
   } catch {
     return false;
   }
@@ -169,14 +183,16 @@ function segment(name: string): string {
   return encodeURIComponent(name);
 }
 
-function invalid(message: string): BoroughError {
-  return new BoroughError(message, { code: 'INVALID_ARGUMENT', happened: 'no' });
+function invalid(message: string, cause?: unknown): BoroughError {
+  return new BoroughError(message, { code: 'INVALID_ARGUMENT', happened: 'no', cause });
 }
 
 /** An attempt that has failed. It is repeated if it has `retryAfterMs`. */
 interface Failure extends Details {
   readonly message: string;
   readonly refused?: boolean;
+  /** Each further attempt at this gateway would fail alike. */
+  readonly lasting?: boolean;
   readonly retryAfterMs?: number | undefined;
 }
 
@@ -201,6 +217,7 @@ async function call(settings: Settings, path: string, body: string | null): Prom
       { ...failure, key, happened: doubted ? 'maybe' : failure.happened });
   };
 
+  const unusable = new Set<string>();
   let gateway = preferredGateways.get(urls) ?? 0;
   for (let count = 0, leftMs = timeoutMs; !signal?.aborted; count++) {
     const url = urls[gateway % urls.length]!;
@@ -211,11 +228,17 @@ async function call(settings: Settings, path: string, body: string | null): Prom
       return outcome.result;
     }
     const error = errorOf(outcome);
-    if (outcome.retryAfterMs === undefined) {
+    if (outcome.lasting) {
+      unusable.add(url);
+    }
+    if (outcome.retryAfterMs === undefined || urls.every(each => unusable.has(each))) {
       throw error;
     }
     unknown ||= outcome.happened === 'maybe';
-    preferredGateways.set(urls, gateway = (gateway + 1) % urls.length);
+    do {
+      gateway = (gateway + 1) % urls.length;
+    } while (unusable.has(urls[gateway]!));
+    preferredGateways.set(urls, gateway);
     const waitMs = outcome.retryAfterMs + Math.min(20 * 2 ** count, 1_000) * (0.5 + Math.random() / 2);
     if (waitMs >= remainingMs()) {
       throw error;
@@ -277,13 +300,32 @@ async function attempt(url: string, request: RequestInit, limitMs: number, signa
   }
 }
 
+/** The cause of a failed `fetch` in Node.js. A browser has none, and so never says that a request was not sent. */
+interface Reason {
+  readonly code?: unknown;
+  readonly message?: string;
+  readonly syscall?: string;
+  /** One for each address of the host. */
+  readonly errors?: readonly Reason[];
+}
+
 function lost(gateway: string, late: boolean, cause: unknown): Failure {
-  // Only Node.js says that no connection was made.
-  const reason = (cause as { cause?: { code?: string } } | undefined)?.cause?.code ?? '';
-  const unsent = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'].includes(reason);
+  const reason: Reason = Object(Object(cause).cause);
+  const name = String(reason.code ?? '');
+  const lasting = reason.message === 'bad port' || CERTIFICATE_ERROR.test(name)
+    || connectErrors.has(reason) && PROTOCOL_ERROR.test(name);
+  if (lasting || connectErrors.has(reason) || (reason.errors ?? [reason]).every(isUnconnected)) {
+    const message = `${gateway} cannot be reached: ${[name, reason.message?.trim()].filter(Boolean).join(': ')}`;
+    return { code: 'NODE_UNREACHABLE', message, happened: 'no', cause, retryAfterMs: 0, lasting };
+  }
   const [code, what] = late ? ['TIMEOUT', 'has not answered in time']
-    : unsent ? ['NODE_UNREACHABLE', 'cannot be reached'] : ['CONNECTION_LOST', 'was lost before it answered'];
-  return { code, message: `${gateway} ${what}`, happened: unsent ? 'no' : 'maybe', cause, retryAfterMs: 0 };
+    : ['CONNECTION_LOST', 'was lost before it answered'];
+  return { code, message: `${gateway} ${what}`, happened: 'maybe', cause, retryAfterMs: 0 };
+}
+
+function isUnconnected({ code, syscall }: Reason): boolean {
+  return syscall === 'connect' || syscall === 'getaddrinfo'
+    || ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT'].includes(String(code));
 }
 
 /** Reads a result: an object as it is, and any other value in an array of one. */
@@ -393,9 +435,33 @@ async function* itemsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<unkno
 
 /** Writes arguments: one object as it is, and otherwise an array. A bare `{}` may be taken for no arguments. */
 function bodyOf(args: readonly unknown[]): string | null {
-  const values = args.map((value, index) => encode(value, `argument ${index + 1}`, 0));
+  const values = args.map((value, index) => {
+    try {
+      return encode(jsonOf(value, ''), `argument ${index + 1}`, 0);
+    } catch (cause) { // a getter or a toJSON may throw
+      throw cause instanceof BoroughError ? cause : invalid(`argument ${index + 1}: cannot be read`, cause);
+    }
+  });
   return values.length === 0 ? null
     : values.length === 1 && values[0]!.startsWith('{"') ? values[0]! : `[${values.join(',')}]`;
+}
+
+/** Applies `toJSON` as `JSON.stringify` does, but not that of a date or of bytes, which Java may read otherwise. */
+function jsonOf(value: unknown, key: string): unknown {
+  const { toJSON } = Object(value) === value ? value as { toJSON?: unknown } : {};
+  return typeof toJSON === 'function' && kindOf(value) !== 'Date' && !ArrayBuffer.isView(value)
+    ? toJSON.call(value, key) : value;
+}
+
+function kindOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
+
+/** Tells whether an object has getters or data in its prototypes. */
+function inheritsData(value: unknown): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype !== null && (inheritsData(prototype) || Object.entries(Object.getOwnPropertyDescriptors(prototype))
+    .some(([name, property]) => name !== '__proto__' && typeof property.value !== 'function'));
 }
 
 /** Writes JSON, and refuses what `JSON.stringify` would change. Sorted keys give a repeated call the same bytes. */
@@ -411,13 +477,18 @@ function encode(value: unknown, where: string, depth: number): string {
   } else if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) {
     return JSON.stringify(value);
   } else if (Array.isArray(value)) {
-    return `[${Array.from(value, (each, index) => encode(each, `${where}[${index}]`, depth + 1)).join(',')}]`;
+    const items = Array.from(value, (each, index) => encode(jsonOf(each, `${index}`), `${where}[${index}]`, depth + 1));
+    return `[${items.join(',')}]`;
+  } else if ((JSON as { isRawJSON?(value: unknown): boolean }).isRawJSON?.(value)) {
+    return JSON.stringify(value);
+  } else if (kindOf(value) !== 'Object') {
+    throw invalid(`${where}: ${kindOf(value)} has no JSON form`);
   }
-  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  if (kind !== 'Object') {
-    throw invalid(`${where}: ${kind} has no JSON form`);
+  const own = Object.entries(value as object);
+  if (own.length === 0 && inheritsData(value)) {
+    throw invalid(`${where}: has only getters or inherited fields, which JSON leaves out; give it a toJSON`);
   }
-  const fields = Object.entries(value as object).filter(([, each]) => each !== undefined)
+  const fields = own.map(([name, each]) => [name, jsonOf(each, name)] as const).filter(([, each]) => each !== undefined)
     .sort(([one], [other]) => one < other ? -1 : 1)
     .map(([name, each]) => `${JSON.stringify(name)}:${encode(each, `${where}.${name}`, depth + 1)}`);
   return `{${fields.join(',')}}`;

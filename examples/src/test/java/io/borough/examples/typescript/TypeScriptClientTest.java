@@ -14,6 +14,7 @@ import io.borough.examples.shop.OrderActor;
 import io.borough.examples.shop.ShopServer;
 import io.borough.examples.shop.StockActor;
 import io.borough.options.BoroughOptions;
+import io.borough.testing.Certificates;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
 import io.borough.verticles.kit.ForkedCluster;
@@ -27,6 +28,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -133,6 +136,24 @@ class TypeScriptClientTest {
   }
 
   @Test
+  void anArgumentIsWhatJsonStringifyGivesOrIsRefused() throws IOException {
+    passes("arguments");
+  }
+
+  @Test
+  void aCallThatWasNotSentSaysSoAndIsRepeatedOnlyIfThatCanHelp() throws IOException {
+    Certificates known = new Certificates(project.file("tls"));
+    known.issue("valid");
+    known.issue("expired", Duration.ofHours(-1));
+    known.issue("misnamed", "127.0.0.2");
+    known.intermediate("not sent", Duration.ofDays(1)).issue("unknown");
+    Certificates.selfSigned(project.file("tls"), "self-signed");
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("NODE_EXTRA_CA_CERTS", project.file("tls/ca.crt").toString());
+    passes(variables, "connections");
+  }
+
+  @Test
   void streamsEndFailAndAreCancelled() throws IOException {
     passes("streams");
   }
@@ -179,14 +200,20 @@ class TypeScriptClientTest {
               } catch (error) {
                 seen.push(error.code)
               }
+              seen.push(await probe.digits(JSON.rawJSON('9007199254740993')))
               return seen.join()
-            })""", String.class, cluster.node(0).url(), TOKEN)).isEqualTo("2,Refusal,a,b,STREAM_BROKEN");
+            })""", String.class, cluster.node(0).url(), TOKEN))
+            .isEqualTo("2,Refusal,a,b,STREAM_BROKEN,9007199254740993");
       }
     }
   }
 
   private static String passes(String name, String... arguments) throws IOException {
-    String output = project.run(variables(), Stream.concat(
+    return passes(variables(), name, arguments);
+  }
+
+  private static String passes(Map<String, String> variables, String name, String... arguments) throws IOException {
+    String output = project.run(variables, Stream.concat(
         Stream.of("--test-reporter=tap", "test/" + name + ".js"), Stream.of(arguments)).toArray(String[]::new));
     assertThat(output).containsPattern("# pass [1-9]").contains("# fail 0", "# cancelled 0");
     return output;
