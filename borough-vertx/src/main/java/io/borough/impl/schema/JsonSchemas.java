@@ -1,22 +1,26 @@
 package io.borough.impl.schema;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import static io.borough.impl.schema.JsonWriters.isCustom;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyMetadata;
+import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.impl.BeanAsArraySerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
-import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
+import com.fasterxml.jackson.databind.ser.std.RawSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.borough.impl.schema.JsonShapes.Source;
@@ -30,6 +34,7 @@ import io.borough.impl.schema.Shape.Ref;
 import io.borough.impl.schema.Shape.Tuple;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +48,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes the shapes that {@link JsonShapes} finds as JSON Schema 2020-12. Shapes tell how types are read, so for a
- * result it also asks Jackson's serializers. Needs jackson-databind.
+ * result it also asks {@link JsonWriters}. Needs jackson-databind.
  */
 final class JsonSchemas {
   private static final int MAX_UNWRAPPED = 10; // a class may unwrap itself
@@ -54,6 +59,7 @@ final class JsonSchemas {
   private final ObjectMapper mapper = shapes.mapper();
   private final SerializerProvider writing = mapper.getSerializerProviderInstance();
   private final AnnotationIntrospector annotations = writing.getAnnotationIntrospector();
+  private final JsonWriters writers = new JsonWriters(writing);
   private final SchemaComponents components;
   private final Set<String> warnings = new TreeSet<>();
 
@@ -96,20 +102,46 @@ final class JsonSchemas {
 
   private JsonObject of(JavaType type, BeanProperty field, Direction direction) {
     Shape shape = shapes.within(type, field);
-    JsonSerializer<?> writer = writerOf(type, field);
-    if (shape == Shape.CUSTOM || depthOf(type) > MAX_TYPE_DEPTH || direction == Direction.RESULT && isCustom(writer)) {
+    JsonSerializer<?> writer = writers.of(type, field);
+    boolean written = direction == Direction.RESULT;
+    if (written && writer instanceof RawSerializer<?>) {
+      return new JsonObject();
+    } else if (shape == Shape.CUSTOM || depthOf(type) > MAX_TYPE_DEPTH || written && isCustom(writer)
+        || hasUnseenMarks(type, field)) {
       return open(type, field);
+    } else if (written && writers.namedBy(field, type) != null) {
+      return writers.marksOf(type) != null ? open(type, field) : scalar(type, field, writer);
     } else if (type.isReferenceType()) {
       return of(type.getContentType(), field, direction);
     } else if (shape instanceof Ref ref) {
-      return components.refer(ref, type, direction, () -> named(ref, field, direction));
+      // A shape tells how a field is read, so a field that is only written otherwise needs another component.
+      String variant = written && ref.equals(shapes.within(type, null)) ? writers.variantOf(type, field) : "";
+      return components.refer(new Ref(ref.name() + variant), type, direction,
+          () -> named(ref, type, field, direction));
+    } else if (written && (shape instanceof Container || shape instanceof MapOf)
+        && !writers.writesItems(writer, type)) {
+      return open(type, field);
     } else if (shape instanceof Container) {
-      return JsonObject.of("type", "array", "items", content(type, 0, field, direction));
+      JsonObject item = content(type, 0, field, direction);
+      JsonObject array = JsonObject.of("type", "array", "items", item);
+      return written && writers.unwrapsSingleItems(field) ? anyOf(List.of(array, item)) : array;
     } else if (shape instanceof MapOf) {
       return JsonObject.of("type", "object", "additionalProperties", content(type, 1, field, direction));
     }
-    JsonObject scalar = ScalarSchemas.of(type, isCustom(writer) ? writerOf(type, null) : writer, writing);
+    JsonObject scalar = ScalarSchemas.ofClass(type);
+    return scalar != null ? scalar : scalar(type, field, isCustom(writer) ? writers.of(type, null) : writer);
+  }
+
+  private JsonObject scalar(JavaType type, BeanProperty field, JsonSerializer<?> writer) {
+    JsonObject scalar = ScalarSchemas.of(type, writers.formatOf(field), writer, writing);
     return scalar != null ? scalar : open(type, field);
+  }
+
+  /** Shapes miss a field's own {@code @JsonTypeInfo} if the field is only written, or if it turns the names off. */
+  private static boolean hasUnseenMarks(JavaType type, BeanProperty field) {
+    JsonTypeInfo marks = field == null ? null : field.getAnnotation(JsonTypeInfo.class);
+    return marks != null && type.getContentType() == null
+        && (field instanceof BeanPropertyWriter || marks.use() == JsonTypeInfo.Id.NONE);
   }
 
   private static int depthOf(JavaType type) {
@@ -121,7 +153,7 @@ final class JsonSchemas {
   private JsonObject content(JavaType container, int argument, BeanProperty field, Direction direction) {
     JavaType type =
         container.isContainerType() ? container.getContentType() : container.containedTypeOrUnknown(argument);
-    JsonObject schema = of(type, field, direction);
+    JsonObject schema = of(type, type.isPrimitive() ? null : field, direction); // a long[] ignores @JsonFormat
     return type.isPrimitive() || field != null && field.getMetadata().getContentNulls() == Nulls.FAIL ? schema
         : orNull(schema);
   }
@@ -133,44 +165,24 @@ final class JsonSchemas {
     return JsonObject.of("description", type.getRawClass().getSimpleName() + " in a form of its own");
   }
 
-  /** Returns null for a type that Jackson cannot write. */
-  private JsonSerializer<?> writerOf(JavaType type, BeanProperty field) {
-    try {
-      AnnotatedMember member = field == null ? null : field.getMember();
-      Object named = member == null ? null : type == field.getType() ? annotations.findSerializer(member)
-          : annotations.findContentSerializer(member);
-      if (member != null && (annotations.findSerializationConverter(member) != null
-          || annotations.findSerializationContentConverter(member) != null)) {
-        return null;
-      }
-      // The types within a container carry deserializers, which Jackson would take for serializers.
-      return named != null ? writing.serializerInstance(member, named) : writing.findPrimaryPropertySerializer(
-          type.getContentType() == null ? type : mapper.constructType(type.getRawClass()), field);
-    } catch (JsonMappingException e) {
-      return null;
-    }
-  }
-
-  private static boolean isCustom(JsonSerializer<?> writer) {
-    return writer == null || !JsonShapes.isOfLibrary(writer.getClass()) || writer instanceof StdDelegatingSerializer;
-  }
-
-  private JsonObject named(Ref ref, BeanProperty field, Direction direction) {
+  private JsonObject named(Ref ref, JavaType declared, BeanProperty field, Direction direction) {
     Source source = shapes.sourceOf(ref);
     Shape shape = types.get(ref.name());
-    JsonSerializer<?> writer = writerOf(source.type(), field);
+    // What is read may be the builder of the declared class.
+    JavaType type = source.type().isTypeOrSubTypeOf(declared.getRawClass()) ? source.type() : declared;
+    JsonSerializer<?> writer = writers.of(type, field);
     if (source.marks() != null) {
       return cases(source, (Cases) shape, field, direction);
     } else if (direction == Direction.RESULT) {
-      AnnotatedMember only = mapper.getSerializationConfig().introspect(source.type()).findJsonValueAccessor();
+      AnnotatedMember only = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
       if (isCustom(writer)) {
-        return open(source.type(), null);
+        return open(type, null);
       } else if (writer instanceof ToStringSerializer) {
         return JsonObject.of("type", "string");
       } else if (writer instanceof BeanSerializerBase bean) {
-        return written(bean, source, shape instanceof Tuple);
-      } else if (!source.type().isEnumType()) {
-        return only != null ? of(only.getType(), null, direction) : open(source.type(), null);
+        return written(bean, type, source, shape instanceof Tuple || bean instanceof BeanAsArraySerializer);
+      } else if (!type.isEnumType()) {
+        return only != null ? onlyValue(only, field) : open(type, null);
       }
     }
     if (source.content() != null) {
@@ -181,6 +193,16 @@ final class JsonSchemas {
       return read(source, fields);
     }
     return tuple(source.parts().values().stream().map(each -> field(each, direction)).toList());
+  }
+
+  /** A {@code @JsonValue} has the serializer that its accessor names, or else the format of the field that holds it. */
+  private JsonObject onlyValue(AnnotatedMember only, BeanProperty holder) {
+    JavaType type = only.getType();
+    BeanProperty accessor =
+        new BeanProperty.Std(PropertyName.construct(only.getName()), type, null, only, PropertyMetadata.STD_OPTIONAL);
+    JsonFormat.Value format = writers.formatOf(holder);
+    return of(type, writers.namedBy(accessor, type) != null ? accessor
+        : format.hasShape() || format.hasPattern() ? holder : null, Direction.RESULT);
   }
 
   private JsonObject field(BeanProperty field, Direction direction) {
@@ -202,62 +224,60 @@ final class JsonSchemas {
         required.add(name);
       }
     });
-    return object(properties, required);
+    return extended(object(properties, required),
+        mapper.getDeserializationConfig().introspect(source.type()).findAnySetterAccessor() != null);
+  }
+
+  /** Any object allows further fields, but generators of types offer them only if the schema says so. */
+  private static JsonObject extended(JsonObject object, boolean hasAnyFields) {
+    return hasAnyFields ? object.put("additionalProperties", true) : object;
   }
 
   /** A result has every field, unless Jackson leaves out some of its values. */
-  private JsonObject written(BeanSerializerBase bean, Source source, boolean asArray) {
+  private JsonObject written(BeanSerializerBase bean, JavaType type, Source source, boolean asArray) {
+    List<BeanPropertyWriter> fields = writers.fieldsOf(bean);
     if (asArray) {
-      return tuple(writersOf(bean).stream().map(each -> writtenField(each, each.getName(), source)).toList());
+      return tuple(fields.stream().map(each -> writtenField(each, each.getName(), source)).toList());
     } else if (bean.usesObjectId()) {
-      return open(source.type(), null); // an object that occurs again is written as its id
+      return open(type, null); // an object that occurs again is written as its id
     }
     Map<String, Object> properties = new TreeMap<>();
     Set<String> required = new TreeSet<>();
-    addWritten(bean, source, NameTransformer.NOP, 0, properties);
-    writersOf(bean).stream().filter(each -> !each.isUnwrapping() && isAlwaysWritten(each, source.type()))
+    boolean hasAnyFields = addWritten(bean, source, NameTransformer.NOP, 0, properties);
+    fields.stream().filter(each -> !each.isUnwrapping() && writers.isAlwaysWritten(each, type))
         .map(BeanPropertyWriter::getName).filter(properties::containsKey).forEach(required::add);
-    return object(properties, required);
+    return extended(object(properties, required), hasAnyFields);
   }
 
-  private void addWritten(BeanSerializerBase bean, Source source, NameTransformer names, int depth,
+  /** Returns whether the class also writes fields that are not known. */
+  private boolean addWritten(BeanSerializerBase bean, Source source, NameTransformer names, int depth,
       Map<String, Object> properties) {
-    for (BeanPropertyWriter each : writersOf(bean)) {
+    boolean hasAnyFields = writing.getConfig().introspect(writing.constructType(bean.handledType()))
+        .findAnyGetter() != null;
+    for (BeanPropertyWriter each : writers.fieldsOf(bean)) {
       if (!each.isUnwrapping()) {
         String name = names.transform(each.getName());
         properties.put(name, writtenField(each, name, source));
-      } else if (depth < MAX_UNWRAPPED && writerOf(each.getType(), null) instanceof BeanSerializerBase inner) {
-        addWritten(inner, source, NameTransformer.chainedTransformer(names,
+      } else if (depth < MAX_UNWRAPPED && writers.of(each.getType(), null) instanceof BeanSerializerBase inner) {
+        hasAnyFields |= addWritten(inner, source, NameTransformer.chainedTransformer(names,
             annotations.findUnwrappingNameTransformer(each.getMember())), depth + 1, properties);
+      } else {
+        hasAnyFields = true;
       }
     }
+    return hasAnyFields;
   }
 
   /** Prefers the field as it is read, whose type knows of the field's {@code @JsonTypeInfo}. */
   private JsonObject writtenField(BeanPropertyWriter written, String name, Source source) {
+    JavaType type = writers.typeOf(written);
+    if (written.getMember() != null && annotations.findNullSerializer(written.getMember()) != null) {
+      return open(type, written);
+    } else if (!type.equals(written.getType()) && writers.namedBy(written, written.getType()) == null) {
+      return orNull(of(type, written, Direction.RESULT));
+    }
     BeanProperty read = source.parts().get(name);
-    return field(read != null && read.getType().equals(written.getType()) ? read : written, Direction.RESULT);
-  }
-
-  /** Returns the writers of the fields, without that of a {@code @JsonAnyGetter}. */
-  private List<BeanPropertyWriter> writersOf(BeanSerializerBase bean) {
-    List<BeanPropertyWriter> writers = new ArrayList<>();
-    bean.properties().forEachRemaining(each -> {
-      if (each instanceof BeanPropertyWriter writer
-          && (writer.getMember() == null || !Boolean.TRUE.equals(annotations.hasAnyGetter(writer.getMember())))) {
-        writers.add(writer);
-      }
-    });
-    return writers;
-  }
-
-  private boolean isAlwaysWritten(BeanPropertyWriter field, JavaType owner) {
-    JsonInclude.Include included = JsonInclude.Value.mergeAll(
-        mapper.getSerializationConfig().introspect(owner)
-            .findPropertyInclusion(writing.getDefaultPropertyInclusion(owner.getRawClass())),
-        field.findPropertyInclusion(writing.getConfig(), owner.getRawClass())).getValueInclusion();
-    return !field.willSuppressNulls() || field.getType().isPrimitive()
-        && (included == JsonInclude.Include.NON_NULL || included == JsonInclude.Include.NON_ABSENT);
+    return field(read != null && JsonWriters.areAlike(read, written) ? read : written, Direction.RESULT);
   }
 
   private static JsonObject object(Map<String, Object> properties, Set<String> required) {
@@ -274,10 +294,34 @@ final class JsonSchemas {
         || !cases.cases().values().stream().allMatch(Ref.class::isInstance)) {
       return open(source.type(), field);
     }
-    return anyOf(cases.cases().entrySet().stream().map(each -> {
-      JsonObject body = named((Ref) each.getValue(), null, direction);
-      return each.getKey().equals(Cases.UNMARKED) ? body : marked(body, each.getKey(), marks);
-    }).toList());
+    return anyOf(cases.cases().entrySet().stream()
+        .map(each -> subtype(each.getKey(), (Ref) each.getValue(), marks, direction)).toList());
+  }
+
+  private JsonObject subtype(String id, Ref ref, TypeDeserializer marks, Direction direction) {
+    JavaType type = shapes.sourceOf(ref).type();
+    if (id.equals(Cases.UNMARKED)) {
+      return named(ref, mapper.constructType(marks.getDefaultImpl()), null, direction);
+    }
+    JavaType found = typeNamed(id, marks);
+    JsonObject body = named(ref, found != null ? found : type, null, direction);
+    if (direction == Direction.RESULT && marks.getTypeInclusion() == JsonTypeInfo.As.EXISTING_PROPERTY
+        && body.containsKey("properties") && !body.getJsonObject("properties").containsKey(marks.getPropertyName())) {
+      return body;
+    }
+    // The shape of a field whose class is itself a subtype lacks the name that the base class gives it.
+    TypeSerializer inherited = found == null ? writers.marksOf(type) : null;
+    return marked(body,
+        inherited == null ? id : inherited.getTypeIdResolver().idFromValueAndType(null, type.getRawClass()), marks);
+  }
+
+  /** Returns null for a name that Jackson does not know. */
+  private JavaType typeNamed(String id, TypeDeserializer marks) {
+    try {
+      return marks.getTypeIdResolver().typeFromId(writing, id);
+    } catch (IOException e) {
+      return null;
+    }
   }
 
   private static JsonObject marked(JsonObject body, String id, TypeDeserializer marks) {

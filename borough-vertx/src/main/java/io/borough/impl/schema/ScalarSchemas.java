@@ -1,5 +1,6 @@
 package io.borough.impl.schema;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonStringFormatVisitor
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.EnumSerializer;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -41,9 +43,9 @@ final class ScalarSchemas {
 
   private ScalarSchemas() {}
 
-  /** Returns null for a form that is not known. */
-  static JsonObject of(JavaType type, JsonSerializer<?> writer, SerializerProvider writing) {
-    Class<?> raw = type.isPrimitive() ? ClassUtil.wrapperType(type.getRawClass()) : type.getRawClass();
+  /** Returns the schema of a class that holds JSON or bytes, or null for any other. */
+  static JsonObject ofClass(JavaType type) {
+    Class<?> raw = type.getRawClass();
     if (raw == Object.class || raw == JsonNode.class) {
       return new JsonObject();
     } else if (raw == JsonObject.class || raw == ObjectNode.class) {
@@ -53,13 +55,19 @@ final class ScalarSchemas {
     } else if (raw == byte[].class || raw == Buffer.class) {
       return JsonObject.of("type", "string", "contentEncoding", "base64url");
     }
-    String kind = kindOf(raw, writer, writing);
+    return null;
+  }
+
+  /** Returns the schema of the scalar that a serializer writes, or null for a form that is not known. */
+  static JsonObject of(JavaType type, JsonFormat.Value asked, JsonSerializer<?> writer, SerializerProvider writing) {
+    Class<?> raw = type.isPrimitive() ? ClassUtil.wrapperType(type.getRawClass()) : type.getRawClass();
+    String kind = writer instanceof ToStringSerializer ? "string" : kindOf(raw, writer, writing);
     if (kind == null) {
       return null;
     }
     JsonObject schema = JsonObject.of("type", kind);
-    String format = kind.equals("string") ? TEXT_FORMATS.get(raw) : kind.equals("integer") ? INTEGER_FORMATS.get(raw)
-        : null;
+    boolean usualText = kind.equals("string") && !asked.hasPattern() && asked.getShape() != JsonFormat.Shape.BINARY;
+    String format = usualText ? TEXT_FORMATS.get(raw) : kind.equals("integer") ? INTEGER_FORMATS.get(raw) : null;
     if (kind.equals("number") && raw != BigDecimal.class) {
       return JsonSchemas.anyOf(List.of(schema,
           JsonObject.of("type", "string", "enum", JsonArray.of("NaN", "Infinity", "-Infinity"))));
