@@ -153,6 +153,7 @@
             <exclude>**/CutListsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>
             <exclude>**/MessagesTest.java</exclude>
+            <exclude>**/OpenApiFormsTest.java</exclude>
             <exclude>**/OpenApiTest.java</exclude>
             <exclude>**/OperationOrderTest.java</exclude>
             <exclude>**/PlainResultsTest.java</exclude>

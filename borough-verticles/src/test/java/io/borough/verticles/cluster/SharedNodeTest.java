@@ -8,6 +8,7 @@ import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.ChangedValuesTest;
 import io.borough.verticles.cluster.values.CutListsTest;
 import io.borough.verticles.cluster.values.DeclaredStateTest;
+import io.borough.verticles.cluster.values.OpenApiFormsTest;
 import io.borough.verticles.cluster.values.OpenApiTest;
 import io.borough.verticles.cluster.values.OperationOrderTest;
 import io.borough.verticles.cluster.values.PlainResultsTest;
@@ -56,6 +57,9 @@ class SharedNodeTest {
 
   @Nested
   class OpenApi extends OpenApiTest {}
+
+  @Nested
+  class OpenApiForms extends OpenApiFormsTest {}
 
   @Nested
   class OperationOrder extends OperationOrderTest {}
