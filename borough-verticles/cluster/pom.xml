@@ -61,6 +61,11 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Vert.x's own tests of cluster managers, which are written for JUnit 4. -->
     <dependency>
       <groupId>io.vertx</groupId>

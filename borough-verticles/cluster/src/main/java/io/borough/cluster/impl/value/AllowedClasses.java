@@ -1,5 +1,8 @@
 package io.borough.cluster.impl.value;
 
+import io.vertx.core.VertxException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.InvalidClassException;
 import java.io.Serializable;
 import java.lang.reflect.Array;
@@ -20,11 +23,16 @@ public final class AllowedClasses {
       + "|java\\.util\\.(UUID|Date|ArrayDeque|(Array|Linked)List|(Hash|LinkedHash|Tree)(Map|Set)|CollSer"
       + "|Arrays\\$ArrayList|Collections\\$(Empty|Singleton|Unmodifiable)(Collection|List|RandomAccessList|Map|Set))");
 
+  /** What Vert.x and its libraries put into maps. These are names, since the libraries may be absent. */
+  private static final Set<String> VERTX = Set.of("io.vertx.core.json.JsonObject", "io.vertx.core.json.JsonArray",
+      "io.vertx.ext.auth.impl.UserImpl", "io.vertx.ext.web.handler.impl.UserHolder",
+      "io.vertx.ext.web.sstore.impl.SharedDataSessionImpl");
+
   private final Map<String, Class<?>> classes = new HashMap<>();
   private final List<String> packagePrefixes;
   private final ClassLoader loader;
 
-  /** Allows the JDK's values, classes with their serializable superclasses, and all that lies below packages. */
+  /** Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages. */
   public AllowedClasses(Set<Class<?>> allowed, Set<String> packages) {
     for (Class<?> type : allowed) {
       classes.put(type.getName(), type);
@@ -47,10 +55,60 @@ public final class AllowedClasses {
     if (listed != null) {
       return listed;
     }
-    if (JDK.matcher(name).matches() || packagePrefixes.stream().anyMatch(name::startsWith)) {
+    if (JDK.matcher(name).matches() || VERTX.contains(name) || isAllowedByUser(name)) {
       return Class.forName(name, false, loader);
     }
     throw new InvalidClassException(
         "the class " + name + " is not allowed; see allowClass and allowPackage of SharedDataOptions");
+  }
+
+  /**
+   * Lets an object read its bytes. A session of vertx-web and its user instantiate any {@code ClusterSerializable} that
+   * their bytes name, through the context class loader. Unless the user has vouched for the object's class, that loader
+   * finds only those that are allowed.
+   */
+  void read(ClusterSerializable object, Buffer bytes) throws InvalidClassException {
+    if (isAllowedByUser(object.getClass().getName())) {
+      object.readFromBuffer(0, bytes);
+      return;
+    }
+    Thread thread = Thread.currentThread();
+    ClassLoader former = thread.getContextClassLoader();
+    Guard guard = new Guard();
+    thread.setContextClassLoader(guard);
+    try {
+      object.readFromBuffer(0, bytes);
+    } catch (VertxException e) {
+      if (guard.refusal != null) {
+        throw guard.refusal;
+      }
+      throw e;
+    } finally {
+      thread.setContextClassLoader(former);
+    }
+  }
+
+  private boolean isAllowedByUser(String name) {
+    return classes.containsKey(name) || packagePrefixes.stream().anyMatch(name::startsWith);
+  }
+
+  /** Passes all other classes, since a library that starts meanwhile finds its services by this loader. */
+  private final class Guard extends ClassLoader {
+    private InvalidClassException refusal;
+
+    Guard() {
+      super(loader);
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      Class<?> type = classes.containsKey(name) ? classes.get(name) : loader.loadClass(name);
+      try {
+        return ClusterSerializable.class.isAssignableFrom(type) ? load(name) : type;
+      } catch (InvalidClassException e) {
+        refusal = e;
+        throw new ClassNotFoundException(name, e);
+      }
+    }
   }
 }

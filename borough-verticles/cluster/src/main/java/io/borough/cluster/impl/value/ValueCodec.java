@@ -104,7 +104,7 @@ final class ValueCodec {
         allowed.load(content.getString(2, start)).asSubclass(ClusterSerializable.class).getDeclaredConstructor();
     constructor.trySetAccessible();
     ClusterSerializable value = constructor.newInstance();
-    value.readFromBuffer(0, Buffer.buffer(content.getBytes(start, content.length())));
+    allowed.read(value, Buffer.buffer(content.getBytes(start, content.length())));
     return value;
   }
 
