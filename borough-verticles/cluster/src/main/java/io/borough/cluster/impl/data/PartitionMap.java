@@ -4,6 +4,7 @@ import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.ScanOptions;
+import io.borough.cluster.impl.data.KeyLookup.Found;
 import io.borough.cluster.impl.value.EntryFormat;
 import io.borough.cluster.impl.value.EntryFormat.Encoded;
 import io.borough.cluster.impl.value.EntryFormat.Key;
@@ -31,71 +32,77 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   private final SharedValues shared;
   private final Partition partition;
   private final EntryFormat format;
+  private final RecentKeys recentKeys;
 
-  PartitionMap(SharedValues shared, Partition partition, EntryFormat format) {
+  PartitionMap(SharedValues shared, Partition partition, EntryFormat format, RecentKeys recentKeys) {
     this.shared = shared;
     this.partition = partition;
     this.format = format;
+    this.recentKeys = recentKeys;
   }
 
   @Override
   public Future<V> get(K key) {
-    return shared.call(() -> partition.get(format.key(key).stored()).map(this::valueOf));
+    return shared.call(partition, () -> {
+      KeyLookup lookup = lookUp(key);
+      return (lookup.isDirect() ? partition.get(lookup.key().stored())
+          : partition.transact(transaction -> lookup.find(transaction).map(Found::value))).map(this::valueOf);
+    });
   }
 
   @Override
   public Future<Void> put(K key, V value) {
-    return shared.call(() -> store(key, value, null));
+    return shared.call(partition, () -> store(key, value, null));
   }
 
   @Override
   public Future<Void> put(K key, V value, long ttlMs) {
-    return shared.call(() -> store(key, value, ttl(ttlMs)));
+    return shared.call(partition, () -> store(key, value, ttl(ttlMs)));
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value) {
-    return shared.call(() -> exchange(key, false, format.value(value), null));
+    return shared.call(partition, () -> exchange(key, false, format.value(value), null));
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value, long ttlMs) {
-    return shared.call(() -> exchange(key, false, format.value(value), ttl(ttlMs)));
+    return shared.call(partition, () -> exchange(key, false, format.value(value), ttl(ttlMs)));
   }
 
   @Override
   public Future<V> remove(K key) {
-    return shared.call(() -> exchange(key, true, null, null));
+    return shared.call(partition, () -> exchange(key, true, null, null));
   }
 
   @Override
   public Future<Boolean> removeIfPresent(K key, V value) {
-    return shared.call(() -> compareAndSet(key, value, null, null));
+    return shared.call(partition, () -> compareAndSet(key, value, null, null));
   }
 
   @Override
   public Future<V> replace(K key, V value) {
-    return shared.call(() -> exchange(key, true, format.value(value), null));
+    return shared.call(partition, () -> exchange(key, true, format.value(value), null));
   }
 
   @Override
   public Future<V> replace(K key, V value, long ttlMs) {
-    return shared.call(() -> exchange(key, true, format.value(value), ttl(ttlMs)));
+    return shared.call(partition, () -> exchange(key, true, format.value(value), ttl(ttlMs)));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
-    return shared.call(() -> compareAndSet(key, oldValue, format.value(newValue), null));
+    return shared.call(partition, () -> compareAndSet(key, oldValue, format.value(newValue), null));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttlMs) {
-    return shared.call(() -> compareAndSet(key, oldValue, format.value(newValue), ttl(ttlMs)));
+    return shared.call(partition, () -> compareAndSet(key, oldValue, format.value(newValue), ttl(ttlMs)));
   }
 
   @Override
   public Future<Void> clear() {
-    return shared.call(() -> partition.clear(KeyRange.all()).mapEmpty());
+    return shared.call(partition, () -> partition.clear(KeyRange.all()).mapEmpty());
   }
 
   @Override
@@ -121,9 +128,17 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
         Collectors.toMap(this::keyOf, entry -> valueOf(entry.value()), (first, second) -> second, HashMap::new));
   }
 
+  private KeyLookup lookUp(K key) {
+    return new KeyLookup(partition.name(), format.key(key), recentKeys);
+  }
+
   private Future<Void> store(K key, V value, Duration ttl) {
-    Key at = format.key(key);
+    KeyLookup lookup = lookUp(key);
     Encoded encoded = format.value(value);
+    if (!lookup.isDirect()) {
+      return writeIf(lookup, encoded, ttl, any -> true).mapEmpty();
+    }
+    Key at = lookup.key();
     Buffer stored = at.with(encoded);
     return namingClass(ttl == null ? partition.put(at.stored(), stored) : partition.put(at.stored(), stored, ttl),
         encoded).mapEmpty();
@@ -132,7 +147,7 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   /** Writes if the key is present, or if it is absent, and returns its value before. */
   private Future<V> exchange(K key, boolean ifPresent, Encoded next, Duration ttl) {
     List<V> before = new ArrayList<>();
-    return writeIf(key, next, ttl, stored -> {
+    return writeIf(lookUp(key), next, ttl, stored -> {
       before.clear();
       before.add(valueOf(stored)); // a value that cannot be read fails the call before it writes
       return (stored != null) == ifPresent;
@@ -141,29 +156,29 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
 
   private Future<Boolean> compareAndSet(K key, V expected, Encoded next, Duration ttl) {
     Encoded encoded = format.value(expected);
-    return writeIf(key, next, ttl, stored -> format.holds(stored, encoded));
+    return writeIf(lookUp(key), next, ttl, stored -> format.holds(stored, encoded));
   }
 
   /** Writes a value, or for null removes the key, if what the key holds passes a test; returns whether it has. */
-  private Future<Boolean> writeIf(K key, Encoded next, Duration ttl, Predicate<Buffer> test) {
-    Key at = format.key(key);
-    return namingClass(partition.transact(transaction -> transaction.get(at.stored()).map(stored -> {
-      if (!test.test(stored)) {
+  private Future<Boolean> writeIf(KeyLookup lookup, Encoded next, Duration ttl, Predicate<Buffer> test) {
+    return namingClass(partition.transact(transaction -> lookup.find(transaction).map(found -> {
+      if (!test.test(found.value())) {
         return false;
       }
+      found.duplicates().forEach(transaction::delete);
       if (next == null) {
-        transaction.delete(at.stored());
+        transaction.delete(found.place());
       } else if (ttl == null) {
-        transaction.put(at.stored(), at.with(next));
+        transaction.put(found.place(), lookup.key().with(next));
       } else {
-        transaction.put(at.stored(), at.with(next), ttl);
+        transaction.put(found.place(), lookup.key().with(next), ttl);
       }
       return true;
     })), next);
   }
 
   private <A, R> Future<R> scan(ScanOptions options, Collector<Entry, A, R> collector) {
-    return shared.call(() -> Future.future(done -> {
+    return shared.call(partition, () -> Future.future(done -> {
       A sum = collector.supplier().get();
       partition.scan(options.setRange(ENTRIES))
           .exceptionHandler(done::tryFail)

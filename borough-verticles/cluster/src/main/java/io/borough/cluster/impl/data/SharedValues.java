@@ -4,9 +4,11 @@ import io.borough.Borough;
 import io.borough.Partition;
 import io.borough.cluster.impl.Contexts;
 import io.borough.cluster.impl.PartitionNames;
+import io.borough.cluster.impl.RefusalLog;
 import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.value.EntryFormat;
 import io.borough.error.ErrorCode;
+import io.borough.error.RejectedException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -28,6 +30,8 @@ public final class SharedValues {
   private final PartitionNames names;
   private final EntryFormat format;
   private final Context context;
+  private final RecentKeys recentKeys = new RecentKeys();
+  private final RefusalLog refusals = new RefusalLog();
   private final Map<String, CounterWriter> writers = new HashMap<>(); // of the busy counters; belongs to the context
   private volatile boolean closed;
 
@@ -43,7 +47,7 @@ public final class SharedValues {
   /** Returns the map of a name. */
   public <K, V> Future<AsyncMap<K, V>> map(String name) {
     return call(() ->
-        Future.succeededFuture(new PartitionMap<>(this, borough.partition(names.of("map", name)), format)));
+        Future.succeededFuture(new PartitionMap<>(this, borough.partition(names.of("map", name)), format, recentKeys)));
   }
 
   /** Returns the counter of a name. */
@@ -72,6 +76,15 @@ public final class SharedValues {
       result.tryFail(e);
     }
     return result.future();
+  }
+
+  /** Runs a call of a map, and logs a refusal that no repetition will overcome. */
+  <T> Future<T> call(Partition map, Supplier<Future<T>> work) {
+    return call(() -> Future.succeededFuture().compose(none -> work.get()).andThen(result -> {
+      if (result.cause() instanceof RejectedException refusal) {
+        refusals.warn("A call of the shared map " + map.name(), refusal);
+      }
+    }));
   }
 
   /** Applies a function to a counter atomically, and returns the value before. */

@@ -5,8 +5,10 @@ import io.borough.cluster.impl.Sha256;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.io.NotSerializableException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
@@ -15,7 +17,7 @@ import java.util.concurrent.Callable;
  *
  * <pre>
  * key     01, the object                            if it is plain and has at most 256 bytes
- *         01, '#', the SHA-256 of its identity      otherwise
+ *         01, '#', the SHA-256 of its identity      otherwise; see KeyForms
  * value   01, a length (4), the key's object if that is hashed, the value's object
  * </pre>
  *
@@ -32,10 +34,16 @@ public final class EntryFormat {
   /**
    * A key as it is stored.
    *
-   * @param stored the key in the partition
+   * @param places the keys in the partition at which its entry may lie, with its own first
    * @param kept what the entry's value keeps of the key: its object if the key is a hash, or no bytes
+   * @param comparable a copy of the key if an {@code equals} of the application takes it for the key; otherwise null
    */
-  public record Key(Buffer stored, Buffer kept) {
+  public record Key(List<Buffer> places, Buffer kept, Object comparable) {
+    /** Returns its own place. */
+    public Buffer stored() {
+      return places.get(0);
+    }
+
     /** Returns the value in the partition. */
     public Buffer with(Encoded value) {
       return versioned().appendInt(kept.length()).appendBuffer(kept).appendBuffer(value.bytes());
@@ -58,11 +66,12 @@ public final class EntryFormat {
   /** Encodes a key. */
   public Key key(Object key) {
     Encoded encoded = encode("key", key);
+    Object comparable = isComparable(key, encoded) ? encoded.readBack() : null;
     if (KeyIdentity.isPlain(key) && encoded.bytes().length() <= MAX_PLAIN_KEY_BYTES) {
-      return new Key(versioned().appendBuffer(encoded.bytes()), Buffer.buffer());
+      return new Key(List.of(versioned().appendBuffer(encoded.bytes())), Buffer.buffer(), comparable);
     }
-    Buffer identity = attempt(cannotStore("key", key), () -> KeyIdentity.of(encoded.readBack()));
-    return new Key(versioned().appendByte((byte) '#').appendBytes(Sha256.of(identity.getBytes())), encoded.bytes());
+    List<Buffer> forms = attempt(cannotStore("key", key), () -> KeyForms.of(encoded.readBack(), allowed));
+    return new Key(forms.stream().map(EntryFormat::hashed).toList(), encoded.bytes(), comparable);
   }
 
   /** Encodes a value. */
@@ -86,10 +95,34 @@ public final class EntryFormat {
         : attempt("a stored value cannot be read", () -> ValueCodec.decode(objectOf(stored), allowed));
   }
 
-  /** Returns whether a value of the partition, which may be null, equals an object or has the same bytes. */
+  /** Returns whether a value of the partition, which may be null, equals an object or has the same contents. */
   public boolean holds(Buffer stored, Encoded expected) {
-    return stored != null && attempt("a stored value cannot be read", () -> objectOf(stored).equals(expected.bytes())
-        || Objects.deepEquals(expected.readBack(), ValueCodec.decode(objectOf(stored), allowed)));
+    return stored != null && attempt("a stored value cannot be read", () -> {
+      if (objectOf(stored).equals(expected.bytes())) {
+        return true;
+      }
+      Object held = ValueCodec.decode(objectOf(stored), allowed);
+      return Objects.deepEquals(expected.readBack(), held) || sameContents(held, expected);
+    });
+  }
+
+  private static boolean isComparable(Object key, Encoded encoded) {
+    byte type = encoded.bytes().getByte(0);
+    try {
+      return (type == 'V' || type == 'L' && !KeyIdentity.isJdkValue(key)) && key.equals(encoded.readBack());
+    } catch (RuntimeException | StackOverflowError e) {
+      return false; // its equals needs a transient field, for example
+    }
+  }
+
+  private static boolean sameContents(Object held, Encoded expected) {
+    try {
+      // what was read has other bytes than what is stored if it holds a hash table, for example
+      return ValueCodec.encode(held).equals(expected.bytes()) || expected.bytes().getByte(0) == 'L'
+          && KeyForms.joined(held).equals(KeyForms.joined(expected.readBack()));
+    } catch (IOException | ReflectiveOperationException | RuntimeException | StackOverflowError e) {
+      return false; // what could be no key has no identity
+    }
   }
 
   /** Reads back what it has written, so that the writer gets the failure that each reader would get. */
@@ -105,6 +138,10 @@ public final class EntryFormat {
 
   private static String cannotStore(String role, Object object) {
     return "a " + role + " of the class " + object.getClass().getTypeName() + " cannot be stored";
+  }
+
+  private static Buffer hashed(Buffer identity) {
+    return versioned().appendByte((byte) '#').appendBytes(Sha256.of(identity.getBytes()));
   }
 
   private static Buffer versioned() {

@@ -6,46 +6,70 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.ClusterSerializable;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InvalidObjectException;
-import java.io.ObjectOutputStream;
-import java.io.OutputStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * Bytes that are equal for equal keys, which their encodings are not: those show the order of fields and elements, the
- * class of a collection, and which equal parts are one object. These bytes are hashed, and never read.
+ * class of a collection, and which equal parts are one object. These bytes are hashed, and never read. Those of a
+ * serialized part can still differ, in the ways that {@link KeyForms} lists.
  */
 final class KeyIdentity {
-  private KeyIdentity() {}
+  private final Serializer serializer;
+
+  /** Gives the bytes of a part that is neither plain, a collection, an enum nor a record. */
+  interface Serializer {
+    Buffer bytesOf(Object part) throws IOException, ReflectiveOperationException;
+  }
+
+  private KeyIdentity(Serializer serializer) {
+    this.serializer = serializer;
+  }
 
   /** Returns whether equal objects of this class have equal encodings. */
   static boolean isPlain(Object key) {
-    return key instanceof String || key instanceof Boolean || key instanceof Character || key instanceof Byte
-        || key instanceof Short || key instanceof Integer || key instanceof Long || key instanceof Float
-        || key instanceof Double || key instanceof byte[] || key instanceof ClusterSerializable && !isJson(key);
+    return isScalar(key) || key instanceof byte[] || key instanceof ClusterSerializable && !isJson(key);
+  }
+
+  /** Returns whether a part has no parts, and is serialized as one object with all that equal it. */
+  static boolean isAtom(Object part) {
+    return isScalar(part) || part instanceof Enum;
+  }
+
+  /** Returns whether a part is one of the JDK's values, whose bytes follow from its contents. */
+  static boolean isJdkValue(Object part) {
+    Class<?> type = part.getClass();
+    return !type.isArray() && (type.getPackageName().equals("java.time") || type.getPackageName().equals("java.math")
+        || type == UUID.class || type == Date.class);
   }
 
   /** Returns the identity of a key that has been decoded, so that JSON holds only what its text can. */
-  static Buffer of(Object key) throws IOException, ReflectiveOperationException {
-    return isJson(key) ? typed('j').appendBuffer(of(key instanceof JsonObject object ? object.getMap()
-        : ((JsonArray) key).getList(), true)) : of(key, false);
+  static Buffer of(Object key, Serializer serializer) throws IOException, ReflectiveOperationException {
+    KeyIdentity identity = new KeyIdentity(serializer);
+    return isJson(key) ? typed('j').appendBuffer(identity.ofPart(key instanceof JsonObject object ? object.getMap()
+        : ((JsonArray) key).getList(), true)) : identity.ofPart(key, false);
+  }
+
+  private static boolean isScalar(Object key) {
+    return key instanceof String || key instanceof Boolean || key instanceof Character || key instanceof Byte
+        || key instanceof Short || key instanceof Integer || key instanceof Long || key instanceof Float
+        || key instanceof Double;
   }
 
   private static boolean isJson(Object key) {
     return key instanceof JsonObject || key instanceof JsonArray;
   }
 
-  private static Buffer of(Object part, boolean inJson) throws IOException, ReflectiveOperationException {
+  private Buffer ofPart(Object part, boolean inJson) throws IOException, ReflectiveOperationException {
     if (part == null) {
       return typed('n');
     } else if (inJson && (part instanceof Integer || part instanceof Double real && real == real.longValue())) {
@@ -70,18 +94,14 @@ final class KeyIdentity {
       }
       return sequence('r', components, false, false);
     }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (ObjectOutputStream out = new MergingOutput(bytes)) {
-      out.writeObject(part);
-    }
-    return typed('L').appendBytes(bytes.toByteArray());
+    return serializer.bytesOf(part);
   }
 
-  private static Buffer sequence(char type, Collection<?> parts, boolean sorted, boolean inJson)
+  private Buffer sequence(char type, Collection<?> parts, boolean sorted, boolean inJson)
       throws IOException, ReflectiveOperationException {
     List<byte[]> identities = new ArrayList<>();
     for (Object part : parts) {
-      identities.add(of(part, inJson).getBytes());
+      identities.add(ofPart(part, inJson).getBytes());
     }
     if (sorted) {
       identities.sort(Arrays::compareUnsigned);
@@ -89,25 +109,5 @@ final class KeyIdentity {
     Buffer sequence = typed(type);
     identities.forEach(identity -> sequence.appendInt(identity.length).appendBytes(identity));
     return sequence;
-  }
-
-  /** Serializes equal parts as one object, and refuses collections, whose bytes depend on their history. */
-  private static final class MergingOutput extends ObjectOutputStream {
-    private final Map<List<Object>, Object> firsts = new HashMap<>();
-
-    MergingOutput(OutputStream out) throws IOException {
-      super(out);
-      enableReplaceObject(true);
-    }
-
-    @Override
-    protected Object replaceObject(Object part) throws IOException {
-      // CollSer stands for the collections of List.of and its like
-      if (part instanceof Collection || part instanceof Map || part.getClass().getName().equals("java.util.CollSer")) {
-        throw new InvalidObjectException("equal keys of a class with a collection may differ in bytes; use a record");
-      }
-      Object first = firsts.putIfAbsent(List.of(part.getClass(), part), part);
-      return first == null ? part : first;
-    }
   }
 }

@@ -52,11 +52,15 @@ final class ValueCodec {
       own.writeToBuffer(content);
       return typed('V').appendUnsignedShort(name.length()).appendBuffer(name).appendBuffer(content);
     }
+    return typed('L').appendBytes(serialize(value));
+  }
+
+  static byte[] serialize(Object value) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
       out.writeObject(value);
     }
-    return typed('L').appendBytes(bytes.toByteArray());
+    return bytes.toByteArray();
   }
 
   /** Returns an object that shares no memory with the bytes. */

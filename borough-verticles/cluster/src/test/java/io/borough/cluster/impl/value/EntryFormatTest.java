@@ -169,6 +169,30 @@ class EntryFormatTest {
     assertSameKey(Double.NaN, Double.longBitsToDouble(0x7ff8000000000001L));
   }
 
+  /** A call reads every place, and a few bytes can describe a key with very many forms. */
+  @Test
+  void aKeyHasFewPlaces() {
+    int[][] partlyShared = new int[8][8];
+    partlyShared[1] = partlyShared[0];
+    EntryFormat.Key board = format.key(new int[8][8]);
+    assertThat(board.places()).hasSize(2);
+    assertThat(format.key(partlyShared).places()).hasSize(3).containsAll(board.places());
+    assertThat(format.key(new int[4][1]).places()).hasSize(15);
+    assertThat(format.key(new Pair(LocalDate.EPOCH, LocalDate.MAX)).places()).hasSize(1);
+
+    Object[] shared = {LocalDate.EPOCH, LocalDate.EPOCH, null};
+    Object[] apart = {LocalDate.EPOCH, LocalDate.of(1970, 1, 1), null};
+    shared[2] = shared;
+    apart[2] = apart;
+    assertThat(format.key(apart).places()).hasSize(2).contains(format.key(shared).stored());
+
+    Pair doubling = new Pair(1, 2);
+    for (int i = 0; i < 50; i++) {
+      doubling = new Pair(doubling, doubling);
+    }
+    assertThat(format.key(doubling).places()).hasSize(1);
+  }
+
   @Test
   void differentKeysHaveDifferentBytes() {
     List<Object> keys = List.of(1, 1L, (short) 1, 1.0, "1", '1', Buffer.buffer("1"), new byte[] {'1'}, "?", "\ud800",

@@ -1,0 +1,75 @@
+package io.borough.cluster.impl.value;
+
+import java.io.IOException;
+import java.io.InvalidObjectException;
+import java.io.Serializable;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+
+/** Copies an object so that no two references within the copy lead to one object, which serialization cannot do. */
+final class PartCopies {
+  /** Bounds the work for one key, in which a few bytes can refer to a part any number of times. */
+  static final int MAX_PARTS = 4_096;
+
+  private final AllowedClasses allowed;
+  private int parts;
+
+  private PartCopies(AllowedClasses allowed) {
+    this.allowed = allowed;
+  }
+
+  /** Returns the copy. Throws if the object has too many parts, contains itself, or has fields that are closed. */
+  static Object apart(Object object, AllowedClasses allowed) throws IOException, ReflectiveOperationException {
+    return new PartCopies(allowed).copy(object, 0);
+  }
+
+  private Object copy(Object part, int depth) throws IOException, ReflectiveOperationException {
+    if (!(part instanceof Serializable) || KeyIdentity.isAtom(part)) {
+      return part;
+    }
+    if (++parts > MAX_PARTS || depth > GuardedInput.MAX_DEPTH) {
+      throw new InvalidObjectException("it has too many parts, or contains itself");
+    }
+    if (part instanceof Record record) {
+      return copyRecord(record, depth);
+    }
+    Object copy = GuardedInput.read(ValueCodec.serialize(part), allowed);
+    if (copy instanceof Object[] array) {
+      for (int i = 0; i < array.length; i++) {
+        array[i] = copy(array[i], depth + 1);
+      }
+    } else if (copy != part && !KeyIdentity.isJdkValue(copy)) { // readResolve may return an object that others use
+      copyFields(copy, depth);
+    }
+    return copy;
+  }
+
+  /** Includes transient fields, which the class's own {@code writeObject} may write. */
+  private void copyFields(Object owner, int depth) throws IOException, ReflectiveOperationException {
+    for (Class<?> type = owner.getClass(); Serializable.class.isAssignableFrom(type); type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()) {
+          field.trySetAccessible();
+          field.set(owner, copy(field.get(owner), depth + 1));
+        }
+      }
+    }
+  }
+
+  private Object copyRecord(Record record, int depth) throws IOException, ReflectiveOperationException {
+    RecordComponent[] components = record.getClass().getRecordComponents();
+    Class<?>[] types = new Class<?>[components.length];
+    Object[] values = new Object[components.length];
+    for (int i = 0; i < components.length; i++) {
+      Field field = record.getClass().getDeclaredField(components[i].getName());
+      field.trySetAccessible();
+      types[i] = field.getType();
+      values[i] = copy(field.get(record), depth + 1);
+    }
+    Constructor<?> constructor = record.getClass().getDeclaredConstructor(types);
+    constructor.trySetAccessible();
+    return constructor.newInstance(values);
+  }
+}
