@@ -2,6 +2,7 @@ package io.borough.cluster;
 
 import io.borough.Borough;
 import io.borough.cluster.impl.PartitionNames;
+import io.borough.cluster.impl.RefusalLog;
 import io.borough.cluster.impl.members.BlockingMap;
 import io.borough.cluster.impl.members.Member;
 import io.borough.cluster.impl.members.NodeEvents;
@@ -49,6 +50,7 @@ public final class BoroughClusterManager implements ClusterManager {
   private final SharedDataOptions options;
   private final String nodeId = UUID.randomUUID().toString();
   private final NodeEvents events = new NodeEvents();
+  private final RefusalLog refusals = new RefusalLog();
   private final AtomicReference<Future<Void>> left = new AtomicReference<>();
   private volatile RegistrationListener registrationListener = new RegistrationListener() {};
   private volatile Context context;
@@ -127,8 +129,8 @@ public final class BoroughClusterManager implements ClusterManager {
     Promise<Void> leaving = Promise.promise();
     if (left.compareAndSet(null, leaving.future())) {
       events.listener(null);
-      // singletons may use the event bus while they stop
-      onContext(leaving, () -> sharedData.close().eventually(() -> {
+      // a failover that has begun needs the maps, and singletons may use the event bus while they stop
+      onContext(leaving, () -> events.drained(context).compose(none -> sharedData.close()).eventually(() -> {
         active = false;
         return member == null ? Future.succeededFuture() : member.leave();
       }));
@@ -185,7 +187,8 @@ public final class BoroughClusterManager implements ClusterManager {
 
   @Override
   public void addRegistration(String address, RegistrationInfo registration, Completable<Void> promise) {
-    asMember(promise, () -> member.register(address, registration));
+    asMember(logging(promise, "The registration of a consumer of ", address),
+        () -> member.register(address, registration));
   }
 
   @Override
@@ -195,7 +198,8 @@ public final class BoroughClusterManager implements ClusterManager {
 
   @Override
   public void getRegistrations(String address, Completable<List<RegistrationInfo>> promise) {
-    asMember(promise, () -> Future.future(answer -> member.lookUp(address, answer)));
+    asMember(logging(promise, "The look-up of the consumers of ", address),
+        () -> Future.future(answer -> member.lookUp(address, answer)));
   }
 
   @Override
@@ -241,6 +245,16 @@ public final class BoroughClusterManager implements ClusterManager {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** Vert.x logs neither a consumer that it could not register, nor a message that it could not route. */
+  private <T> Completable<T> logging(Completable<T> promise, String subject, String address) {
+    return (result, failure) -> {
+      if (failure != null && active) {
+        refusals.warn(subject + address, failure);
+      }
+      promise.complete(result, failure);
+    };
   }
 
   private <T> void asMember(Completable<T> promise, Supplier<Future<T>> call) {

@@ -24,11 +24,13 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -162,6 +164,50 @@ class ClusterManagerTest {
     } finally {
       log.setFilter(null);
     }
+  }
+
+  /** Vert.x drops the failure of a {@code consumer} or {@code put} whose future nobody reads. */
+  @Test
+  void aRefusalIsLoggedOnceAndUsersTextStaysText() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger("io.borough.cluster.impl.RefusalLog");
+    log.setFilter(line -> lines.add(line.getLevel() + " " + line.getMessage()));
+    try {
+      Node node = join(CLUSTER.node(0), LONG);
+      AsyncMap<String, Object> map = await(node.vertx().sharedData().getAsyncMap("a\nb"));
+      failure(map.put("k", Locale.ROOT));
+      failure(map.put("l", Locale.ROOT));
+      failure(map.put("k", new byte[2 << 20]));
+      failure(node.echo("c".repeat(16_385)).completion());
+      assertThat(lines).allMatch(line -> line.startsWith("WARNING") && line.length() < 1_000).satisfiesExactly(
+          line -> assertThat(line).contains("map/a?b", "java.util.Locale is not allowed"),
+          line -> assertThat(line).contains("map/a?b", "byte[]"),
+          line -> assertThat(line).contains("consumer of ccc", "16385 characters"));
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  /** The listener of Vert.x's high availability ends a failover by writing to a map. */
+  @Test
+  void aListenerThatRunsWhileItsMemberLeavesStillHasTheMaps() {
+    Node node = join(CLUSTER.node(0), LONG);
+    Promise<Void> left = Promise.promise();
+    Promise<String> written = Promise.promise();
+    node.manager().nodeListener(new NodeListener() {
+      @Override
+      public void nodeAdded(String id) {
+        node.manager().leave(left);
+        Map<String, String> map = node.manager().getSyncMap("failover");
+        Future.succeededFuture().map(none -> map.put("k", "v")).map(former -> map.remove("k")).onComplete(written);
+      }
+
+      @Override
+      public void nodeLeft(String id) {}
+    });
+    join(CLUSTER.node(1), LONG);
+    assertThat(await(written.future())).isEqualTo("v");
+    await(left.future());
   }
 
   @Test
