@@ -92,6 +92,8 @@
     <tests.excludedTags>long</tests.excludedTags>
     <!-- JVMs that run tests at the same time, class by class. On two cores more of them starve each other's nodes. -->
     <tests.forks>2</tests.forks>
+    <!-- What tests print is in target/test-logs (TestLogs). With false it is on the console too. -->
+    <tests.quiet>true</tests.quiet>
     <!-- Of all random tests, and of the test kit's clusters. -->
     <borough.test.seed>1</borough.test.seed>
     <!-- Unit test classes that run at the same time in one JVM: twice the cores, since they mostly wait. -->
@@ -560,6 +562,9 @@
             <reuseForks>true</reuseForks>
             <runOrder>alphabetical</runOrder> <!-- the longest classes are in the middle, and the JVMs end together -->
             <trimStackTrace>false</trimStackTrace>
+            <statelessTestsetInfoReporter>
+              <disable>${tests.quiet}</disable> <!-- two lines for each class; the module's results remain -->
+            </statelessTestsetInfoReporter>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -568,6 +573,8 @@
             <systemPropertyVariables>
               <borough.jvmFlags>${borough.jvmFlags} ${borough.jvmFlags.thisJava}</borough.jvmFlags>
               <borough.test.seed>${borough.test.seed}</borough.test.seed>
+              <borough.testLogs>${project.build.directory}/test-logs</borough.testLogs>
+              <borough.quietTests>${tests.quiet}</borough.quietTests>
             </systemPropertyVariables>
             <properties>
               <!-- A test that hangs fails by its name. -->
@@ -631,7 +638,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- A class that -Dtest names runs, whether it is of the first tier or of the second. -->
+      <!-- A class that -Dtest names runs, whether it is of the first tier or of the second, and shows its output. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -640,6 +647,7 @@
       </activation>
       <properties>
         <tests.tags/>
+        <tests.quiet>false</tests.quiet>
       </properties>
     </profile>
     <profile>
@@ -655,6 +663,8 @@
       <properties>
         <tests.tags/>
         <tests.excludedTags/>
+        <!-- Long tests print their progress and their figures. -->
+        <tests.quiet>false</tests.quiet>
         <!-- Many long tests load all cores, and some bound a real time. -->
         <tests.forks>1</tests.forks>
         <archive.skip>false</archive.skip>

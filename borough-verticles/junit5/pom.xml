@@ -45,6 +45,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>${tests.jvmFlags} -Xmx1g</argLine>
+          <!-- This module lacks TestLogs, so only Surefire can show a failure. -->
+          <statelessTestsetInfoReporter>
+            <disable>false</disable>
+          </statelessTestsetInfoReporter>
           <forkCount>1</forkCount> <!-- Maven's other thread tests another module meanwhile -->
         </configuration>
       </plugin>

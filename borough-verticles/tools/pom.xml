@@ -176,7 +176,8 @@
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
                 <!-- The node lives for seconds, and the archive holds no compiled code. -->
-                <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
+                <JAVA_OPTS>-XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.log.io.borough=warn
+                  -Dorg.slf4j.simpleLogger.log.borough.audit=warn</JAVA_OPTS>
               </environmentVariables>
               <successCodes>
                 <successCode>0</successCode>

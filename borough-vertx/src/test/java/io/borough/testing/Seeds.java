@@ -23,6 +23,11 @@ public final class Seeds {
     return Long.getLong(OF_TEST) != null;
   }
 
+  /** Returns the flag that gives a test the same seeds again. */
+  static String asFlag() {
+    return "-D" + (isRepetition() ? OF_TEST : OF_BUILD) + "=" + forTest();
+  }
+
   /** Returns the seed for a test's random choices. */
   public static long forTest() {
     return Long.getLong(OF_TEST, BUILD);

@@ -13,12 +13,12 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints the ten test classes that took longest, at the end of the tests of one JVM. A module's tests run in several.
+ * Prints the three test classes that took longest, at the end of the tests of one JVM. A module's tests run in several.
  *
  * <p>Registered in META-INF/services. Thread-safe: unit test classes run side by side.
  */
 public final class SlowestClasses implements TestExecutionListener, LauncherSessionListener {
-  private static final int SHOWN = 10;
+  private static final int SHOWN = 3;
 
   private final Map<TestIdentifier, Long> started = new ConcurrentHashMap<>(); // System.nanoTime()
   private final Map<String, Long> tookNanos = new ConcurrentHashMap<>(); // by class name
@@ -39,7 +39,7 @@ public final class SlowestClasses implements TestExecutionListener, LauncherSess
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     Long start = started.remove(test);
     if (start != null) {
-      String name = ((ClassSource) test.getSource().orElseThrow()).getClassName();
+      String name = ((ClassSource) test.getSource().orElseThrow()).getClassName().replaceAll(".*\\.", "");
       tookNanos.merge(name, System.nanoTime() - start, Long::sum);
     }
   }
@@ -49,11 +49,11 @@ public final class SlowestClasses implements TestExecutionListener, LauncherSess
     if (tookNanos.size() < 2) {
       return;
     }
-    StringBuilder text = new StringBuilder("The slowest of " + tookNanos.size() + " test classes, in seconds:");
+    StringBuilder text = new StringBuilder("The slowest of " + tookNanos.size() + " test classes:");
     tookNanos.entrySet().stream().sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).limit(SHOWN)
-        .forEach(took -> text.append(String.format(Locale.ROOT, "%n%7.1f  %s",
-            took.getValue() / (double) TimeUnit.SECONDS.toNanos(1), took.getKey())));
-    System.out.println(text);
+        .forEach(took -> text.append(String.format(Locale.ROOT, " %s (%d s)", took.getKey(),
+            TimeUnit.NANOSECONDS.toSeconds(took.getValue()))));
+    TestLogs.CONSOLE.println(text);
   }
 
   private static boolean isClass(TestIdentifier test) {

@@ -210,6 +210,7 @@ public final class ForkedCluster implements AutoCloseable {
       clients.forEach(client -> await(client.stop()));
     } finally {
       ForkedNode.killAll(nodes);
+      nodes.forEach(ForkedNode::keepLog);
       LocalCluster.delete(folder);
     }
   }

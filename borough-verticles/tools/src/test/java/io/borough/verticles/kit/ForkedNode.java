@@ -2,6 +2,7 @@ package io.borough.verticles.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.TestLogs;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -348,5 +349,11 @@ public final class ForkedNode implements AutoCloseable {
       process.destroyForcibly();
       await();
     }
+    keepLog();
+  }
+
+  /** Copies the log to that of the test class, which outlasts the node's folder. */
+  void keepLog() {
+    TestLogs.keep(folder.resolve("stderr.log"));
   }
 }
