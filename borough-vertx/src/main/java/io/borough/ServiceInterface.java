@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
@@ -538,14 +539,25 @@ final class ServiceInterface {
       checkResult(operation); // the call would take effect, and its outcome would stay unknown
       request = request(operation, arguments, 0);
     } catch (RejectedException e) {
-      return Future.failedFuture(e);
+      return failed(operation, partition, e);
     }
     Future<Payload> reply = operation.shared()
         ? sender.request(partition, request, new RequestOptions(options).setRead(true)).recover(
             cause -> answersNoRead(cause) ? sender.request(partition, request, options) : Future.failedFuture(cause))
         : sender.request(partition, request, options);
-    return reply.map(answer -> operation.streams() ? stream(operation, answer.stream(STREAM))
-        : result(operation, answer.rawBody()));
+    return reply.compose(answer -> {
+      try {
+        return Future.succeededFuture(operation.streams() ? stream(operation, answer.stream(STREAM))
+            : result(operation, answer.rawBody()));
+      } catch (BoroughException e) {
+        return failed(operation, partition, e);
+      }
+    }, cause -> failed(operation, partition, cause));
+  }
+
+  private Future<Object> failed(Operation operation, String partition, Throwable cause) {
+    return Future.failedFuture(cause instanceof BoroughException failure ? Failures.metIn(
+        type.getSimpleName() + "." + operation.method().getName() + " of partition " + partition, failure) : cause);
   }
 
   private static Payload request(Operation operation, Object[] arguments, int skipped) {

@@ -335,8 +335,9 @@ final class DataNode extends AbstractNode {
   /** Deploys, unless this node is shared and another instance of the calling verticle has made the same deployment. */
   private Future<String> once(String name, Supplier<?> code, DeploymentOptions deploymentOptions,
       Supplier<Future<String>> deploy) {
-    return shared == null || code == null || deploymentOptions == null ? deploy.get()
+    Future<String> deployed = shared == null || code == null || deploymentOptions == null ? deploy.get()
         : shared.deploy(name, code.getClass(), deploymentOptions, deploy);
+    return Vertx.currentContext() == null ? CallerContext.awaited(deployed) : deployed;
   }
 
   @Override

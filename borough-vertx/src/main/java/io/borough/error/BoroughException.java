@@ -4,7 +4,7 @@ import io.vertx.core.VertxException;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A failure of Borough. Its class says what the caller may do next, its {@link #code()} says what happened, and its
@@ -24,9 +24,12 @@ import java.util.Objects;
  *   <tr><td>{@link HandlerException}</td><td>500</td><td colspan="2">what the application's handler says</td></tr>
  * </table>
  *
- * <p>{@link ErrorCode#failure(String)} makes one. It has no stack trace and takes no suppressed exceptions, so it is
- * immutable. One that is made from another throwable has {@link ErrorCode#INVALID_ARGUMENT} for an {@link
- * IllegalArgumentException}, and {@link ErrorCode#INTERNAL} for anything unforeseen.
+ * <p>{@link ErrorCode#failure(String)} makes one. One that is made from another throwable has {@link
+ * ErrorCode#INVALID_ARGUMENT} for an {@link IllegalArgumentException}, and {@link ErrorCode#INTERNAL} for anything
+ * unforeseen.
+ *
+ * <p>The failure of a call names that {@link #call()}. What a method of Borough throws has the stack trace of its
+ * caller, and so has what {@code await()} throws for a future of Borough, or for one that is derived from it.
  */
 public abstract sealed class BoroughException extends VertxException
     permits RejectedException, UnavailableException, UnknownOutcomeException, StorageException, HandlerException {
@@ -35,10 +38,38 @@ public abstract sealed class BoroughException extends VertxException
   private static final int KEPT_CODE_POINTS = 4_000;
 
   private final ErrorCode code;
+  private final String call; // null when it is not known
 
   BoroughException(ErrorCode code, String message, Throwable cause) {
-    super(cut(message), cause, true); // no stack trace: see the package
-    this.code = Objects.requireNonNull(code, "code");
+    super(cut(message), cause, !isMistakeOfCaller(code)); // see the package
+    this.code = code;
+    this.call = null;
+  }
+
+  /** Copies a failure, with the stack trace of the current thread. */
+  BoroughException(BoroughException made, String call) {
+    super(made.getMessage(), made.getCause(), false);
+    this.code = made.code;
+    this.call = cut(call);
+  }
+
+  private static boolean isMistakeOfCaller(ErrorCode code) {
+    return switch (code) {
+      case INVALID_ARGUMENT, INVALID_OPTION, NOT_STARTED, PROVIDER_MISSING -> true;
+      default -> false;
+    };
+  }
+
+  /** Returns a copy with the stack trace of the current thread, and with this call, which may be null. */
+  abstract BoroughException copy(String call);
+
+  /**
+   * Returns the call that has met this failure, as text for people. {@link #toString()} ends with it.
+   *
+   * @return such as {@code Cart.add of partition cart/7}; empty when no call is known
+   */
+  public final Optional<String> call() {
+    return Optional.ofNullable(call);
   }
 
   /**
@@ -89,10 +120,10 @@ public abstract sealed class BoroughException extends VertxException
     return json;
   }
 
-  /** Returns the class, the code with its number or a refusal's status and reason, and the message, for a log line. */
+  /** Returns the class, the code with its number or a refusal's status and reason, the message and the call. */
   @Override
   public final String toString() {
-    return getClass().getName() + ": " + label() + ": " + getMessage();
+    return getClass().getName() + ": " + label() + ": " + getMessage() + (call == null ? "" : " (in " + call + ")");
   }
 
   String label() {

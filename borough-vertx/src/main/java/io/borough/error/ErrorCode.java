@@ -292,7 +292,7 @@ public enum ErrorCode {
    * Makes an exception of this code's family.
    *
    * @param message what happened, with the values; not null
-   * @return a new exception without a stack trace
+   * @return a new exception, which has a stack trace only for a mistake of the calling code
    */
   public BoroughException failure(String message) {
     return failure(message, null);
@@ -303,7 +303,7 @@ public enum ErrorCode {
    *
    * @param message what happened, with the values; not null
    * @param cause what {@link Throwable#getCause()} returns, for the log of the node where it happened; may be null
-   * @return a new exception without a stack trace
+   * @return a new exception, which has a stack trace only for a mistake of the calling code
    */
   public BoroughException failure(String message, Throwable cause) {
     Objects.requireNonNull(message, "message");

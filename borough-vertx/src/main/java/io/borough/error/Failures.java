@@ -59,7 +59,29 @@ public final class Failures {
    * @return for a rejection one that {@link RejectedException#isReceived}; any other failure as it is
    */
   public static BoroughException received(BoroughException failure) {
-    return failure instanceof RejectedException made && !made.isReceived() ? new RejectedException(made) : failure;
+    return failure instanceof RejectedException made && !made.isReceived()
+        ? metIn(failure.call().orElse(null), failure) : failure;
+  }
+
+  /**
+   * Returns a failure as {@link #received} does, and names the call that has met it.
+   *
+   * @param call such as {@code a write to partition orders/1}; may be null
+   * @param failure not null
+   * @return a copy with the stack trace of the current thread
+   */
+  public static BoroughException metIn(String call, BoroughException failure) {
+    return failure instanceof RejectedException made ? new RejectedException(made, call, true) : failure.copy(call);
+  }
+
+  /**
+   * Returns a failure that is about to be thrown on another thread than the one that has made it.
+   *
+   * @param failure not null
+   * @return a copy with the stack trace of the current thread
+   */
+  public static BoroughException thrownHere(BoroughException failure) {
+    return failure.copy(failure.call().orElse(null));
   }
 
   /**

@@ -80,6 +80,19 @@ public final class HandlerException extends BoroughException {
     this.received = received;
   }
 
+  private HandlerException(HandlerException made, String call) {
+    super(made, call);
+    this.status = made.status;
+    this.reason = made.reason;
+    this.body = made.body;
+    this.received = made.received;
+  }
+
+  @Override
+  BoroughException copy(String call) {
+    return new HandlerException(this, call);
+  }
+
   /**
    * Makes the failure of a request that another handler has answered so. For nodes, not for applications.
    *

@@ -39,12 +39,17 @@ public final class RejectedException extends BoroughException {
     this.received = true;
   }
 
-  /** Copies a rejection as one that {@link #isReceived}. */
-  RejectedException(RejectedException made) {
-    super(made.code(), made.getMessage(), made.getCause());
+  /** Copies a rejection, with the stack trace of the current thread. */
+  RejectedException(RejectedException made, String call, boolean received) {
+    super(made, call);
     this.currentRevision = made.currentRevision;
     this.storedBody = made.storedBody;
-    this.received = true;
+    this.received = received;
+  }
+
+  @Override
+  BoroughException copy(String call) {
+    return new RejectedException(this, call, received);
   }
 
   /**

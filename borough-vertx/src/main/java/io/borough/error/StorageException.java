@@ -13,4 +13,13 @@ public final class StorageException extends BoroughException {
   StorageException(ErrorCode code, String message, Throwable cause) {
     super(code, message, cause);
   }
+
+  private StorageException(BoroughException made, String call) {
+    super(made, call);
+  }
+
+  @Override
+  BoroughException copy(String call) {
+    return new StorageException(this, call);
+  }
 }

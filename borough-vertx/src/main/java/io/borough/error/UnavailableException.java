@@ -12,4 +12,13 @@ public final class UnavailableException extends BoroughException {
   UnavailableException(ErrorCode code, String message, Throwable cause) {
     super(code, message, cause);
   }
+
+  private UnavailableException(BoroughException made, String call) {
+    super(made, call);
+  }
+
+  @Override
+  BoroughException copy(String call) {
+    return new UnavailableException(this, call);
+  }
 }

@@ -13,4 +13,13 @@ public final class UnknownOutcomeException extends BoroughException {
   UnknownOutcomeException(ErrorCode code, String message, Throwable cause) {
     super(code, message, cause);
   }
+
+  private UnknownOutcomeException(BoroughException made, String call) {
+    super(made, call);
+  }
+
+  @Override
+  BoroughException copy(String call) {
+    return new UnknownOutcomeException(this, call);
+  }
 }

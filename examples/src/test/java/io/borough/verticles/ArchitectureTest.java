@@ -119,7 +119,8 @@ class ArchitectureTest {
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
         "Contexts", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
-        "WatchedFuture", // the listeners of futures
+        "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
+        "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
@@ -174,6 +175,7 @@ class ArchitectureTest {
   void simulatedCodeStartsNoThreadByItself() {
     simulatedCodeAvoids("java.lang.Thread.(<init>|sleep)|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
         + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
+        "FailedMain", // for a node with a Vert.x of its own
         "TrainingRun"); // a program of its own
   }
 
@@ -181,6 +183,7 @@ class ArchitectureTest {
   void simulatedCodeSetsNoTimeoutOnAThreadOfNetty() {
     simulatedCodeAvoids("io.vertx.*Future.*\\.timeout",
         "ClusterSurvey", "ErasureVerticle", "WatchedFuture", // their futures have a context
+        "AwaitedFuture", // it passes the application's call on
         "VertxCloseHook"); // the simulation closes no Vert.x under a running node
   }
 

@@ -3,6 +3,7 @@ package io.borough.impl.async;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -27,17 +28,33 @@ public final class CallerContext {
 
   /** Returns a promise whose future completes on the caller's context. */
   public static <T> Promise<T> promise(Vertx vertx) {
-    return Contexts.promise(of(vertx));
+    return promise(of(vertx));
+  }
+
+  /** Returns a promise whose future completes on the context that {@link #of} has returned to the calling thread. */
+  public static <T> Promise<T> promise(Context caller) {
+    Context current = Vertx.currentContext();
+    return current == null ? AwaitedFuture.onLent(caller)
+        : current.threadingModel() == ThreadingModel.VIRTUAL_THREAD ? AwaitedFuture.onOwn(caller)
+        : Contexts.promise(caller);
+  }
+
+  /** Returns a future whose {@code await} throws with the stack trace of the thread that calls it. */
+  public static <T> Future<T> awaited(Future<T> work) {
+    return AwaitedFuture.of(work);
   }
 
   /** Returns a future that has succeeded and calls its listeners on the caller's context. */
   public static <T> Future<T> succeeded(Vertx vertx, T result) {
-    return Contexts.succeeded(of(vertx), result);
+    Future<T> done = Contexts.succeeded(of(vertx), result);
+    return Vertx.currentContext() == null ? awaited(done) : done;
   }
 
   /** Returns a future that has failed and calls its listeners on the caller's context. */
   public static <T> Future<T> failed(Vertx vertx, Throwable cause) {
-    return Contexts.failed(of(vertx), cause);
+    Promise<T> promise = promise(vertx);
+    promise.fail(cause);
+    return promise.future();
   }
 
   /**
@@ -49,7 +66,8 @@ public final class CallerContext {
     if (caller == null) {
       return work;
     }
-    Promise<T> promise = Promise.promise();
+    Promise<T> promise =
+        caller.threadingModel() == ThreadingModel.VIRTUAL_THREAD ? AwaitedFuture.onOwn(null) : Promise.promise();
     work.onComplete(done -> {
       if (!runLater(caller, () -> promise.handle(done))) {
         promise.handle(done); // others may hold the future

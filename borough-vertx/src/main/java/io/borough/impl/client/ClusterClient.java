@@ -31,6 +31,7 @@ import io.borough.impl.client.feed.DeclaredFeed;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.partition.PartitionClient;
 import io.borough.impl.client.request.CallOrigin;
+import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ContextPrincipal;
@@ -178,7 +179,7 @@ public final class ClusterClient {
       return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, chain, origin)
           : state.parts().requests().request(partition, payload, options, chain, origin);
     } catch (Throwable e) {
-      return state.failed(Failures.of(e));
+      return state.failed(RequestClient.metIn(partition, Failures.of(e)));
     }
   }
 
@@ -203,7 +204,7 @@ public final class ClusterClient {
       try {
         return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), chain, origin);
       } catch (Throwable e) {
-        return state.failed(Failures.of(e));
+        return state.failed(RequestClient.metIn(partition, Failures.of(e)));
       }
     });
   }

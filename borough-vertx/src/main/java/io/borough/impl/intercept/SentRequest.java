@@ -75,7 +75,7 @@ public final class SentRequest extends InterceptedCall {
       return sender.apply(Math.max(1, deadline.remainingMs()));
     }
     Context calling = Vertx.currentContext();
-    Promise<Payload> reply = Contexts.promise(context);
+    Promise<Payload> reply = CallerContext.promise(context);
     InterceptorChain<Invocation, Payload> chain = new InterceptorChain<>(interceptors, this, context,
         rest -> Vertx.currentContext() == calling ? runNow(rest) : CallerContext.run(context, rest),
         () -> reply.future().isComplete() ? reply.future() : sender.apply(Math.max(1, deadline.remainingMs())));
@@ -98,8 +98,8 @@ public final class SentRequest extends InterceptedCall {
     return true;
   }
 
-  private static void fail(Promise<Payload> reply, Future<Payload> sent, BoroughException failure) {
-    if (reply.tryFail(failure) && sent != null) {
+  private void fail(Promise<Payload> reply, Future<Payload> sent, BoroughException failure) {
+    if (reply.tryFail(Failures.metIn("a request to partition " + target().partition(), failure)) && sent != null) {
       sent.onSuccess(unused -> unused.streamNames().forEach(name -> {
         if (unused.stream(name) instanceof InboundStream stream) {
           stream.abandon();

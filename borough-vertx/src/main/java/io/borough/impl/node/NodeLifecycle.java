@@ -1,5 +1,6 @@
 package io.borough.impl.node;
 
+import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.info.Health;
 import io.vertx.core.Future;
@@ -49,8 +50,8 @@ public final class NodeLifecycle {
     if (started == null) {
       Run next = special.get();
       run = next;
-      started = stopped.transform(before -> next.start())
-          .recover(cause -> next.stop().transform(undone -> Future.failedFuture(cause)));
+      started = CallerContext.awaited(stopped.transform(before -> next.start()).recover(cause -> next.stop()
+          .transform(undone -> Future.failedFuture(Failures.metIn("the start of the node", Failures.of(cause))))));
     }
     return CallerContext.returning(started);
   }

@@ -83,7 +83,7 @@ public final class ClientState {
   }
 
   private BoroughException notRunning() {
-    return stopped ? ErrorCode.STOPPED.failure("the node has stopped")
+    return stopped ? Failures.thrownHere(ErrorCode.STOPPED.failure("the node has stopped"))
         : Failures.received(ErrorCode.NOT_STARTED.failure("the node was not started"));
   }
 
@@ -107,9 +107,15 @@ public final class ClientState {
 
   /** Returns a failed future, which is on the caller's context while the node runs. */
   public <T> Future<T> failed(BoroughException failure) {
+    return failed(failure.call().orElse(null), failure);
+  }
+
+  /** Returns a failed future whose failure names its call. */
+  public <T> Future<T> failed(String call, BoroughException failure) {
     Parts now = parts;
-    BoroughException received = Failures.received(failure);
-    return now == null ? Future.failedFuture(received) : CallerContext.failed(now.vertx(), received);
+    BoroughException received = Failures.metIn(call, failure);
+    return now == null ? CallerContext.awaited(Future.failedFuture(received))
+        : CallerContext.failed(now.vertx(), received);
   }
 
   /** Fails when the node stops or the calling verticle is undeployed, which cancels only the timers set before. */

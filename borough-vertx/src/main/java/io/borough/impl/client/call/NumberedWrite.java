@@ -66,7 +66,7 @@ public final class NumberedWrite {
       write = node.parts().sessions().write(command, this::register);
       router = node.parts().router();
     } catch (BoroughException e) { // not started, or stopped
-      return node.failed(e);
+      return node.failed("a write to partition " + partition, e);
     }
     long remainingMs = Math.max(1, deadline.remainingMs());
     return router.<WriteReply>write(partition, write, (shard, busId) -> attempt(write, shard), remainingMs)

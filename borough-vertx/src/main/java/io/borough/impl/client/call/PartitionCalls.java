@@ -273,7 +273,7 @@ public final class PartitionCalls {
 
   /** Returns a failed future, which is on the caller's context while the node runs. */
   public <T> Future<T> failed(BoroughException failure) {
-    return node.failed(failure);
+    return node.failed("a call to partition " + name, failure);
   }
 
   /** Describes the later turn of a partition for which a payload, which may be null, is stored. */

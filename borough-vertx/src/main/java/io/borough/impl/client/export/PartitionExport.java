@@ -3,7 +3,6 @@ package io.borough.impl.client.export;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -48,7 +47,7 @@ public final class PartitionExport {
     this.context = context;
     this.out = out;
     this.pages = calls.exportPages(PAGE_ITEMS);
-    this.result = Contexts.promise(context);
+    this.result = CallerContext.promise(context);
   }
 
   public Future<ExportInfo> start() {

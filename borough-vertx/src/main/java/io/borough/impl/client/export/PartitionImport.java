@@ -3,7 +3,6 @@ package io.borough.impl.client.export;
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.info.ExportInfo;
 import io.vertx.core.Context;
@@ -36,7 +35,7 @@ public final class PartitionImport {
     this.context = context;
     this.in = in;
     this.reader = new ExportReader(partition.limits());
-    this.result = Contexts.promise(context);
+    this.result = CallerContext.promise(context);
   }
 
   public Future<ExportInfo> start() {

@@ -44,7 +44,7 @@ final class TransactionRun<T> {
     this.partition = partition;
     this.work = work;
     this.context = context;
-    this.promise = Contexts.promise(context);
+    this.promise = CallerContext.promise(context);
     this.deadline = deadline;
   }
 

@@ -79,11 +79,11 @@ public final class RequestClient {
       CallOrigin origin) {
     String named = options.getRequestId();
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
-      return failed(ErrorCode.INVALID_ARGUMENT.failure(
+      return failed(partition, ErrorCode.INVALID_ARGUMENT.failure(
           "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
     }
     if (options.isRead() && !hasTurns.test(partition) && router.reaches(partition)) {
-      return failed(ErrorCode.NO_HANDLER.failure(
+      return failed(partition, ErrorCode.NO_HANDLER.failure(
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
@@ -114,12 +114,17 @@ public final class RequestClient {
         .map(answer -> sending.received(answer.busId(), answer.reply()))
         .recover(failure -> {
           sending.end();
-          return failed(Failures.of(failure));
+          return failed(sending.partition, Failures.of(failure));
         });
   }
 
-  private Future<Payload> failed(BoroughException failure) {
-    return CallerContext.failed(vertx, Failures.received(failure));
+  private Future<Payload> failed(String partition, BoroughException failure) {
+    return CallerContext.failed(vertx, failure.call().isPresent() ? failure : metIn(partition, failure));
+  }
+
+  /** Returns a failure that names the request to a partition. */
+  public static BoroughException metIn(String partition, BoroughException failure) {
+    return Failures.metIn("a request to partition " + partition, failure);
   }
 
   private RetryPolicy policy(String partition, RequestOptions options) {

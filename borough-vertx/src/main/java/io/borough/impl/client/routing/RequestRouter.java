@@ -1,6 +1,7 @@
 package io.borough.impl.client.routing;
 
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
@@ -103,8 +104,8 @@ public final class RequestRouter {
       long timeoutMs) {
     Context context = CallerContext.of(vertx);
     if (waiting.size() >= maxWaiting) {
-      return Contexts.failed(context,
-          ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader"));
+      return CallerContext.failed(vertx, Failures.metIn(RoutedCall.describe(partition, kind),
+          ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader")));
     }
     RoutedCall<R> call = new RoutedCall<>(shared, context, partition, point, request, kind, fence, write, timeoutMs);
     if (fence == null && kind.mayRedirect()) {

@@ -3,7 +3,7 @@ package io.borough.impl.client.routing;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.Contexts;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -75,7 +75,17 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.fence = fence;
     this.write = write;
     this.deadlineNanos = shared.messenger().ticker().nanos() + timeoutMs * 1_000_000;
-    this.promise = Contexts.promise(context);
+    this.promise = CallerContext.promise(context);
+  }
+
+  /** Names a call for its failure. */
+  static String describe(String partition, RetryPolicy kind) {
+    return switch (kind) {
+      case READ, LOCAL_READ, LONG_READ -> "a read of ";
+      case WRITE -> "a write to ";
+      case TURN, READ_TURN, IDEMPOTENT -> "a request to ";
+      case DECISION, ONCE -> "a call to ";
+    } + (partition == null ? "the coordinator" : partition.isEmpty() ? "a shard" : "partition " + partition);
   }
 
   Future<RoutedReply<R>> future() {
@@ -316,7 +326,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     shared.forget().accept(this);
     boolean open = unknown != null && kind.changes() && !kind.settles(failure);
     try {
-      promise.tryFail(open ? unknown : Failures.received(failure));
+      promise.tryFail(Failures.metIn(describe(partition, kind), open ? unknown : failure));
     } catch (RejectedExecutionException e) {
       return; // the caller's verticle is undeployed and its context takes no tasks
     }
