@@ -138,7 +138,8 @@ public interface Borough {
    * nodes with the same {@code base} are empty and it is the first of them. With data in its folder it keeps its node
    * id and its place in the cluster.
    *
-   * <p>Completes when the node is UP in the ring and serves calls. Fails when that takes longer than {@code
+   * <p>Completes when the node is UP in the ring and serves calls. Within {@code startTimeoutMs} it also waits to lead
+   * the shards of which it has the only replica, so a single node is ready then. Fails when it is not UP within {@code
    * startTimeoutMs}, or at once with {@link io.borough.error.RejectedException}: {@code INVALID_OPTION}, {@code
    * ADDRESS_IN_USE}, {@code DATA_DIR_UNUSABLE}, {@code DATA_DIR_IN_USE}, {@code DATA_DIR_COPIED}, {@code
    * DATA_DIR_OUTDATED}, {@code NODE_ID_IN_USE}, {@code WRONG_CLUSTER}, {@code FORMAT_TOO_NEW}, {@code NODE_LEFT}. Fails
@@ -203,7 +204,8 @@ public interface Borough {
    * Stops the node. It keeps its data and its place in the ring and may be started again.
    *
    * <p>First takes up to 9 s to transfer the leadership of its shards to other nodes, and serves each shard until its
-   * transfer. Then it refuses requests, and waits up to 5 s for those that are still open in its handlers.
+   * transfer. Then it refuses requests, and waits up to 5 s for those that are still open in its handlers. On
+   * a Vert.x of the node's own, the handlers then have 15 s for their {@code stop()}.
    *
    * <p>{@link Vertx#close()} of a Vert.x that the node was given first transfers the leaderships. It then undeploys the
    * application's verticles, which can use the node in their {@code stop()}, and waits up to 35 s for them. It then

@@ -4,7 +4,9 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.node.FailedMain;
 import io.borough.impl.node.LeadershipBroadcaster;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.node.ResourceStack;
@@ -137,9 +139,13 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     this.openFailures = new OpenFailures(options.getPlacement().getReplaceAfterMs(), client.ticker());
   }
 
-  /** Starts all parts. Completes when the node is UP in the ring. */
+  /** Starts all parts. Completes when the node is UP in the ring, and serves the shards that need no other node. */
   @Override
   public Future<Void> start() {
+    Deadline deadline = Deadline.after(client.ticker(), options.getStartTimeoutMs());
+    if (given == null) {
+      resources.add(FailedMain.stopsNode(client::vertx, events.stop()));
+    }
     Promise<Void> started = Promise.promise();
     client.views().holdUntil(() -> started.future().compose(up -> application.gate().checked()));
     Future<Void> steps = resources.open(this::openCloseHook)
@@ -153,11 +159,25 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             .compose(check -> resources.open(() -> deployRing(front, check))))
         .compose(joining -> resources.whileOpen(joining.ring().admitted()).map(joining))
         .compose(placing -> place(placing)
-            .onSuccess(ready -> placing.front().dispatcher().started())
             .compose(ready -> resources.open(() -> declareSchedules(placing.front().data()))));
     return client.ticker().environment().timeout(steps, options.getStartTimeoutMs())
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)))
-        .onSuccess(started::complete);
+        .onSuccess(started::complete)
+        .compose(up -> awaitLoneShards(deadline))
+        .onSuccess(served -> member.front().dispatcher().started());
+  }
+
+  /** A node that is UP has started, so the deadline only ends the wait. */
+  private Future<Void> awaitLoneShards(Deadline deadline) {
+    Promise<Void> served = Promise.promise();
+    Future<Void> asked = resources.open(() -> {
+      new LoneShards(member.front().data().home().nodeId(), client.messengerContext(), client.messenger(),
+          client.routes(), openFailures).await(served);
+      return Future.succeededFuture();
+    });
+    return asked.compose(now -> resources.whileOpen(within(Math.max(1, deadline.remainingMs()), served::future)))
+        .onComplete(ended -> served.tryComplete())
+        .recover(cause -> Future.failedFuture(failure(cause)));
   }
 
   /** Comes last, so that a node whose code is refused changes no schedule. The start does not wait for the writes. */

@@ -123,7 +123,7 @@ final class NodeNetwork {
     }
     OwnVertx own = new OwnVertx(resolved, names, guards);
     return own.open(before.port(), before.busPort(), peers()).compose(vertx -> {
-      closers.add(own::close);
+      closers.addOwn(vertx, own::close);
       return openOnBus(vertx, new NodeRecord.Ports(own.port(), own.busPort(), before.raftPort(), before.httpPort()));
     });
   }
@@ -138,7 +138,9 @@ final class NodeNetwork {
     int advertisedPort = given != null && transport.port() == 0 ? 0 : options.getAdvertisedPort(); // as in the ring
     OwnPlainVertx own = new OwnPlainVertx(new NodeTransport(guards)).withTracing(options.isTracing());
     return (given == null ? own.open() : Future.succeededFuture(given)).compose(vertx -> {
-      closers.add(own::close); // closes nothing when a Vert.x was given
+      if (given == null) {
+        closers.addOwn(vertx, own::close);
+      }
       return new FreePorts(host.bound()).bind(transport.port(), before.port(), port -> {
         SocketCarrier carrier = new SocketCarrier(vertx,
             new SocketConfig(options.getClusterName(), true, host.boundText(), port,

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,6 +27,7 @@ public final class OpenFailures implements MetricSource {
 
   private final Map<ShardId, Failing> byShard = new HashMap<>(); // at most one for each shard of the ring
   private final Set<ShardId> lost = new HashSet<>(); // those among them that were counted
+  private final Set<ShardId> failedOnce = ConcurrentHashMap.newKeySet();
   private final AtomicLong damaged = new AtomicLong();
   private final AtomicLong unopenable = new AtomicLong();
   private final long patienceNanos;
@@ -50,8 +52,14 @@ public final class OpenFailures implements MetricSource {
     lost.remove(shard);
   }
 
+  /** Returns whether an attempt to open a replica has failed since the node began to start. Any thread. */
+  public boolean hasFailed(ShardId shard) {
+    return failedOnce.contains(shard);
+  }
+
   /** Notes a failed attempt. Returns whether the replica is lost and must be reported now. */
   boolean isLost(ShardId shard, BoroughException failure) {
+    failedOnce.add(shard);
     if (!(failure instanceof StorageException)) {
       return false;
     }

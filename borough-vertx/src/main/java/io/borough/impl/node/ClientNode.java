@@ -144,6 +144,9 @@ public final class ClientNode extends AbstractNode {
 
     @Override
     public Future<Void> start() {
+      if (source.isOwn()) {
+        closers.add(FailedMain.stopsNode(client::vertx, ClientNode.this::stop));
+      }
       Future<Void> steps = closers.open(this::openVertx)
           .compose(vertx -> closers.open(() -> onOwnContext(vertx, () -> openClient(vertx)))
               .compose(opened -> closers.open(() -> onOwnContext(vertx, () -> follow(vertx)))))
@@ -163,10 +166,11 @@ public final class ClientNode extends AbstractNode {
 
     private Future<Vertx> openVertx() {
       return source.open().compose(vertx -> {
-        closers.add(source::close);
         if (source.isOwn()) {
+          closers.addOwn(vertx, source::close);
           return Future.succeededFuture(vertx);
         }
+        closers.add(source::close);
         closeHook = VertxCloseHook.of(vertx);
         return closeHook.open(closers, Future::succeededFuture, ClientNode.this::stop).map(vertx);
       });

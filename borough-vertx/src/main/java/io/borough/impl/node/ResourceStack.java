@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 public final class ResourceStack {
   private static final EscapingLog LOG = new EscapingLog(ResourceStack.class);
   private static final long OPENING_MS = 15_000; // then the rest is closed although an opening hangs
+  private static final long CLOSING_MS = 30_000; // a blocked thread hangs Vert.x's close; Hazelcast takes up to 27 s
 
   private final Environment environment;
   private final Deque<Supplier<Future<?>>> closers = new ArrayDeque<>(); // guarded by this; one for each part
@@ -85,6 +86,17 @@ public final class ResourceStack {
         : Future.succeededFuture());
   }
 
+  /** Adds a Vert.x of the node's own. No code of the application that runs on it keeps the closing from ending. */
+  public void addOwn(Vertx vertx, Supplier<Future<Void>> close) {
+    add(() -> new Undeployer(vertx, environment).undeployAll(Undeployer.LIMIT_MS)
+        .compose(undeployed -> environment.timeout(close.get(), CLOSING_MS)));
+  }
+
+  /** Returns the environment whose timeouts bound the closing. */
+  Environment environment() {
+    return environment;
+  }
+
   /**
    * Closes everything when the current opening has ended, the last opened first. A failure is logged and does not keep
    * other parts from closing. Nothing is opened any more.
@@ -123,7 +135,7 @@ public final class ResourceStack {
     Future<?> result;
     try {
       result = closer.get();
-    } catch (RuntimeException e) { // the other parts must be closed too
+    } catch (Throwable e) { // the other parts must be closed too
       result = Future.failedFuture(e);
     }
     return result.onFailure(cause -> LOG.warn("a part of the node did not close cleanly", cause));

@@ -3,6 +3,7 @@ package io.borough.impl.node;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Environment;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -36,7 +37,7 @@ public final class VertxCloseHook implements Shareable {
   private boolean hooked; // guarded by this
   private volatile long applicationMs = APPLICATION_MS;
 
-  private record Node(Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop) {}
+  private record Node(Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop, Environment environment) {}
 
   private VertxCloseHook(Vertx vertx) {
     this.vertx = (VertxInternal) vertx;
@@ -60,7 +61,7 @@ public final class VertxCloseHook implements Shareable {
    * @return fails with {@code STOPPED} when the Vert.x is closed or being closed
    */
   public Future<Void> open(ResourceStack closers, Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop) {
-    Node node = new Node(prepare, stop);
+    Node node = new Node(prepare, stop, closers.environment());
     if (!add(node)) {
       return Future.failedFuture(closed(null));
     }
@@ -95,27 +96,23 @@ public final class VertxCloseHook implements Shareable {
     List<Node> running = nodes();
     return running.isEmpty() ? Future.succeededFuture()
         : Future.join(running.stream().map(node -> node.prepare().get()).toList())
-            .transform(prepared -> undeployAndStop());
+            .transform(prepared -> undeployAndStop(running.get(0).environment()));
   }
 
-  private Future<Void> undeployAndStop() {
+  private Future<Void> undeployAndStop(Environment environment) {
     Collection<DeploymentContext> all = vertx.deploymentManager().deployments();
     List<DeploymentContext> ofNodes = all.stream().filter(VertxCloseHook::isOfANode).toList();
     List<DeploymentContext> ofApplication = all.stream().filter(each -> !isOfANode(each)).toList();
-    List<DeploymentContext> detached = new ArrayList<>();
     for (DeploymentContext parent : ofApplication) { // which would otherwise take its handlers and actors with it
-      for (DeploymentContext child : ofNodes) {
-        if (parent.removeChild(child)) {
-          detached.add(child);
-        }
-      }
+      ofNodes.forEach(parent::removeChild);
     }
     return undeploy(ofApplication.stream().filter(each -> !each.isChild()).toList())
         .timeout(applicationMs, TimeUnit.MILLISECONDS)
         .onFailure(late -> LOG.warn("The application's verticles have not stopped within " + applicationMs
             + " ms after Vert.x began to close; the node stops now"))
         .transform(undeployed -> Future.join(nodes().stream().map(node -> node.stop().get()).toList()))
-        .transform(stopped -> undeploy(detached)); // Vert.x leaves a child to its parent
+        .transform(stopped -> new Undeployer(vertx, environment)
+            .undeployAll(Math.min(applicationMs, Undeployer.LIMIT_MS)));
   }
 
   private static boolean isOfANode(DeploymentContext deployed) {
