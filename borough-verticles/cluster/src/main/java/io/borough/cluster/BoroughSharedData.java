@@ -1,9 +1,11 @@
 package io.borough.cluster;
 
 import io.borough.Borough;
+import io.borough.error.ErrorCode;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.SharedData;
 import java.time.Duration;
@@ -49,12 +51,34 @@ public interface BoroughSharedData extends SharedData {
    * Takes a lock: the one that {@link #getLock} takes by this name. Locks are neither fair nor reentrant. A lock is
    * held until it is released or lost, or this shared data is closed; undeploying the caller does not release it.
    *
+   * <p>A {@link Future#timeout} or a timed {@code await} of the returned future itself gives up the wait when it
+   * expires, unless something else listens for the lock when its turn comes.
+   *
    * @param name any text
    * @param wait for how long to wait while another holds the lock; 0 or more. A last attempt follows that time
    * @return the lock. Fails with {@code UNAVAILABLE} when it is still held, with {@code STOPPED} after {@link
    *     #close()}, and otherwise as a write does. After a failure the caller holds nothing
    */
   Future<FencedLock> fencedLock(String name, Duration wait);
+
+  /**
+   * Takes a lock as {@link #fencedLock(String, Duration)} does, unless the caller gives up first.
+   *
+   * @param name any text
+   * @param wait for how long to wait while another holds the lock; 0 or more
+   * @param giveUp ends the wait when it completes in any way. It does not release a lock that the caller has got
+   * @return the lock. Fails with {@code STOPPED} when the caller has given up, and the caller then holds nothing
+   */
+  default Future<FencedLock> fencedLock(String name, Duration wait, Future<?> giveUp) {
+    Promise<FencedLock> result = Promise.promise();
+    giveUp.onComplete(now -> result.tryFail(ErrorCode.STOPPED.failure("the wait for the lock was cancelled")));
+    fencedLock(name, wait).onFailure(result::tryFail).onSuccess(lock -> {
+      if (!result.tryComplete(lock)) {
+        lock.release();
+      }
+    });
+    return result.future();
+  }
 
   /**
    * Runs a verticle on one node, as {@link #singleton(String, LongFunction, DeploymentOptions)} does.
@@ -87,6 +111,10 @@ public interface BoroughSharedData extends SharedData {
    * <p>The candidacy ends when its id is {@linkplain Vertx#undeploy undeployed}, and with the calling verticle, this
    * shared data or its Vert.x. The verticle then stops, and another node takes over at once. Otherwise, also after
    * {@link Borough#stop()} alone, another node takes over when the lease has ended.
+   *
+   * <p>The verticle and its descendants have the {@linkplain SharedDataOptions#setStopTimeout stop timeout} to stop,
+   * and after a loss of the lock less than a tenth of the lease. Then their timers, consumers, servers and clients are
+   * closed.
    *
    * <p>A deployment that fails gives the lock back, goes to the {@linkplain Vertx#exceptionHandler() exception handler}
    * of Vert.x, and is tried again after pauses that grow from 1 to 30 seconds.

@@ -11,12 +11,15 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** Connects the methods of shared data with the parts that implement them. */
 final class PartitionSharedData implements BoroughSharedData {
@@ -41,7 +44,7 @@ final class PartitionSharedData implements BoroughSharedData {
     this.values = new SharedValues(vertx, borough, names,
         new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages()));
     this.locks = new Locks(vertx, borough, names, options.getLease());
-    this.singletons = new Singletons(vertx, locks);
+    this.singletons = new Singletons(vertx, locks, options.getStopTimeout());
   }
 
   @Override
@@ -91,12 +94,32 @@ final class PartitionSharedData implements BoroughSharedData {
 
   @Override
   public Future<Lock> getLockWithTimeout(String name, long timeout) {
-    return fencedLock(name, Duration.ofMillis(timeout)).map(lock -> lock);
+    return locks.acquire(Lock.class, name, Duration.ofMillis(timeout), null);
+  }
+
+  /** Vert.x's own method keeps the lock when the block throws an {@link Error} or returns null. */
+  @Override
+  public <T> Future<T> withLock(String name, long timeout, Supplier<Future<T>> block) {
+    return getLockWithTimeout(name, timeout).compose(lock -> Future.succeededFuture().compose(now -> {
+      Future<T> result;
+      try {
+        result = block.get();
+      } catch (Exception e) { // as Vert.x wraps it
+        throw new VertxException(e);
+      }
+      return Objects.requireNonNull(result, "the future of the block");
+    }).andThen(ended -> lock.release()));
   }
 
   @Override
   public Future<FencedLock> fencedLock(String name, Duration wait) {
-    return locks.acquire(name, wait);
+    return locks.acquire(FencedLock.class, name, wait, null);
+  }
+
+  @Override
+  public Future<FencedLock> fencedLock(String name, Duration wait, Future<?> giveUp) {
+    return giveUp == null ? Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure("fencedLock: giveUp is null"))
+        : locks.acquire(FencedLock.class, name, wait, giveUp);
   }
 
   @Override

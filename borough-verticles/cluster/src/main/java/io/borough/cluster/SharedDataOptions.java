@@ -17,6 +17,9 @@ public final class SharedDataOptions {
   /** 10 seconds: a holder outlasts an election, and a dead one is replaced soon. */
   public static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
 
+  /** 15 seconds: time for a last call after an election, and less than a closing Vert.x gives its verticles. */
+  public static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(15);
+
   private static final Duration MIN_LEASE = Duration.ofSeconds(1);
   private static final Duration MAX_LEASE = Duration.ofHours(1);
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -27,6 +30,7 @@ public final class SharedDataOptions {
   private final Set<String> allowedPackages = new LinkedHashSet<>();
   private String namespace = DEFAULT_NAMESPACE;
   private Duration lease = DEFAULT_LEASE;
+  private Duration stopTimeout = DEFAULT_STOP_TIMEOUT;
 
   /** Makes options with the defaults. */
   public SharedDataOptions() {}
@@ -41,6 +45,7 @@ public final class SharedDataOptions {
     allowedPackages.addAll(other.allowedPackages);
     namespace = other.namespace;
     lease = other.lease;
+    stopTimeout = other.stopTimeout;
   }
 
   /** {@return the namespace} */
@@ -76,6 +81,25 @@ public final class SharedDataOptions {
     check(lease != null && lease.compareTo(MIN_LEASE) >= 0 && lease.compareTo(MAX_LEASE) <= 0,
         "lease must be from a second to an hour", lease);
     this.lease = lease;
+    return this;
+  }
+
+  /** {@return how long a singleton that is withdrawn may take to stop} */
+  public Duration getStopTimeout() {
+    return stopTimeout;
+  }
+
+  /**
+   * Sets how long a singleton that is withdrawn may take to stop. Then its timers, consumers, servers and clients are
+   * closed, and another node takes over.
+   *
+   * @param stopTimeout from 100 milliseconds to a day
+   * @return this
+   */
+  public SharedDataOptions setStopTimeout(Duration stopTimeout) {
+    check(stopTimeout != null && stopTimeout.compareTo(Duration.ofMillis(100)) >= 0
+        && stopTimeout.compareTo(Duration.ofDays(1)) <= 0, "stopTimeout must be from 100 ms to a day", stopTimeout);
+    this.stopTimeout = stopTimeout;
     return this;
   }
 

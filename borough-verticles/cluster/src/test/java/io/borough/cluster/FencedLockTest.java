@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.ChangeStream;
@@ -33,6 +34,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.awaitility.Awaitility;
@@ -106,6 +109,55 @@ class FencedLockTest {
     await(first.unlock());
     await(waiting);
     assertThat(writes).as("one that has found the lock held, and one that takes it").hasValue(2);
+  }
+
+  @Test
+  void waitersThatHaveTimedOutDoNotKeepTheLock() {
+    BoroughSharedData shared = on(0);
+    FencedLock first = await(shared.fencedLock("abandoned", HOUR));
+    List<Future<?>> late = List.of(shared.fencedLock("abandoned", HOUR).timeout(1, TimeUnit.MILLISECONDS),
+        shared.getLockWithTimeout("abandoned", HOUR.toMillis()).onFailure(cause -> { })
+            .timeout(1, TimeUnit.MILLISECONDS));
+    late.forEach(each -> assertThatThrownBy(each::await).isInstanceOf(TimeoutException.class));
+    assertThatThrownBy(() -> shared.fencedLock("abandoned", HOUR).await(1, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    await(first.unlock());
+    await(shared.fencedLock("abandoned", Duration.ofSeconds(10)));
+  }
+
+  @Test
+  void aWaiterThatGivesUpHoldsNothingAndAHolderThatDoesSoKeepsItsLock() {
+    Promise<Void> giveUp = Promise.promise();
+    FencedLock first = await(on(0).fencedLock("withdrawn", HOUR, giveUp.future()));
+    Future<FencedLock> waiting = on(1).fencedLock("withdrawn", HOUR, giveUp.future());
+    giveUp.complete();
+    assertThat(failureCode(waiting)).isEqualTo(ErrorCode.STOPPED);
+    assertThatThrownBy(waiting::await).hasStackTraceContaining("the lock \"withdrawn\"")
+        .hasStackTraceContaining("aWaiterThatGivesUp");
+    assertThat(first.isHeld()).isTrue();
+    await(first.unlock());
+    assertThat(failureCode(on(1).fencedLock("withdrawn", HOUR, giveUp.future()))).isEqualTo(ErrorCode.STOPPED);
+    await(on(2).fencedLock("withdrawn", Duration.ofSeconds(10)));
+  }
+
+  @Test
+  void aWaiterThatListensAgainAfterATimeoutGetsTheLock() {
+    FencedLock first = await(on(0).fencedLock("patient", HOUR));
+    Future<FencedLock> waiting = on(1).fencedLock("patient", HOUR);
+    assertThatThrownBy(waiting.timeout(1, TimeUnit.MILLISECONDS)::await).isInstanceOf(TimeoutException.class);
+    Future<FencedLock> again = waiting.timeout(1, TimeUnit.HOURS);
+    await(first.unlock());
+    assertThat(await(again).isHeld()).isTrue();
+  }
+
+  @Test
+  void withLockReleasesAfterAnErrorAndAfterANullFuture() {
+    BoroughSharedData shared = on(0);
+    assertThatThrownBy(() -> await(shared.withLock("block", () -> {
+      throw new AssertionError("broken");
+    }))).hasMessage("broken");
+    assertThatThrownBy(() -> await(shared.withLock("block", () -> null))).isInstanceOf(NullPointerException.class);
+    await(shared.getLock("block"));
   }
 
   @Test

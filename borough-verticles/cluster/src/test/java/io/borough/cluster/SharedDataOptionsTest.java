@@ -23,6 +23,7 @@ class SharedDataOptionsTest {
         "null", () -> options.setNamespace(null),
         "PT0.999S", () -> options.setLease(Duration.ofMillis(999)),
         "PT2H", () -> options.setLease(Duration.ofHours(2)),
+        "PT0S", () -> options.setStopTimeout(Duration.ZERO),
         "com.shop.*", () -> options.allowPackage("com.shop.*"),
         "Serializable", () -> options.allowClass(Serializable.class))
         .forEach((value, call) ->
@@ -33,7 +34,7 @@ class SharedDataOptionsTest {
   @Test
   void aCopyHasEverySettingAndItsOwnLists() {
     SharedDataOptions options = new SharedDataOptions().setNamespace("shop").setLease(Duration.ofSeconds(3))
-        .allowClass(StringBuilder.class).allowPackage("com.shop");
+        .setStopTimeout(Duration.ofSeconds(4)).allowClass(StringBuilder.class).allowPackage("com.shop");
     SharedDataOptions copy = new SharedDataOptions(options);
     assertThat(copy).usingRecursiveComparison().isEqualTo(options);
     options.allowPackage("org");

@@ -12,25 +12,37 @@ import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Context;
+import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.MessageConsumer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Singletons on clients that have a Vert.x each. With the lease of an hour, only a release can move one. */
 @NodeTest
@@ -44,6 +56,7 @@ class SingletonTest {
   private final List<Long> tokens = new CopyOnWriteArrayList<>();
   private final List<Throwable> reported = new CopyOnWriteArrayList<>();
   private volatile String running; // the deployment id of the last verticle that has started
+  private volatile BooleanSupplier works = () -> false; // whether the consumer or the timer of work() is left
   private String name;
 
   /** One process of the application. */
@@ -54,8 +67,12 @@ class SingletonTest {
     private final String label;
 
     Site(String label, Duration lease) {
+      this(label, new SharedDataOptions().setLease(lease));
+    }
+
+    Site(String label, SharedDataOptions options) {
       this.label = label;
-      shared = BoroughSharedData.create(vertx, borough, new SharedDataOptions().setLease(lease));
+      shared = BoroughSharedData.create(vertx, borough, options);
       sites.add(this);
     }
 
@@ -82,6 +99,9 @@ class SingletonTest {
     @Override
     public Future<?> start() {
       running = context.deploymentID();
+      if (works.getAsBoolean()) {
+        events.add("a still works");
+      }
       tokens.add(token);
       events.add(label + " started");
       return Future.succeededFuture();
@@ -105,7 +125,7 @@ class SingletonTest {
 
   @BeforeEach
   void name(TestInfo test) {
-    name = test.getDisplayName();
+    name = test.getTestMethod().orElseThrow().getName() + " " + test.getDisplayName();
   }
 
   @AfterEach
@@ -250,6 +270,149 @@ class SingletonTest {
     await(new Site("b", HOUR).started().stand());
     await(a.shared.close());
     awaitEvents("a started", "a started", "a stopped", "a stopped", "b started");
+  }
+
+  private static Future<?> never() {
+    return Promise.promise().future();
+  }
+
+  private static Deployable verticle(Function<Vertx, Future<?>> start, Supplier<Future<?>> stop) {
+    return new VerticleBase() {
+      @Override
+      public Future<?> start() {
+        return start.apply(vertx);
+      }
+
+      @Override
+      public Future<?> stop() {
+        return stop.get();
+      }
+    };
+  }
+
+  /** Gives the current verticle a consumer and a timer. */
+  private Future<?> work(Vertx vertx) {
+    MessageConsumer<String> consumer = vertx.eventBus().localConsumer("work", message -> { });
+    long timer = vertx.setTimer(HOUR.toMillis(), due -> { });
+    works = () -> consumer.isRegistered() || vertx.cancelTimer(timer);
+    events.add("a works");
+    return Future.succeededFuture();
+  }
+
+  /** Makes a verticle that calls {@code work} in itself or in a descendant. */
+  private interface Unruly {
+    Deployable with(Function<Vertx, Future<?>> work);
+  }
+
+  private static Unruly withChild(Deployable child) {
+    return work -> verticle(vertx -> vertx.deployVerticle(child).compose(id -> work.apply(vertx)),
+        Future::succeededFuture);
+  }
+
+  static Stream<Named<Unruly>> unruly() {
+    Supplier<Future<?>> fine = Future::succeededFuture;
+    Function<Supplier<Future<?>>, Deployable> stopping = stop -> verticle(vertx -> fine.get(), stop);
+    return Stream.of(
+        Named.of("the stop of a child fails", withChild(stopping.apply(() -> Future.failedFuture("stuck")))),
+        Named.of("the stop of a child hangs", withChild(stopping.apply(SingletonTest::never))),
+        Named.of("the stop of a child returns null", withChild(stopping.apply(() -> null))),
+        Named.of("the stop of a grandchild throws an error", withChild(verticle(
+            vertx -> vertx.deployVerticle(stopping.apply(() -> {
+              throw new AssertionError("stuck");
+            })), fine))),
+        Named.of("its stop hangs", work -> verticle(work, SingletonTest::never)),
+        Named.of("its start hangs", work -> verticle(work.andThen(begun -> never()), fine)),
+        Named.of("the start of a child hangs",
+            work -> verticle(vertx -> vertx.deployVerticle(verticle(work.andThen(begun -> never()), fine)), fine)),
+        Named.of("its constructor works", work -> {
+          work.apply(Vertx.currentContext().owner());
+          return stopping.apply(fine);
+        }));
+  }
+
+  private Site impatient() {
+    return new Site("a", new SharedDataOptions().setLease(HOUR).setStopTimeout(Duration.ofMillis(200))).started();
+  }
+
+  @ParameterizedTest
+  @MethodSource("unruly")
+  void itEndsBeforeItsSuccessorStartsWhateverItsCodeDoes(Unruly code) {
+    Site a = impatient();
+    String candidacy = await(a.shared.singleton(name, () -> code.with(this::work)));
+    awaitEvents("a works");
+    await(new Site("b", HOUR).started().stand());
+    Future<Void> withdrawn = a.vertx.undeploy(candidacy);
+    awaitEvents("a works", "b started");
+    await(withdrawn);
+  }
+
+  @ParameterizedTest
+  @MethodSource("unruly")
+  void itEndsWithItsLockWhateverItsCodeDoes(Unruly code) {
+    Site a = new Site("a", new SharedDataOptions().setLease(SECOND)).started();
+    await(a.shared.singleton(name, () -> events.isEmpty() ? code.with(this::work) : new Worker("a", 0)));
+    awaitEvents("a works");
+    await(cluster.node(0).partition(".shared/default/singleton/" + name).delete(Buffer.buffer("holder")));
+    awaitEvents("a works", "a started");
+  }
+
+  @Test
+  void aFailedChildIsReportedAndItsParentIsStoppedAllTheSame() {
+    Site a = new Site("a", HOUR).started();
+    await(a.shared.singleton(name, () -> new Worker("a", 0) {
+      @Override
+      public Future<?> start() {
+        return vertx.deployVerticle(verticle(own -> Future.succeededFuture(), () -> {
+          throw new IllegalStateException("stuck");
+        })).compose(id -> super.start());
+      }
+    }));
+    assertMovesAfter(() -> await(a.vertx.close()));
+    assertThat(reported).singleElement().satisfies(failure -> assertThat(failure).hasRootCauseMessage("stuck"));
+  }
+
+  @Test
+  void aFailedStartEndsItsWorkAlthoughAChildFailsToStop() {
+    Deployable child = verticle(vertx -> Future.succeededFuture(), () -> Future.failedFuture("stuck"));
+    await(new Site("a", HOUR).started().shared.singleton(name, () -> !events.isEmpty() ? new Worker("a", 0)
+        : verticle(vertx -> work(vertx).compose(begun -> vertx.deployVerticle(child))
+            .compose(id -> Future.failedFuture("no start")), Future::succeededFuture)));
+    awaitEvents("a works", "a started");
+  }
+
+  @Test
+  void aWorkerThatNeverReturnsIsInterrupted() {
+    Site a = impatient();
+    await(a.shared.singleton(name, () -> (Context own) -> {
+      events.add("a blocks");
+      try {
+        new CountDownLatch(1).await();
+      } finally {
+        events.add("a interrupted");
+      }
+      return Future.succeededFuture();
+    }, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    awaitEvents("a blocks");
+    a.shared.close();
+    awaitEvents("a blocks", "a interrupted");
+  }
+
+  /** Vert.x would never cancel a timer that is set on a context which has been closed. */
+  @Test
+  void aStartThatCompletesAfterItsTimeIsStoppedAndLeavesNoTimer() {
+    Site a = impatient();
+    Promise<Void> late = Promise.promise();
+    await(a.shared.singleton(name, () -> verticle(vertx -> {
+      events.add("a starts");
+      return Future.fromCompletionStage(late.future().toCompletionStage(), vertx.getOrCreateContext())
+          .compose(now -> work(vertx));
+    }, () -> Future.succeededFuture(events.add("a stopped")))));
+    awaitEvents("a starts");
+    Future<Void> closed = a.shared.close();
+    Awaitility.await().atMost(Futures.PATIENCE).until(closed::isComplete);
+    late.complete();
+    Awaitility.await().atMost(Futures.PATIENCE).until(() -> events.contains("a stopped") && !works.getAsBoolean());
+    assertThat(reported).singleElement().satisfies(failure -> assertThat(failure).hasMessageContaining("in time"));
   }
 
   @Test

@@ -68,6 +68,14 @@ public final class RatesExample {
     // end
   }
 
+  /** Imports as {@link #importDays(Map)} does, unless {@code cancelled} completes while it waits. */
+  public Future<?> importDays(Map<LocalDate, BigDecimal> closings, Future<?> cancelled) {
+    // snippet: given-up-lock
+    return shared.fencedLock("import", Duration.ofMinutes(1), cancelled)
+        .compose(lock -> store(lock.token(), closings).eventually(lock::unlock));
+    // end
+  }
+
   private Future<?> store(long token, Map<LocalDate, BigDecimal> closings) {
     return Future.join(closings.keySet().stream().map(day -> rates.correct(token, day, closings.get(day))).toList());
   }

@@ -71,6 +71,16 @@ class RatesTest {
   }
 
   @Test
+  void aCancelledImportStoresNothing(Borough borough) {
+    LocalDate day = LocalDate.of(2019, 1, 1);
+
+    Future<?> cancelled = APPLICATIONS.get(0).importDays(Map.of(day, BigDecimal.ONE), Future.succeededFuture());
+
+    assertThatThrownBy(cancelled::await).hasMessageContaining("cancelled");
+    assertThat(borough.service(Rates.class, "rates/USD").closing(day).await()).isNull();
+  }
+
+  @Test
   void importsOfThreeNodesDoNotMix(Borough borough) {
     LocalDate first = LocalDate.of(2020, 1, 1);
     List<LocalDate> days = first.datesUntil(first.plusDays(20)).toList();

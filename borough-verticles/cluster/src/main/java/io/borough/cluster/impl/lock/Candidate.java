@@ -1,6 +1,7 @@
 package io.borough.cluster.impl.lock;
 
 import io.borough.cluster.FencedLock;
+import io.borough.cluster.impl.Deployed;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -10,15 +11,18 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.VertxException;
 import io.vertx.core.json.Json;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Stands for one singleton, in rounds: waits for its lock, deploys the application's verticle as a child, and gives the
- * lock back when that verticle has stopped.
+ * Stands for one singleton, in rounds: waits for its lock, deploys the application's verticle, and gives the lock back
+ * when a {@link Teardown} has ended that verticle.
  *
  * <p>It is a verticle so that it ends with the verticle that has made it, and with its Vert.x, which undeploys it while
  * the node still runs. Thread: its event loop.
@@ -31,6 +35,8 @@ final class Candidate extends VerticleBase {
   private final String name;
   private final LongFunction<? extends Deployable> verticle;
   private final DeploymentOptions options;
+  private final long stopMs;
+  private final long lostMs;
   private final Consumer<Candidate> onRetired;
   private Future<Void> round = Future.succeededFuture();
   private Promise<Void> ending = Promise.promise(); // completes when the present round is to end
@@ -38,11 +44,13 @@ final class Candidate extends VerticleBase {
   private boolean retired;
 
   Candidate(Locks locks, String name, LongFunction<? extends Deployable> verticle, DeploymentOptions options,
-      Consumer<Candidate> onRetired) {
+      Duration stopTimeout, Consumer<Candidate> onRetired) {
     this.locks = locks;
     this.name = name;
     this.verticle = verticle;
     this.options = options;
+    this.stopMs = stopTimeout.toMillis();
+    this.lostMs = HeldLock.stoppingMs(locks.lease().toMillis());
     this.onRetired = onRetired;
   }
 
@@ -76,7 +84,7 @@ final class Candidate extends VerticleBase {
       return;
     }
     ending = Promise.promise();
-    round = locks.acquire("singleton", name, Locks.FOR_EVER_MS, ending.future())
+    round = locks.acquire("singleton", name, Locks.FOR_EVER_MS, ending.future(), () -> false)
         .compose(lock -> Future.succeededFuture().compose(now -> serve(lock)).eventually(lock::unlock),
             cause -> isNodeDown(cause) ? Future.succeededFuture() : Future.failedFuture(cause));
     round.onComplete(ended -> {
@@ -95,31 +103,28 @@ final class Candidate extends VerticleBase {
     return Claim.has(cause, ErrorCode.NOT_STARTED) || Claim.has(cause, ErrorCode.STOPPED);
   }
 
-  /** Runs the application's verticle until the round is to end. Completes when all its instances have stopped. */
+  /** Runs the application's verticle until the round is to end. Completes when it and its descendants have ended. */
   private Future<Void> serve(FencedLock lock) {
     Promise<Void> end = ending;
     if (retired || !lock.isHeld()) {
       return Future.succeededFuture();
     }
-    lock.lost().onSuccess(lost -> end.tryComplete());
-    List<Future<Void>> stopped = new ArrayList<>();
+    List<Instance> instances = new ArrayList<>();
     return vertx.deployVerticle(() -> {
-      Instance instance = new Instance(Objects.requireNonNull(verticle.apply(lock.token()), "the verticle"), end);
-      stopped.add(instance.stopped.future());
-      return instance;
+      instances.add(new Instance(lock.token(), end));
+      return instances.get(instances.size() - 1);
     }, options).compose(id -> {
-      pauseMs = FIRST_PAUSE_MS;
-      return end.future().compose(now -> undeploy(id)).compose(undeployed -> Future.join(stopped)).mapEmpty();
-    });
-  }
-
-  private Future<Void> undeploy(String id) {
-    return vertx.undeploy(id).otherwise(cause -> {
-      if (!(cause instanceof IllegalStateException)) { // which says that somebody else has begun to undeploy it
-        report("has not stopped cleanly", cause);
-      }
-      return null;
-    });
+      Deployed root = Deployed.of(instances.get(0).own);
+      Deployed.of(context).takeChild(root); // Vert.x would otherwise stop the candidate only after a clean stop of it
+      boolean wanted = !retired && lock.isHeld();
+      Future<?> started = Future.join(instances.stream().map(each -> each.begin(wanted)).toList())
+          .onSuccess(all -> context.runOnContext(now -> pauseMs = FIRST_PAUSE_MS));
+      Teardown teardown = new Teardown(vertx, root, started, this::report);
+      lock.lost().onSuccess(lost -> teardown.endWithin(lostMs));
+      end.future().onComplete(now -> teardown.endWithin(stopMs));
+      return LockLoop.onCaller(teardown.ended());
+    }).compose(ended -> instances.stream().map(each -> each.started.future()).filter(Future::failed).findFirst()
+        .orElseGet(Future::succeededFuture));
   }
 
   /** Passes a failure to the exception handler of Vert.x, which logs it by default. */
@@ -129,36 +134,60 @@ final class Candidate extends VerticleBase {
     });
   }
 
-  /** An instance of the application's verticle, which ends the round when it stops, whoever has undeployed it. */
+  /**
+   * An instance of the application's verticle, which ends the round when its start fails or its stop begins, whoever
+   * has undeployed it. To Vert.x it has started at once, so that only the {@link Teardown} ever waits for its code.
+   */
   private final class Instance implements Deployable {
-    private final Deployable application;
+    private final long token;
     private final Promise<Void> end;
-    private final Promise<Void> stopped = Promise.promise();
+    private final Promise<Void> started = Promise.promise();
+    private final AtomicBoolean untouched = new AtomicBoolean(true); // until it is begun or undeployed
+    private volatile Context own;
+    private volatile Deployable application; // null until it is made
 
-    Instance(Deployable application, Promise<Void> end) {
-      this.application = application;
+    Instance(long token, Promise<Void> end) {
+      this.token = token;
       this.end = end;
     }
 
     @Override
-    public Future<?> deploy(Context own) throws Exception {
-      return application.deploy(own);
+    public Future<?> deploy(Context given) {
+      own = given;
+      return Future.succeededFuture();
     }
 
-    /** Never fails, because Vert.x does not stop the parents of a verticle whose stop has failed. */
-    @Override
-    public Future<?> undeploy(Context own) {
-      Future<?> stopping;
-      try {
-        stopping = Objects.requireNonNull(application.undeploy(own), "the future of stop()");
-      } catch (Throwable e) { // also an Error of the application, which must not keep the lock held
-        stopping = Future.failedFuture(e);
+    /** Makes and starts the verticle on its own context, to which the timers of its constructor then belong. */
+    Future<Void> begin(boolean wanted) {
+      if (!wanted || !untouched.getAndSet(false)) {
+        started.complete();
+        return started.future();
       }
-      return stopping.onFailure(cause -> report("has not stopped cleanly", cause)).otherwiseEmpty()
-          .onComplete(ended -> context.runOnContext(now -> {
-            end.tryComplete();
-            stopped.complete();
-          }));
+      own.runOnContext(now -> guarded("start()", () -> {
+        synchronized (Candidate.this) { // the function need not be thread-safe
+          application = Objects.requireNonNull(verticle.apply(token), "the verticle");
+        }
+        return application.deploy(own);
+      }).onComplete(started));
+      return started.future().onFailure(cause -> end.tryComplete());
+    }
+
+    /** Stops the verticle when its start has succeeded, also if that is after the round's end. */
+    @Override
+    public Future<?> undeploy(Context given) {
+      end.tryComplete();
+      return untouched.getAndSet(false) ? Future.succeededFuture() : LockLoop.onCaller(started.future())
+          .compose(running -> guarded("stop()", () -> application.undeploy(own))
+              .onFailure(cause -> report("has not stopped cleanly", cause)))
+          .otherwiseEmpty();
+    }
+  }
+
+  private static Future<Void> guarded(String method, Callable<Future<?>> code) {
+    try {
+      return Objects.requireNonNull(code.call(), "the future of " + method).mapEmpty();
+    } catch (Throwable e) { // also an Error of the application, which must not keep the lock held
+      return Future.failedFuture(e);
     }
   }
 }

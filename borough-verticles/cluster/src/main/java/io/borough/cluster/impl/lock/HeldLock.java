@@ -41,6 +41,11 @@ final class HeldLock implements FencedLock {
     return leaseMs * 9 / 10;
   }
 
+  /** Returns how long a holder may take to stop after a loss: what is left of the lease, less a margin. */
+  static long stoppingMs(long leaseMs) {
+    return leaseMs * 8 / 100;
+  }
+
   /** Begins a lease, for a write that was sent at the given time and has succeeded. */
   void extend(long sentMs) {
     synchronized (this) {

@@ -5,6 +5,7 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Partition;
 import io.borough.cluster.FencedLock;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.error.UnknownOutcomeException;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /**
  * Those who hold or await one lock through one shared data. The queue has one attempt in flight for all its waiters,
@@ -47,6 +49,7 @@ final class LockQueue {
 
   private static final class Waiter {
     private final Promise<FencedLock> promise = Promise.promise();
+    private BooleanSupplier abandoned;
     private long waitMs;
     private long timer = -1;
   }
@@ -64,13 +67,20 @@ final class LockQueue {
     return drained.future();
   }
 
-  /** Adds a waiter, which leaves with {@code STOPPED} when {@code withdrawn} completes; that may be null. */
-  Future<FencedLock> add(long waitMs, Future<Void> withdrawn) {
+  /**
+   * Adds a waiter. It leaves with {@code STOPPED} when {@code withdrawn} completes, which may be null, and when it is
+   * {@code abandoned} at its turn.
+   */
+  Future<FencedLock> add(long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
+    if (waiters.size() >= MAX_WAITERS) {
+      dropAbandoned();
+    }
     if (waiters.size() >= MAX_WAITERS) {
       return Future.failedFuture(ErrorCode.OVERLOADED.failure(MAX_WAITERS + " callers wait for " + description));
     }
     Waiter waiter = new Waiter();
     waiter.waitMs = waitMs;
+    waiter.abandoned = abandoned;
     waiters.add(waiter);
     if (waitMs == 0) {
       overdue.add(waiter);
@@ -82,13 +92,25 @@ final class LockQueue {
     }
     if (withdrawn != null) {
       withdrawn.onComplete(now -> loop.call(() -> {
-        fail(List.of(waiter), ErrorCode.STOPPED.failure("the wait for " + description + " was cancelled"));
+        fail(List.of(waiter), cancelled(description));
         advance();
         return Future.succeededFuture();
       }));
     }
     advance();
     return waiter.promise.future();
+  }
+
+  static BoroughException cancelled(String description) {
+    return ErrorCode.STOPPED.failure("the wait for " + description + " was cancelled");
+  }
+
+  /** Removes the abandoned waiters before the first one that still waits. */
+  private void dropAbandoned() {
+    List<Waiter> gone = waiters.stream().takeWhile(waiter -> waiter.abandoned.getAsBoolean()).toList();
+    if (!gone.isEmpty()) {
+      fail(gone, cancelled(description));
+    }
   }
 
   /** Takes note that the holder is gone; the next attempt follows the removal of its entry. */
@@ -156,6 +178,7 @@ final class LockQueue {
 
   private Future<Void> grant(Claim claim, long token, long sentMs) {
     takenRevision = token;
+    dropAbandoned();
     long tookMs = LockLoop.nowMs() - sentMs;
     if (waiters.isEmpty() || tookMs >= HeldLock.validMs(lease.toMillis())) {
       fail(List.copyOf(overdue),

@@ -5,13 +5,16 @@ import io.borough.cluster.FencedLock;
 import io.borough.cluster.impl.PartitionNames;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.Json;
+import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The locks of one shared data. A lock is an expiring entry in a partition of its own ({@link Claim}), and its token is
@@ -38,19 +41,38 @@ public final class Locks {
     this.lease = lease;
   }
 
-  /** Does what {@link io.borough.cluster.BoroughSharedData#fencedLock} says. */
-  public Future<FencedLock> acquire(String name, Duration wait) {
+  Duration lease() {
+    return lease;
+  }
+
+  /**
+   * Does what {@link io.borough.cluster.BoroughSharedData#fencedLock(String, Duration, Future)} says.
+   *
+   * @param type that of the caller's future, which must not be a derived one: it would hide the caller's timeout
+   * @param giveUp may be null
+   */
+  public <T extends Lock> Future<T> acquire(Class<T> type, String name, Duration wait, Future<?> giveUp) {
     if (wait == null || wait.isNegative()) {
       return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure(
           "the wait for the lock " + Json.encode(name) + " is " + wait + ", not 0 or more"));
     }
     boolean endless = wait.compareTo(Duration.ofMillis(FOR_EVER_MS)) >= 0;
-    return acquire("lock", name, endless ? FOR_EVER_MS : wait.plusNanos(999_999).toMillis(), null);
+    long waitMs = endless ? FOR_EVER_MS : wait.plusNanos(999_999).toMillis();
+    LockWait<T> result = new LockWait<>();
+    acquire("lock", name, waitMs, giveUp, result::isAbandoned).compose(lock -> {
+      if ((giveUp == null || !giveUp.isComplete()) && result.offer(type.cast(lock))) {
+        return Future.succeededFuture();
+      }
+      lock.release();
+      return Future.failedFuture(LockQueue.cancelled("the lock " + Json.encode(name)));
+    }).onFailure(cause -> result.tryFail(Failures.metIn("the lock " + Json.encode(name), Failures.of(cause))));
+    return result;
   }
 
   /** Waits for the lock of a kind and a name, as {@link LockQueue#add} does. */
-  Future<FencedLock> acquire(String kind, String name, long waitMs, Future<Void> withdrawn) {
-    return loop.call(() -> closed ? Future.failedFuture(stopped()) : queueOf(kind, name).add(waitMs, withdrawn));
+  Future<FencedLock> acquire(String kind, String name, long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
+    return loop.call(
+        () -> closed ? Future.failedFuture(stopped()) : queueOf(kind, name).add(waitMs, withdrawn, abandoned));
   }
 
   private LockQueue queueOf(String kind, String name) {

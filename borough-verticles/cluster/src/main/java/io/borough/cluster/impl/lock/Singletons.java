@@ -1,12 +1,14 @@
 package io.borough.cluster.impl.lock;
 
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.Json;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongFunction;
@@ -15,13 +17,15 @@ import java.util.function.LongFunction;
 public final class Singletons {
   private final Vertx vertx;
   private final Locks locks;
+  private final Duration stopTimeout;
   private final Map<Candidate, Future<String>> candidates = new LinkedHashMap<>(); // guarded by this
   private boolean closed; // guarded by this
 
   /** Creates an empty set of singletons. */
-  public Singletons(Vertx vertx, Locks locks) {
+  public Singletons(Vertx vertx, Locks locks, Duration stopTimeout) {
     this.vertx = vertx;
     this.locks = locks;
+    this.stopTimeout = stopTimeout;
   }
 
   /** Does what {@link io.borough.cluster.BoroughSharedData#singleton(String, LongFunction, DeploymentOptions)} says. */
@@ -30,11 +34,12 @@ public final class Singletons {
       return Future.failedFuture(ErrorCode.INVALID_ARGUMENT.failure(
           "the singleton " + Json.encode(name) + " needs a name, a verticle, and options with 1 or more instances"));
     }
-    Candidate candidate = new Candidate(locks, name, verticle, new DeploymentOptions(options), this::forget);
+    Candidate candidate =
+        new Candidate(locks, name, verticle, new DeploymentOptions(options), stopTimeout, this::forget);
     Promise<String> id = Promise.promise();
     synchronized (this) {
       if (closed) {
-        return Future.failedFuture(Locks.stopped());
+        return Future.failedFuture(Failures.metIn("the singleton " + Json.encode(name), Locks.stopped()));
       }
       candidates.put(candidate, id.future());
     }
