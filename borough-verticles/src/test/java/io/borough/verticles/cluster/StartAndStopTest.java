@@ -134,6 +134,6 @@ class StartAndStopTest {
     assertThat(failure(started, Duration.ofSeconds(60))).hasMessage("no deployments");
     assertThat(stopping).containsExactlyInAnyOrder("child", "handler");
     Awaitility.await().atMost(Futures.PATIENCE).until(() -> !blocked.get(0).isAlive());
-    await(node.start().compose(again -> node.stop()));
+    await(node.stop().compose(stopped -> node.start()).compose(again -> node.stop()));
   }
 }
