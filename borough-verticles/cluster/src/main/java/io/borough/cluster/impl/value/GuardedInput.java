@@ -8,9 +8,15 @@ import java.io.ObjectInputFilter;
 import java.io.ObjectInputFilter.Status;
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
+import java.io.ObjectStreamField;
+import java.lang.reflect.Member;
 import java.util.Collection;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Deserializes bytes that anybody may have written: only allowed classes, and within bounds that their length sets. */
 final class GuardedInput extends ObjectInputStream {
@@ -42,7 +48,27 @@ final class GuardedInput extends ObjectInputStream {
 
   @Override
   protected Class<?> resolveClass(ObjectStreamClass described) throws IOException, ClassNotFoundException {
-    return allowed.load(described.getName());
+    Class<?> type = allowed.load(described.getName());
+    requireNoRenaming(described, type);
+    return type;
+  }
+
+  /** Java reads a renamed field as null or 0. A class that reads its own form, or names the old field, knows better. */
+  private static void requireNoRenaming(ObjectStreamClass stored, Class<?> type) throws IOException {
+    ObjectStreamClass local = ObjectStreamClass.lookup(type);
+    for (ObjectStreamField lost : stored.getFields()) {
+      if (local != null && local.getField(lost.getName()) == null) {
+        Optional<ObjectStreamField> heir = Stream.of(local.getFields())
+            .filter(each -> stored.getField(each.getName()) == null && each.getTypeCode() == lost.getTypeCode()
+                && Objects.equals(each.getTypeString(), lost.getTypeString())).findFirst();
+        if (heir.isPresent() && Stream.concat(Stream.of(type.getDeclaredFields()), Stream.of(type.getDeclaredMethods()))
+            .map(Member::getName).noneMatch(List.of(lost.getName(), "readObject", "readResolve")::contains)) {
+          throw new InvalidObjectException("it has the field " + lost.getName() + ", and " + heir.get().getName()
+              + " of " + type.getName() + " would be read as null or 0; keep the name, or confirm a removal by a"
+              + " static field " + lost.getName());
+        }
+      }
+    }
   }
 
   @Override

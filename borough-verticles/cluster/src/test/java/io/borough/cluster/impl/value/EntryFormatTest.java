@@ -298,6 +298,25 @@ class EntryFormatTest {
         refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
   }
 
+  record Before(long cents) implements Serializable {}
+
+  record Priced(long priceCents) implements Serializable {}
+
+  record Points(long points) implements Serializable {
+    static final String cents = "removed";
+  }
+
+  @Test
+  void aRenamedFieldIsNotReadAsZero() throws IOException, ReflectiveOperationException {
+    String stored = hex(ValueCodec.encode(new Before(500)));
+    AllowedClasses allowed = new AllowedClasses(Set.of(Priced.class, Points.class), Set.of());
+
+    assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("Before"), hex("Priced"))), allowed))
+        .hasMessageContainingAll("cents", "priceCents");
+    assertThat(ValueCodec.decode(bytes(stored.replace(hex("Before"), hex("Points"))), allowed))
+        .isEqualTo(new Points(0));
+  }
+
   private static EntryFormat allowing(Class<?>... classes) {
     return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of()));
   }
