@@ -56,7 +56,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -237,15 +236,19 @@ final class JsonShapes {
         || format != JsonFormat.Shape.STRING && mapper.isEnabled(SerializationFeature.WRITE_ENUMS_USING_INDEX));
     return named(new Source(type), "by index " + byIndex, place, name -> {
       Set<String> names = new TreeSet<>();
-      for (Enum<?> constant : constants) {
-        names.add(byIndex ? constant.name() + " as " + constant.ordinal()
-            : String.valueOf(mapper.convertValue(constant, Object.class)));
-      }
+      Stream.of(constants).forEach(constant -> names.add(storedName(constant, byIndex)));
       String[][] aliases = new String[constants.length][];
       annotations.findEnumAliases(config, classOf(type), constants, aliases);
-      return new Constants(names, Stream.of(aliases).filter(Objects::nonNull).flatMap(Stream::of)
-          .filter(alias -> isRead(alias, type)).collect(Collectors.toCollection(TreeSet::new)));
+      Map<String, String> successors = new TreeMap<>();
+      Stream.of(aliases).filter(Objects::nonNull).flatMap(Stream::of).filter(alias -> isRead(alias, type))
+          .forEach(alias -> successors.put(alias, storedName(mapper.convertValue(alias, type), byIndex)));
+      return new Constants(names, successors.keySet(), successors);
     });
+  }
+
+  private String storedName(Enum<?> constant, boolean byIndex) {
+    return byIndex ? constant.name() + " as " + constant.ordinal()
+        : String.valueOf(mapper.convertValue(constant, Object.class));
   }
 
   /** An alias has no effect in an enum with a {@code @JsonValue} or a {@code @JsonCreator}. */

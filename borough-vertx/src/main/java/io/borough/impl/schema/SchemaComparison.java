@@ -134,7 +134,10 @@ public final class SchemaComparison {
     return found;
   }
 
-  /** Returns whether a schema's code migrates the older schema's partitions to a version that the newer one serves. */
+  /**
+   * Returns whether a schema's code migrates the older schema's partitions to a version that the newer one serves. What
+   * it converts shows only when it runs: see {@link WaivedChanges}.
+   */
   private boolean migrates(ActorSchema schema) {
     return schema.migrates() && was.version() < schema.version() && schema.version() <= now.version();
   }
@@ -231,7 +234,7 @@ public final class SchemaComparison {
 
   private List<Finding> findings(String place, Shape written, Shape read) {
     boolean mostRecent = isMostRecent(place);
-    return ShapeComparison.of(was, written, now, read).stream()
+    return ShapeComparison.of(was, written, now, read).stream().filter(each -> each.effect() != Effect.CONFIRMED)
         .filter(each -> mostRecent || each.effect() == Effect.MISREAD || each.effect() == Effect.UNREADABLE
             || each.effect() == Effect.RENAMED
                 && judged.removed().contains(place + each.path() + "." + each.lostField()))

@@ -45,8 +45,27 @@ public sealed interface Shape {
   /** Components that are stored by position. Their names only reveal that two have changed places. */
   record Tuple(List<String> names, List<Shape> components) implements Shape {}
 
-  /** An enum, by the stored names of its constants, and the further names that are read. */
-  record Constants(Set<String> names, Set<String> aliases) implements Shape {}
+  /**
+   * An enum, by the stored names of its constants, and the further names that are read.
+   *
+   * @param successors the constant that reads each alias. Only running code knows them: they are not stored or compared
+   */
+  record Constants(Set<String> names, Set<String> aliases, Map<String, String> successors) implements Shape {
+    /** Creates the shape of an enum whose code is not at hand, or has no aliases. */
+    public Constants(Set<String> names, Set<String> aliases) {
+      this(names, aliases, Map.of());
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Constants constants && names.equals(constants.names) && aliases.equals(constants.aliases);
+    }
+
+    @Override
+    public int hashCode() {
+      return names.hashCode();
+    }
+  }
 
   /**
    * A type whose values name their subtype.

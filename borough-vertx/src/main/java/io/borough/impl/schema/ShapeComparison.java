@@ -31,12 +31,26 @@ final class ShapeComparison {
     EXTENDED,
     /** Old data is read, and older code misses a part of new data. */
     REDUCED,
+    /** A field is gone, and its class says so. */
+    CONFIRMED,
     /** The effect depends on the data, or on the application's code. */
     UNKNOWN
   }
 
-  /** A change at a path such as {@code .lines[].price}. {@code lostField} is null unless a field is gone there. */
-  record Finding(Effect effect, String path, String lostField, String problem, String remedy) {}
+  /**
+   * A change at a path such as {@code .lines[].price}.
+   *
+   * @param lostField null unless a field is gone there
+   * @param heirs the fields that may have taken its place
+   * @param hidden whether old data may be read as something else, and looks like new data
+   */
+  record Finding(Effect effect, String path, String lostField, Set<String> heirs, boolean hidden, String problem,
+      String remedy) {
+    /** Returns whether old data is misread, or not read. */
+    boolean isHarmful() {
+      return effect == Effect.RENAMED || effect == Effect.MISREAD || effect == Effect.UNREADABLE;
+    }
+  }
 
   private static final Map<String, String> PRIMITIVES = Map.of("Byte", "byte", "Short", "short", "Integer", "int",
       "Long", "long", "Float", "float", "Double", "double", "Boolean", "boolean", "Character", "char");
@@ -94,17 +108,60 @@ final class ShapeComparison {
       compare(written, after.cases().get(Cases.UNMARKED), path);
     } else if (was instanceof MapOf before && now instanceof MapOf after) {
       compare(before.keys(), after.keys(), path + "[key]");
+      merged(before.keys(), after.keys()).forEach(name -> add(Effect.MISREAD, path + "[key]", "the constant " + name
+          + " is read as another one, so a map that has both loses a value", "Keep both constants"));
       compare(before.values(), after.values(), path + "[]");
     } else if (was instanceof Container before && now instanceof Container after
         && (is(was, after.kind()) || is(was, Container.SET) && is(now, Container.LIST))) {
       compare(before.item(), after.item(), ordered ? path : path + "[]");
+      if (is(now, Container.SET)) {
+        merged(before.item(), after.item()).forEach(name -> add(Effect.UNKNOWN, path, "the constant " + name
+            + " is read as another one, so a set that has both shrinks", "Keep both constants if its size counts"));
+      }
     } else if (was instanceof Simple before && now instanceof Simple after && widens(before, after)) {
       if (!ordered && PRIMITIVES.containsKey(before.name()) && PRIMITIVES.containsValue(after.name())) {
         add(Effect.UNKNOWN, path, change(was, now) + ", which has no null", "Keep the type if a value may be null");
       }
-    } else if (!(was instanceof Constants && now.equals(new Simple("String")))) {
-      add(Effect.UNREADABLE, path, change(was, now), "Keep the type");
+    } else if (!(was instanceof Constants constants && !isByIndex(constants) && now.equals(new Simple("String")))) {
+      add(Effect.UNREADABLE, path, isReinterpreted(was, now), change(was, now), "Keep the type");
     }
+  }
+
+  /** Returns whether one type may decode the bytes of another, and give them another meaning. */
+  private boolean isReinterpreted(Shape was, Shape now) {
+    String from = was instanceof Simple simple ? simple.name() : "";
+    String to = now instanceof Simple simple ? simple.name() : "";
+    if (is(was, Container.ORDERED) || is(now, Container.ORDERED)) {
+      return is(now, Container.ORDERED); // JSON is a text too, while few texts are JSON
+    } else if (ordered) {
+      return !(isWhole(from) && isWhole(to) || from.equals("String") && now instanceof Constants);
+    }
+    return was instanceof Constants constants ? isByIndex(constants)
+        : (isNumber(from) || from.contains(" as ")) && (now instanceof Simple || now instanceof Constants)
+            && !isNumber(to) && !to.equals("String") && !to.equals("Date");
+  }
+
+  private static boolean isWhole(String type) {
+    return WIDER_KEYS.get(0).contains(PRIMITIVES.getOrDefault(type, type));
+  }
+
+  static boolean isNumber(String type) {
+    return WIDER_JSON.subList(0, 3).stream().anyMatch(types -> types.contains(PRIMITIVES.getOrDefault(type, type)));
+  }
+
+  private static boolean isByIndex(Constants shape) {
+    return shape.names().stream().anyMatch(name -> name.matches(".* as \\d+"));
+  }
+
+  /** Returns the constants that an alias merges with another stored one. A remembered alias is taken to do so. */
+  private List<String> merged(Shape written, Shape read) {
+    if (!(older.resolve(written) instanceof Constants was && newer.resolve(read) instanceof Constants now)) {
+      return List.of();
+    }
+    return was.names().stream().filter(name -> now.aliases().contains(name) && !now.names().contains(name))
+        .filter(name -> !now.successors().containsKey(name) || was.names().stream().anyMatch(other ->
+            !other.equals(name) && now.successors().getOrDefault(other, other).equals(now.successors().get(name))))
+        .toList();
   }
 
   /** Returns whether a shape leaves its content undeclared, and can hold every value of another. */
@@ -136,25 +193,36 @@ final class ShapeComparison {
       String reader = readerOf(now, name);
       if (reader != null) {
         compare(shape, now.fields().get(reader), path + "." + name);
-        if (!name.equals(readerOf(was, reader))) {
+        if (!name.equals(reader) && was.fields().keySet().stream()
+            .anyMatch(other -> !other.equals(name) && reader.equals(readerOf(now, other)))) {
+          add(Effect.MISREAD, path, "the field " + name + " is read as " + reader + ", and so is another stored field,"
+              + " so one value is lost", "Keep both fields");
+        } else if (!name.equals(readerOf(was, reader))) {
           add(Effect.REDUCED, path, "the field " + name + " is now written as " + reader + ", so older code reads it as"
               + " null or 0", "If older code may still run, use " + annotation("JsonProperty", name) + " instead");
         }
-      } else if (!now.ignored().contains(name) && added.isEmpty()) {
-        findings.add(new Finding(Effect.REDUCED, path, name,
+      } else if (now.ignored().contains(name) || added.isEmpty()) {
+        Effect effect = now.ignored().contains(name) ? Effect.CONFIRMED : Effect.REDUCED;
+        findings.add(new Finding(effect, path, name, Set.of(), false,
             "the field " + name + " is gone, so older code reads it as null or 0",
             "Confirm that by " + annotation("JsonIgnoreProperties", name) + " on the class"));
-      } else if (!now.ignored().contains(name)) {
-        findings.add(new Finding(Effect.RENAMED, path, name, "the field " + name + " is gone, and the new "
-            + String.join(" and ", added) + " would be read as null or 0",
+      } else {
+        findings.add(new Finding(Effect.RENAMED, path, name, added, false, "the field " + name + " is gone, and the"
+            + " new " + String.join(" and ", added) + " would be read as null or 0",
             "Mark a renamed field " + annotation("JsonProperty", name) + ", or confirm a removal by "
                 + annotation("JsonIgnoreProperties", name) + " on the class"));
       }
     });
     was.aliases().forEach((alias, name) -> {
-      if (readerOf(now, name) != null && readerOf(now, alias) == null && !now.ignored().contains(alias)) {
-        add(Effect.UNREADABLE, path, "the field " + name + " is no longer read by its alias " + alias, "Keep the alias,"
-            + " or confirm that no data has it by " + annotation("JsonIgnoreProperties", alias) + " on the class");
+      String reader = readerOf(now, name);
+      if (reader != null && readerOf(now, alias) == null && !now.ignored().contains(alias)) {
+        findings.add(new Finding(Effect.UNREADABLE, path, alias, Set.of(reader), false,
+            "the field " + name + " is no longer read by its alias " + alias, "Keep the alias, or confirm that no data"
+                + " has it by " + annotation("JsonIgnoreProperties", alias) + " on the class"));
+      } else if (reader != null && readerOf(now, alias) != null && !reader.equals(readerOf(now, alias))
+          && name.equals(readerOf(was, alias))) {
+        add(Effect.MISREAD, path, true, "what the field " + name + " has stored as " + alias + " would be read by the"
+            + " field " + readerOf(now, alias), "Give that field another stored name");
       }
     });
     for (String name : added) {
@@ -167,15 +235,15 @@ final class ShapeComparison {
   }
 
   /** Returns the field that reads a stored name, or null. */
-  private static String readerOf(Fields shape, String name) {
+  static String readerOf(Fields shape, String name) {
     return shape.fields().containsKey(name) ? name : shape.ignored().contains(name) ? null : shape.aliases().get(name);
   }
 
   private void compareConstants(Constants was, Constants now, String path) {
     Stream.concat(was.names().stream(), was.aliases().stream()).filter(name -> !reads(now, name)).forEach(name ->
-        add(Effect.UNREADABLE, path, "the constant " + name + " is gone", ordered ? "Keep it under that name"
-            : "Keep it, mark a renamed constant " + annotation("JsonProperty", name) + ", or mark its successor "
-                + annotation("JsonAlias", name)));
+        add(Effect.UNREADABLE, path, isByIndex(was), "the constant " + name + " is gone",
+            ordered ? "Keep it under that name" : "Keep it, mark a renamed constant " + annotation("JsonProperty", name)
+                + ", or mark its successor " + annotation("JsonAlias", name)));
     now.names().stream().filter(name -> !reads(was, name)).forEach(name ->
         add(Effect.EXTENDED, path, "older code cannot read the new constant " + name, ALL_NODES_FIRST));
   }
@@ -189,8 +257,8 @@ final class ShapeComparison {
     boolean moved = was.names().stream()
         .anyMatch(name -> now.names().contains(name) && now.names().indexOf(name) != was.names().indexOf(name));
     if (moved || now.names().size() < count || ordered && now.names().size() > count) {
-      add(moved ? Effect.MISREAD : Effect.UNREADABLE, path, "the components " + was.names() + " are stored by position,"
-          + " and have become " + now.names(), "Keep their number and order");
+      add(moved ? Effect.MISREAD : Effect.UNREADABLE, path, moved, "the components " + was.names() + " are stored by"
+          + " position, and have become " + now.names(), "Keep their number and order");
       return;
     }
     for (int i = 0; i < count; i++) {
@@ -203,8 +271,9 @@ final class ShapeComparison {
       if (now.cases().containsKey(name)) {
         compare(shape, now.cases().get(name), path + "<" + name + ">");
       } else {
-        add(now.cases().containsKey(Cases.UNMARKED) ? Effect.MISREAD : Effect.UNREADABLE, path,
-            "the subtype " + name + " is gone", "Keep a subtype of that stored name");
+        boolean byDefault = now.cases().containsKey(Cases.UNMARKED);
+        add(byDefault ? Effect.MISREAD : Effect.UNREADABLE, path, byDefault, "the subtype " + name + " is gone",
+            "Keep a subtype of that stored name");
       }
     });
     now.cases().keySet().stream().filter(name -> !was.cases().containsKey(name) && !name.equals(Cases.UNMARKED))
@@ -212,7 +281,11 @@ final class ShapeComparison {
   }
 
   private void add(Effect effect, String path, String problem, String remedy) {
-    findings.add(new Finding(effect, path, null, problem, remedy));
+    add(effect, path, false, problem, remedy);
+  }
+
+  private void add(Effect effect, String path, boolean hidden, String problem, String remedy) {
+    findings.add(new Finding(effect, path, null, Set.of(), hidden, problem, remedy));
   }
 
   private static String annotation(String type, String name) {

@@ -140,6 +140,39 @@ class StoredShapesTest {
     refused(new Index(State.PAID), new Reordered(Named.PAID));
   }
 
+  enum Respelled { @JsonAlias("HELD") RESERVED, PAID }
+
+  @Test
+  void anAliasMayRenameAKeyOrAFieldButNotMergeTwo() {
+    record Counts<K>(State last, List<Map<K, Long>> all) {}
+
+    record Old(Counts<State> counts) {}
+
+    record Joined(Counts<Merged> counts) {}
+
+    record Spelled(Counts<Respelled> counts) {}
+
+    record Taxed(long cents, long tax) {}
+
+    record Gross(@JsonAlias("tax") long cents) {}
+
+    record Aliased(@JsonAlias("cents") long priceCents) {}
+
+    record Reused(long priceCents, long cents) {}
+
+    Old old = new Old(new Counts<>(null, List.of(Map.of(State.HELD, 3L, State.PAID, 4L))));
+    assertThat(refused(old, new Joined(new Counts<>(null, List.of(Map.of(Merged.PAID, 7L))))))
+        .contains("all[][key]: the constant HELD");
+    passes(old, new Spelled(new Counts<>(null, List.of(Map.of(Respelled.RESERVED, 3L, Respelled.PAID, 4L)))));
+    assertThat(refused(new Taxed(5, 1), new Gross(6))).contains("one value is lost");
+    assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Aliased.class)),
+        Declaring.valueOf(Reused.class))).extracting(Difference::kind).contains(Kind.MISREADS_STATE);
+
+    ActorSchema remembered = SchemaJson.readActor(SchemaJson.write(Declaring.valueOf(Joined.class)));
+    assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Old.class), remembered),
+        Declaring.valueOf(Joined.class))).as("accepted before").isEmpty();
+  }
+
   @Test
   void keysAreJudgedByTheirOwnEncoding() {
     record Seat(int row, int number) {}
