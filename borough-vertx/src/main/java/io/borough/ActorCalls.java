@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
+import io.borough.impl.spi.DecodedEntries;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -83,6 +84,11 @@ public final class ActorCalls {
     /** {@return the key of a value, or the prefix of a table's keys} */
     public Buffer storedKey() {
       return keys == null ? Declarations.keyOf("value", name, "") : Declarations.keyOf("table", name, "/");
+    }
+
+    /** {@return the stored keys of the value, or of the rows} */
+    public KeyRange range() {
+      return keys == null ? KeyRange.all().gte(storedKey()).lte(storedKey()) : KeyRange.prefix(storedKey());
     }
 
     @Override
@@ -222,7 +228,9 @@ public final class ActorCalls {
    * @return whether the migration has ended
    */
   public static Future<Boolean> migrate(PartitionActor actor, Turn turn, int from, Map<String, String> progress) {
-    return ServiceCallContext.call(actor, turn, new Migration(actor, turn, from, progress)::run);
+    actor.decoded = turn instanceof DecodedEntries watcher ? watcher : null;
+    return ServiceCallContext.call(actor, turn, new Migration(actor, turn, from, progress)::run)
+        .andThen(ended -> actor.decoded = null);
   }
 
   /**

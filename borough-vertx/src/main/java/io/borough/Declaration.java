@@ -60,6 +60,7 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
   }
 
   <T> T decode(Codec<T> codec, Buffer bytes) {
+    noteDecoding(key, codec, bytes);
     try {
       return codec.decode(bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
@@ -69,12 +70,19 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
 
   /** Decodes the key or the value of the row that has a stored key. */
   <T> T decodeRow(Codec<T> codec, Buffer bytes, Codec<?> keys, Buffer storedKey) {
+    noteDecoding(storedKey, codec, bytes);
     try {
       return codec.decode(bytes);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       String row = StateCodecs.describeKey(keys, storedKey.getBuffer(key.length(), storedKey.length()));
       throw invalid(description + " has stored bytes that cannot be decoded, at " + row
           + " (asBytes() reads or deletes the row): " + Failures.messageOf(e), e);
+    }
+  }
+
+  private void noteDecoding(Buffer storedKey, Codec<?> codec, Buffer bytes) {
+    if (actor != null && actor.decoded != null) {
+      actor.decoded.decodes(storedKey, codec, bytes);
     }
   }
 

@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.spi.DecodedEntries;
 import io.vertx.core.Future;
 
 /**
@@ -20,6 +21,7 @@ import io.vertx.core.Future;
 public abstract class PartitionActor {
   private Declarations declarations; // null until the first declaration or the activation
   RowConversion conversion; // null unless an action of Migration.forEachRow runs
+  DecodedEntries decoded; // null outside of a step of a migration
 
   /** For subclasses. */
   protected PartitionActor() {}
@@ -160,7 +162,8 @@ public abstract class PartitionActor {
    * <p>Each call is a turn, and takes effect once. It runs on a new actor, whose declared values are loaded, and which
    * is neither activated nor deactivated. When it fails, nothing of the call is written: the partition's requests fail
    * with {@code ACTIVATION_FAILED}, and its timers, messages and results of tasks wait. A call that leaves rows of a
-   * table is followed by calls without effect, which check it: see {@link Migration}.
+   * table is followed by calls without effect, which check it: see {@link Migration}. The last call also fails if it
+   * leaves state in a form that the declarations would misread.
    *
    * @param migration the partition's version, its state in the previous types, and the turn
    * @return true when the partition has the form of the next version; false asks for another call

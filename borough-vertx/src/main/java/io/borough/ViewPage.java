@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.spi.RowTypes;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
@@ -46,10 +47,12 @@ public record ViewPage(List<Row> rows, boolean more, String cursor) {
      * @param type the value's class
      * @param <V> the value's type
      * @return a new object
-     * @throws IllegalArgumentException when the bytes are not of this type
+     * @throws IllegalArgumentException when the bytes are not of this type, as after the renaming of a field
      */
     public <V> V valueAs(Class<V> type) {
-      return ViewRow.valueCodec(type).decode(value);
+      V decoded = ViewRow.valueCodec(type).decode(value);
+      RowTypes.checkRead(type, value);
+      return decoded;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
+import io.borough.impl.spi.RowTypes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -33,7 +34,8 @@ public record ViewRow(Buffer key, Buffer value) {
    */
   public static <K, V> ViewRow of(K key, V value) {
     Objects.requireNonNull(value, "a row's value is null");
-    return new ViewRow(keyOf(key), valueCodec(classOf(value)).encode(value));
+    return RowTypes.made(new ViewRow(keyOf(key), valueCodec(classOf(value)).encode(value)), classOf(key),
+        classOf(value));
   }
 
   /**

@@ -75,7 +75,7 @@ public sealed interface Deployment {
     }
 
     /** Returns the values and tables with their codecs, or null before {@link #learnState}. */
-    List<DeclaredState> state() {
+    public List<DeclaredState> state() {
       return state;
     }
 

@@ -14,6 +14,7 @@ import io.borough.impl.client.service.DescribedActors;
 import io.borough.impl.client.service.ServiceDescription;
 import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.message.MembershipMessages.PatternVersion;
+import io.borough.impl.schema.OldForms;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
@@ -22,6 +23,7 @@ import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRunner;
+import io.borough.verticles.handler.turn.view.OldFormsSource;
 import io.borough.verticles.handler.turn.view.SendRules;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -56,6 +58,7 @@ public final class DeploymentRegistry {
   private volatile long changedNanos;
   private volatile boolean held;
   private volatile BiFunction<Actors, Payload, Future<Boolean>> otherCode; // set before actors with a schema serve
+  private volatile OldFormsSource oldForms = (partition, origin, context) -> Future.succeededFuture(OldForms.NONE);
 
   /** Receives what the node announces. */
   public interface Listener {
@@ -288,12 +291,24 @@ public final class DeploymentRegistry {
   /** Returns what the turns of actors with these options must keep to. */
   SendRules rulesOf(ActorOptions options) {
     return new SendRules(options.getMaxOutbox(), options.getMaxTasks(), tasks::storedNameOfUntyped, tasks::nameOf,
-        tasks::interfaceOf, this::methodsOf, this::isForOtherCode);
+        tasks::interfaceOf, this::methodsOf, this::isForOtherCode,
+        (partition, origin, context) -> oldForms.of(partition, origin, context));
   }
 
   /** Sets what finds whether a call that actors with a schema cannot take is meant for another version of them. */
   public void setOtherCode(BiFunction<Actors, Payload, Future<Boolean>> takes) {
     otherCode = takes;
+  }
+
+  /** Sets what migrations are checked by. */
+  public void setOldForms(OldFormsSource source) {
+    oldForms = source;
+  }
+
+  /** Returns the actors of a partition if they have a schema and declare state, or null. */
+  public Actors checkedActorsOf(String partition) {
+    return find(partition) instanceof Actors actors && actors.schema() != null && !actors.state().isEmpty() ? actors
+        : null;
   }
 
   private Future<Boolean> isForOtherCode(String partition, Payload call) {

@@ -192,7 +192,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private SchemaHost schemaHost(Data data) {
     DataFolder folder = data.home().folder();
     return new SchemaHost(data.home().nodeId(), client.cluster(), client.routes(), client.membership(),
-        () -> functionContext(data.network().vertx()), resources, client.ticker(), folder.schemas(), folder.ring());
+        () -> functionContext(data.network().vertx()), resources, client.ticker(), folder.schemas(), folder.ring(),
+        client.views());
   }
 
   /**

@@ -11,6 +11,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.NamePattern;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Consistency;
 import io.borough.options.SchemaCheck;
@@ -18,11 +19,13 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -94,12 +97,16 @@ final class Admission {
         && !candidate.parts().stream().allMatch(part -> accepted.list().has(part.digest()));
   }
 
-  /** Completes when a candidate may serve. Fails with {@code INCOMPATIBLE_SCHEMA} or {@code UNAVAILABLE}. */
-  Future<Void> admit(Candidate candidate) {
+  /**
+   * Completes when a candidate may serve. Fails with {@code INCOMPATIBLE_SCHEMA} or {@code UNAVAILABLE}.
+   *
+   * @param isStart whether the node starts with the candidate, so that its views belong to it
+   */
+  Future<Void> admit(Candidate candidate, boolean isStart) {
     DigestList served = accepted.list();
     Future<Boolean> remembered = !asksCluster(candidate) ? Future.succeededFuture(false)
         : CallerContext.later(context, joined).compose(up -> !hasLevel() ? Future.succeededFuture(false)
-            : ask(candidate, served, Deadline.after(host.ticker(), options.getStartTimeoutMs()), 0));
+            : ask(candidate, isStart, served, Deadline.after(host.ticker(), options.getStartTimeoutMs()), 0));
     return remembered.compose(done -> {
       if (!done) {
         CallerContext.later(context, Future.all(joined, levelReached.future()))
@@ -110,13 +117,15 @@ final class Admission {
   }
 
   /** Checks a candidate, and returns whether the cluster has remembered it too. */
-  private Future<Boolean> ask(Candidate candidate, DigestList served, Deadline deadline, int retries) {
+  private Future<Boolean> ask(Candidate candidate, boolean isStart, DigestList served, Deadline deadline, int retries) {
     return store.histories(candidate, Consistency.LINEARIZABLE)
         .recover(cause -> store.histories(candidate, Consistency.LOCAL).compose(stale -> // enough to recognise code
             changed(candidate, served, stale).isEmpty() ? Future.succeededFuture(stale) : Future.failedFuture(cause)))
         .compose(histories -> changed(candidate, served, histories).isEmpty() ? Future.succeededFuture(false)
-            : objections(candidate, served, histories).compose(objections -> objections.isEmpty()
-                ? rememberNow(candidate, histories) : Future.failedFuture(refusal(objections))))
+            : objections(candidate, served, histories)
+                .compose(objections -> isStart ? withViews(objections) : Future.succeededFuture(objections))
+                .compose(objections -> objections.isEmpty() ? rememberNow(candidate, histories)
+                    : Future.failedFuture(refusal(objections))))
         .recover(cause -> {
           if (Failures.of(cause).code() == ErrorCode.KEY_TOO_LARGE) { // nothing is remembered of such a pattern
             return Future.succeededFuture(false);
@@ -127,13 +136,35 @@ final class Admission {
                 + " startTimeoutMs: " + SchemaGate.NEEDS_CLUSTER + ": " + Failures.messageOf(cause), cause));
           }
           return Contexts.timer(context, AWAITED.delayMs(retries))
-              .compose(later -> ask(candidate, served, deadline, retries + 1));
+              .compose(later -> ask(candidate, isStart, served, deadline, retries + 1));
         });
+  }
+
+  private Future<List<String>> withViews(List<String> objections) {
+    return host.views().misreadRows(context).map(more -> Stream.concat(objections.stream(), more.stream()).toList());
+  }
+
+  /**
+   * Finds for each pattern without a schema whether it has partitions, which other code may have written. A pattern is
+   * left out when the cluster does not answer at once.
+   *
+   * @param asks false to assume that there are none
+   */
+  private Future<Map<String, Boolean>> metData(Candidate candidate, Map<String, SchemaStore.History> histories,
+      boolean asks) {
+    Map<String, Boolean> met = new HashMap<>();
+    return Future.all(candidate.actors().keySet().stream().filter(pattern -> histories.get(pattern).revision() == 0)
+        .map(pattern -> (asks ? host.cluster().partitions(pattern.replace("*", ""), null, 1, CALL_MS)
+                : Future.succeededFuture(List.<String>of()))
+            .map(names -> met.put(pattern,
+                names.stream().anyMatch(name -> NamePattern.longest(List.of(pattern), name) != null)))
+            .otherwiseEmpty()).toList()).map(met);
   }
 
   /** A cluster that cannot store a harmless schema still runs its code, which may be what frees the disk. */
   private Future<Boolean> rememberNow(Candidate candidate, Map<String, SchemaStore.History> histories) {
-    return Future.succeededFuture().compose(now -> store.remember(candidate, histories)).map(true)
+    return metData(candidate, histories, host.savedRing() != null) // a new cluster's start waits for no further shard
+        .compose(met -> store.remember(candidate, histories, met)).map(true)
         .recover(cause -> isTransient(cause) && Failures.of(cause).code() != ErrorCode.DISK_FULL
             ? Future.failedFuture(cause) : Future.succeededFuture(false));
   }
@@ -146,7 +177,7 @@ final class Admission {
     store.histories(candidate, Consistency.LINEARIZABLE)
         .compose(histories -> objections(candidate, served, histories).compose(objections -> {
           objections.forEach(each -> LOG.warn("The deployment serves despite an unsafe change: {}", each));
-          return store.remember(candidate, histories);
+          return metData(candidate, histories, true).compose(met -> store.remember(candidate, histories, met));
         }))
         .onFailure(cause -> {
           if (!isTransient(cause)) {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -30,6 +31,9 @@ final class Review {
   private static final int PAGE_NAMES = 100;
   private static final String RENAMED = " Other nodes are running and may make more such calls. If nothing was renamed,"
       + " add the new one in one roll and remove the old one in the next.";
+  private static final String WAY_BACK = " existing data, and was not compared with the code that wrote it. If you are"
+      + " going back to that code, deploy it unchanged with the option schemaCheck set to WARN once, and apply none of"
+      + " the remedies below, which would misread that data. Then repair what the remembered code has written.";
 
   private final SchemaHost host;
   private final Context context;
@@ -70,7 +74,28 @@ final class Review {
     return SchemaStore.inOrder(subjects, subject -> subject.equals(Candidate.OUTLINE)
             ? store.read(subject, Outline::of).compose(this::compareOutline) : compare(subject, subject, subject))
         .compose(compared -> countPending())
-        .map(counted -> List.copyOf(objections));
+        .compose(counted -> withWaysBack(subjects));
+  }
+
+  /** Puts first what code must do that has written a pattern's data before the cluster remembered any schema. */
+  private Future<List<String>> withWaysBack(List<String> subjects) {
+    List<String> lines = new ArrayList<>();
+    List<String> refused = subjects.stream().filter(subject -> !subject.equals(Candidate.OUTLINE)
+        && objections.stream().anyMatch(each -> each.startsWith(subject + ", "))).toList();
+    return SchemaStore.inOrder(refused, pattern -> store.metData(pattern).compose(met ->
+        (met != null ? Future.succeededFuture(met) : store.read(pattern, SchemaJson::readActor)).map(schemas -> {
+          if (!schemas.isEmpty() && mayPrecede(pattern, schemas.get(0))) {
+            lines.add("The first schema that the cluster remembers of " + pattern
+                + (met != null ? " met" : " may have met") + WAY_BACK);
+          }
+          return null;
+        }))).map(done -> Stream.concat(lines.stream(), objections.stream()).toList());
+  }
+
+  private boolean mayPrecede(String pattern, ActorSchema first) {
+    ActorSchema now = candidate.actors().get(pattern);
+    return now.version() <= first.version() && SchemaComparison.ofActor(pattern, List.of(first), now).stream()
+        .anyMatch(each -> each.kind() != Difference.Kind.WARNING);
   }
 
   /** Compares the actors that had some partitions by one pattern with those that get them by the same or another. */

@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.ActorSchemas;
+import io.borough.impl.schema.OldForms;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.SchemaCheck;
@@ -25,7 +26,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
@@ -94,7 +97,7 @@ public final class SchemaGate {
     }
     Run now = run;
     Future<Void> check = described.compose(schema -> schema == null ? Future.<Void>succeededFuture()
-            : now.admit(Candidate.of(Map.of(actors.pattern(), schema), null)))
+            : now.admit(Candidate.of(Map.of(actors.pattern(), schema), null), false))
         .map(admitted -> {
           registry.release(actors);
           return null;
@@ -137,7 +140,11 @@ public final class SchemaGate {
   public synchronized Future<Run> begin(SchemaHost host) {
     Run next = new Run(host);
     run = next;
-    registry.setOtherCode((actors, call) -> next.otherCode().takes(actors, call));
+    registry.setOtherCode((actors, call) -> OtherCode.takes(next.remembered, actors, call));
+    if (options.getSchemaCheck() == SchemaCheck.REFUSE) {
+      registry.setOldForms(next::oldForms);
+      host.views().checkSourcesBy(next::sourceForms);
+    }
     host.resources().add(this::end);
     waiting.keySet().removeIf(each -> !registry.has(each));
     Map<Actors, Future<ActorSchema>> taken = new LinkedHashMap<>(waiting);
@@ -154,7 +161,7 @@ public final class SchemaGate {
       schemas.values().removeIf(Objects::isNull);
       Candidate candidate = Candidate.of(schemas, outline);
       boolean asks = admission.asksCluster(candidate);
-      next.verdict = next.admit(candidate).andThen(admitted -> {
+      next.verdict = next.admit(candidate, true).andThen(admitted -> {
         if (admitted.succeeded()) {
           release(taken.keySet());
         }
@@ -181,13 +188,14 @@ public final class SchemaGate {
   /** The checks between a start and a stop. */
   public final class Run {
     private final SchemaHost host;
+    private final RememberedSchemas remembered;
     private final Promise<Void> joined = Promise.promise();
     private volatile Future<Void> verdict = Future.succeededFuture();
     private Future<Admission> admission; // guarded by this; null while there was nothing to check
-    private OtherCode otherCode; // guarded by this; created late, since it needs jackson-databind
 
     private Run(SchemaHost host) {
       this.host = host;
+      this.remembered = new RememberedSchemas(host);
     }
 
     /** Notes that the node is UP in its ring, and completes when the code that it has started with serves. */
@@ -196,15 +204,29 @@ public final class SchemaGate {
       return verdict;
     }
 
-    private Future<Void> admit(Candidate candidate) {
-      return host.resources().whileOpen(admission().compose(opened -> opened.admit(candidate)));
+    private Future<Void> admit(Candidate candidate, boolean isStart) {
+      return host.resources().whileOpen(admission().compose(opened -> opened.admit(candidate, isStart)));
     }
 
-    private synchronized OtherCode otherCode() {
-      if (otherCode == null) {
-        otherCode = new OtherCode(host);
+    private Future<OldForms> oldForms(String partition, int origin, Context context) {
+      Actors actors = registry.checkedActorsOf(partition);
+      return actors == null ? Future.succeededFuture(OldForms.NONE)
+          : remembered.formsOf(actors, partition, origin, context);
+    }
+
+    /** Asks once for each pattern. A view does not know the versions of its partitions. */
+    private Future<Map<String, OldForms>> sourceForms(Set<String> partitions, Context context) {
+      Map<String, Future<OldForms>> byPattern = new TreeMap<>();
+      Map<String, Future<OldForms>> byPartition = new HashMap<>();
+      for (String partition : new TreeSet<>(partitions)) {
+        Actors actors = registry.checkedActorsOf(partition);
+        if (actors != null) {
+          byPartition.put(partition, byPattern.computeIfAbsent(actors.pattern(),
+              pattern -> remembered.formsOf(actors, partition, Integer.MAX_VALUE, context)));
+        }
       }
-      return otherCode;
+      return Future.all(List.copyOf(byPattern.values())).map(all -> byPartition.entrySet().stream()
+          .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().result())));
     }
 
     private synchronized Future<Admission> admission() {

@@ -7,6 +7,7 @@ import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.node.ResourceStack;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.view.Views;
 import io.vertx.core.Context;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -19,4 +20,4 @@ import java.util.function.Supplier;
  * @param savedRing the ring that the data folder had before this run, or null
  */
 public record SchemaHost(NodeId nodeId, ClusterClient cluster, RoutingTable routes, LiveNodes liveNodes,
-    Supplier<Context> contexts, ResourceStack resources, Ticker ticker, Path file, Ring savedRing) {}
+    Supplier<Context> contexts, ResourceStack resources, Ticker ticker, Path file, Ring savedRing, Views views) {}

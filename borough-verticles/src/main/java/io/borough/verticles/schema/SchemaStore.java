@@ -1,8 +1,12 @@
 package io.borough.verticles.schema;
 
 import io.borough.Partition;
+import io.borough.ScanOptions;
 import io.borough.WriteBatch;
 import io.borough.error.Failures;
+import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.SchemaJson;
+import io.borough.impl.topology.NamePattern;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.borough.verticles.logging.EscapingLogger;
@@ -19,12 +23,16 @@ import org.slf4j.Logger;
 
 /**
  * The schemas that a cluster remembers, in the entries of one partition: {@code history/SUBJECT} is a {@link
- * DigestList}, and {@code schema/DIGEST} is JSON. Thread: any; futures complete on the caller's context.
+ * DigestList}, and {@code schema/DIGEST} is JSON. The list {@code met/PATTERN} has the pattern's first schema if that
+ * met existing partitions, is empty if it met none, and is absent if that is not known.
+ *
+ * <p>Thread: any; futures complete on the caller's context.
  */
 final class SchemaStore {
   /** For each subject: two years of weekly changes. */
   static final int MAX_HISTORY = 100;
   private static final Logger LOG = EscapingLogger.of(SchemaStore.class);
+  private static final String HISTORY = "history/";
 
   private final Partition partition;
 
@@ -50,8 +58,24 @@ final class SchemaStore {
 
   /** Reads what a subject's history names, the most recently deployed last. Skips what the reader throws for. */
   <T> Future<List<T>> read(String subject, Function<JsonObject, T> reader) {
+    return history(subject, Consistency.LINEARIZABLE).compose(history -> read(history.list(), reader));
+  }
+
+  /** Reads a pattern's first schema if it met existing partitions, and else none. Returns null if that is not known. */
+  Future<List<ActorSchema>> metData(String pattern) {
+    return partition.get(metKey(pattern)).compose(stored -> stored == null ? Future.succeededFuture()
+        : read(DigestList.read(stored), SchemaJson::readActor));
+  }
+
+  /** Returns the patterns that have schemas. */
+  Future<List<String>> patterns() {
+    return partition.list(new ScanOptions().setPrefix(Buffer.buffer(HISTORY))).map(entries -> entries.stream()
+        .map(entry -> entry.key().toString().substring(HISTORY.length())).filter(NamePattern::isValid).toList());
+  }
+
+  private <T> Future<List<T>> read(DigestList list, Function<JsonObject, T> reader) {
     List<T> found = new ArrayList<>();
-    return history(subject, Consistency.LINEARIZABLE).compose(history -> inOrder(history.list().digests(),
+    return inOrder(list.digests(),
         digest -> partition.get(schemaKey(digest)).andThen(read -> {
           try {
             if (read.result() != null) {
@@ -61,14 +85,16 @@ final class SchemaStore {
             LOG.warn("The entry {} of partition {} cannot be read, so no deployment is compared with it: {}",
                 schemaKey(digest), partition.name(), Failures.messageOf(e));
           }
-        }))).map(found);
+        })).map(found);
   }
 
   /**
    * Makes each part the last of its history, in one write or none. Fails with {@code REVISION_MISMATCH} when another
    * node has changed such a history since it was read.
+   *
+   * @param metData whether the patterns that get their first schemas have partitions, as far as that is known
    */
-  Future<Void> remember(Candidate candidate, Map<String, History> histories) {
+  Future<Void> remember(Candidate candidate, Map<String, History> histories, Map<String, Boolean> metData) {
     WriteBatch batch = partition.batch();
     boolean changes = false;
     for (Candidate.Part part : candidate.parts()) {
@@ -79,6 +105,9 @@ final class SchemaStore {
         batch.expect(historyKey(part.subject()), history.revision())
             .put(historyKey(part.subject()), next.toBuffer()).put(schemaKey(part.digest()), part.json());
         history.list().digests().stream().filter(old -> !next.has(old)).forEach(old -> batch.delete(schemaKey(old)));
+        if (metData.containsKey(part.subject())) {
+          batch.put(metKey(part.subject()), (metData.get(part.subject()) ? next : DigestList.EMPTY).toBuffer());
+        }
       }
     }
     return changes ? batch.write().mapEmpty() : Future.succeededFuture();
@@ -94,7 +123,11 @@ final class SchemaStore {
   }
 
   private static Buffer historyKey(String subject) {
-    return Buffer.buffer("history/" + subject);
+    return Buffer.buffer(HISTORY + subject);
+  }
+
+  private static Buffer metKey(String pattern) {
+    return Buffer.buffer("met/" + pattern);
   }
 
   private static Buffer schemaKey(String digest) {

@@ -183,6 +183,19 @@ class SchemaGateTest {
     assertThat(ask(run(first), "till/1")).isEqualTo("Price");
   }
 
+  // A build without the check has run the first code, as OFF does here.
+  @Test
+  void aRefusalLeadsWithTheWayBackWhenTheFirstSchemaHasMetData() {
+    options.setSchemaCheck(SchemaCheck.OFF);
+    ask(run(first), "till/1");
+    options.setSchemaCheck(SchemaCheck.REFUSE);
+    run(both(renamed, priced("desk/*")));
+
+    assertThat(refusal(start(0, both(first, priced("desk/*")))))
+        .containsSubsequence("till/* met existing data", "schemaCheck", "WARN", "@JsonProperty");
+    assertThat(refusal(start(0, both(renamed, renamed("desk/*"))))).doesNotContain("existing data");
+  }
+
   @Test
   void aMethodAndATaskMayGoOnlyWhenNothingNamesThem() {
     Function<Borough, Future<?>> before = both(HoldActor::deploy, Tills.charging("charge", new AtomicInteger()));
@@ -352,7 +365,7 @@ class SchemaGateTest {
     SchemaStore store = new SchemaStore(partition);
     IntConsumer remember = number -> {
       Candidate next = Candidate.of(Map.of(), new Outline(List.of("p" + number), List.of("t"), ActorSchema.EMPTY));
-      await(store.histories(next, Consistency.LINEARIZABLE).compose(read -> store.remember(next, read)));
+      await(store.histories(next, Consistency.LINEARIZABLE).compose(read -> store.remember(next, read, Map.of())));
     };
     remember.accept(0);
     Buffer key = Buffer.buffer("schema/1e90f43f8884173a4de42d31ac5d2bc0");

@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 
 /** Makes the schema of a deployment, from one actor that is never activated. Thread: one that may block. */
 public final class ActorSchemas {
+  /** The name of the value of {@link #ofValue}. */
+  static final String ONLY_VALUE = "value";
+
   private final Map<String, Shape> types = new TreeMap<>();
   private JsonShapes json; // null until needed, since an application may lack jackson-databind
 
@@ -56,6 +59,13 @@ public final class ActorSchemas {
     sorted.forEach((name, overloads) ->
         methods.put(name, overloads.stream().map(each -> schemas.signatureOf(name, each)).toList()));
     return new ActorSchema(0, false, Map.of(), Map.of(), methods, schemas.types);
+  }
+
+  /** Returns a schema with one value, which is stored as JSON. */
+  static ActorSchema ofValue(Type type) {
+    ActorSchemas schemas = new ActorSchemas();
+    return new ActorSchema(0, false, Map.of(ONLY_VALUE, schemas.ofJson(type, ONLY_VALUE)), Map.of(), Map.of(),
+        schemas.types);
   }
 
   /** Visits everything in the order of its names, because a type is named after its first use. */

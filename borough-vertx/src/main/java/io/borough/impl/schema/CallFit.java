@@ -83,8 +83,11 @@ public final class CallFit {
           fits(map.keys(), new TextNode(each.getKey()), value) && fits(map.values(), each.getValue(), value));
     } else if (shape instanceof Fields fields) {
       return value.isObject() && fitsFields(fields, value);
+    } else if (shape instanceof Tuple tuple) {
+      return fitsEach(tuple.components(), value);
     }
-    return shape instanceof Tuple tuple ? fitsEach(tuple.components(), value) : fitsCase((Cases) shape, value, parent);
+    Subtype subtype = subtypeOf((Cases) shape, value, parent);
+    return subtype.shape() != null && fits(subtype.shape(), subtype.content(), subtype.content());
   }
 
   private boolean fitsFields(Fields shape, JsonNode object) {
@@ -99,23 +102,27 @@ public final class CallFit {
     return missing.isEmpty();
   }
 
-  private boolean fitsCase(Cases shape, JsonNode value, JsonNode parent) {
+  /** The content of a value that names its subtype. The shape is null when no subtype has that name. */
+  record Subtype(Shape shape, JsonNode content) {}
+
+  static Subtype subtypeOf(Cases shape, JsonNode value, JsonNode parent) {
     String mark = shape.mark();
     if (mark.startsWith(OUTER_MARK)) {
-      return fitsSubtype(shape, parent.path(mark.substring(OUTER_MARK.length())).asText(), value);
+      return named(shape, parent.path(mark.substring(OUTER_MARK.length())).asText(), value);
     } else if (value.isArray()) { // Jackson also wraps a subtype that is no object in this way
-      return fitsSubtype(shape, value.path(0).asText(), value.path(1));
+      return named(shape, value.path(0).asText(), value.path(1));
     } else if (mark.startsWith(INNER_MARK)) {
-      return fitsSubtype(shape, value.path(mark.substring(INNER_MARK.length())).asText(), value);
+      return named(shape, value.path(mark.substring(INNER_MARK.length())).asText(), value);
     }
-    return value.properties().stream().anyMatch(only -> fitsSubtype(shape, only.getKey(), only.getValue()));
+    return value.properties().stream().map(only -> named(shape, only.getKey(), only.getValue())).findFirst()
+        .orElse(new Subtype(null, value));
   }
 
-  private boolean fitsSubtype(Cases shape, String name, JsonNode content) {
+  private static Subtype named(Cases shape, String name, JsonNode content) {
     Shape subtype = shape.cases().entrySet().stream()
         .filter(each -> each.getKey().equals(name) || name.startsWith(".") && each.getKey().endsWith(name))
         .map(Map.Entry::getValue).findFirst().orElse(shape.cases().get(Cases.UNMARKED));
-    return subtype != null && fits(subtype, content, content);
+    return new Subtype(subtype, content);
   }
 
   private static boolean fitsSimple(String type, JsonNode value) {

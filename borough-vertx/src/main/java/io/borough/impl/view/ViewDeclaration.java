@@ -1,21 +1,26 @@
 package io.borough.impl.view;
 
+import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.ViewFunction;
+import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.schema.Loss;
+import io.borough.impl.schema.OldForms;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** What an application has declared on this node. */
-record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction function) {
+record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction function, SourceForms forms) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}");
 
   /** Checks the arguments of {@code Borough.view}. */
-  static ViewDeclaration of(String name, int version, String partitions, ViewFunction function) {
+  static ViewDeclaration of(String name, int version, String partitions, ViewFunction function, SourceForms forms) {
     requireName(name);
     KeyRange keys = function == null ? null : function.keys();
     if (version < 1) {
@@ -28,7 +33,19 @@ record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction f
     } else if (keys == null) {
       throw invalid("the function of the view " + name + ", or its range of keys, is null");
     }
-    return new ViewDeclaration(name, version, new ViewScope(partitions, keys), function);
+    return new ViewDeclaration(name, version, new ViewScope(partitions, keys), function, forms);
+  }
+
+  /** Calls the function, and throws if it has misread an entry in the form of another version. Thread: a worker. */
+  List<ViewRow> rows(String partition, Entry entry, OldForms known) {
+    List<ViewRow> rows = function.rows(partition, entry);
+    Loss loss = known.lossFor(entry, rows,
+        value -> function.rows(partition, new Entry(entry.key(), value, entry.revision(), entry.expiresAt())));
+    if (loss != null) {
+      throw new IllegalStateException("the entry has the form of another version of its actors: " + loss
+          + ". Finish the roll and run \"borough migrate\", or let the view's function read both forms.");
+    }
+    return rows;
   }
 
   static String requireName(String name) {

@@ -15,6 +15,7 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.schema.OldForms;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Feature;
@@ -28,8 +29,11 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Follows the feed of one view, and stores its rows, until a write finds another head. One step at a time takes changes
@@ -103,7 +107,30 @@ final class ViewFollower {
     ChangeOptions options = declared.scope().options().setStartOver(true);
     this.feed = host.feed(declared.scope(), from == null ? options.setSnapshot(true) : options.setAfter(from));
     this.queue = new ChangeQueue(feed, declared.scope(), from);
+    this.busy = true;
+    this.calling = true;
     feed.exceptionHandler(this::end).handler(this::changed);
+    new RowCheck(context, host, declared).run(head, false).onSuccess(misread -> {
+      calling = false;
+      if (misread == null) {
+        step();
+      } else {
+        LOG.warn(misread.message());
+        stayStuck(misread);
+      }
+    });
+  }
+
+  /** Adds no rows to those that the function has not made. The repeated write keeps other nodes from taking over. */
+  private void stayStuck(ViewInfo.Failure row) {
+    if (!closed) {
+      failures++;
+      ViewInfo.Failure counted = new ViewInfo.Failure(row.partition(), row.key(), row.message(), failures);
+      store.write(store.partition().batch(), head.stuck(counted)).onFailure(this::end).onSuccess(stored -> {
+        head = stored;
+        Contexts.setTimer(context, RETRIES.delayMs(failures - 1), later -> stayStuck(row));
+      });
+    }
   }
 
   /** Returns a future that fails with the feed's failure, and succeeds when another node follows or after a close. */
@@ -208,7 +235,11 @@ final class ViewFollower {
       endsWrite[i] = items.get(i).endsWrite();
     }
     calling = true;
-    return context.executeBlocking(() -> call(items, endsWrite, generation), false).compose(results -> {
+    Set<String> written = items.stream().map(ChangeQueue.Item::change).filter(each -> each.kind() == Change.Kind.PUT)
+        .map(Change::partition).collect(Collectors.toSet());
+    Future<Results> called = declared.forms().of(written, context)
+        .compose(forms -> context.executeBlocking(() -> call(items, endsWrite, generation, forms), false));
+    return called.compose(results -> {
       List<ChangeQueue.Item> done = items.subList(0, results.rows().size());
       List<ChangeQueue.Item> taken = results.failure() == null ? done : ChangeQueue.wholeWrites(done);
       if (taken.isEmpty()) {
@@ -224,13 +255,14 @@ final class ViewFollower {
   }
 
   /** Calls the function until it fails, or its results are enough for a write. Thread: a worker. */
-  private Results call(List<ChangeQueue.Item> items, boolean[] endsWrite, long generation) {
+  private Results call(List<ChangeQueue.Item> items, boolean[] endsWrite, long generation,
+      Map<String, OldForms> forms) {
     Deadline enough = Deadline.after(host.ticker(), MAX_FUNCTION_MS);
     List<EntryRows> results = new ArrayList<>();
     long bytes = 0;
     for (int i = 0; i < items.size() && bytes < stepBytes && !closed; i++) {
       try {
-        results.add(items.get(i).isSkipped() ? null : rowsOf(items.get(i).change(), generation));
+        results.add(items.get(i).isSkipped() ? null : rowsOf(items.get(i).change(), generation, forms));
       } catch (Throwable e) { // also an Error of the application's, such as a missing class
         return new Results(results, e);
       }
@@ -242,7 +274,7 @@ final class ViewFollower {
     return new Results(results, null);
   }
 
-  private EntryRows rowsOf(Change change, long generation) {
+  private EntryRows rowsOf(Change change, long generation, Map<String, OldForms> forms) {
     if (clearedBy(change) != null) {
       return null;
     }
@@ -250,8 +282,9 @@ final class ViewFollower {
         && OwnPartitions.isFollowed(declared.scope().prefix(), change.partition(), change.key());
     List<ViewRow> rows;
     try {
-      rows = !hasRows ? List.of() : declared.function()
-          .rows(change.partition(), new Entry(change.key(), change.value(), change.revision(), change.expiresAt()));
+      rows = !hasRows ? List.of() : declared.rows(change.partition(),
+          new Entry(change.key(), change.value(), change.revision(), change.expiresAt()),
+          forms.getOrDefault(change.partition(), OldForms.NONE));
     } catch (Exception e) { // also a checked one, which other languages need not declare
       if (!ActorCalls.skipsUnreadable(declared.function())) {
         throw e;

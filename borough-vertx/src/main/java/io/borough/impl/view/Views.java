@@ -5,6 +5,7 @@ import io.borough.ViewFunction;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.spi.RowTypes;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -13,7 +14,9 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +33,11 @@ public final class Views {
   private final Map<String, Declared> declared = new ConcurrentHashMap<>(); // changed under this lock
   private volatile Run run; // changed under this lock; null while the node does not run
   private volatile Supplier<Future<?>> accepted = Future::succeededFuture;
+  private volatile SourceForms forms = SourceForms.NONE;
+
+  static {
+    RowTypes.setReadCheck(RowCheck::requireRead);
+  }
 
   private record Declared(ViewDeclaration view, Supplier<String> node, AtomicBoolean resigned) {
     Declared renewed() {
@@ -59,7 +67,8 @@ public final class Views {
    */
   public synchronized View declare(String name, int version, String partitions, ViewFunction function,
       Supplier<String> node) {
-    ViewDeclaration view = ViewDeclaration.of(name, version, partitions, function);
+    ViewDeclaration view =
+        ViewDeclaration.of(name, version, partitions, function, (names, context) -> forms.of(names, context));
     Declared former = declared.get(name);
     if (former == null || former.view().version() < version) {
       declared.put(name, new Declared(view, node, new AtomicBoolean()));
@@ -131,6 +140,19 @@ public final class Views {
   /** Makes each later keeper wait for a future, and resign if that fails with {@code INCOMPATIBLE_SCHEMA}. */
   public void holdUntil(Supplier<Future<?>> codeAccepted) {
     accepted = codeAccepted;
+  }
+
+  /** Sets what tells the views which entries their functions may misread. */
+  public void checkSourcesBy(SourceForms next) {
+    forms = next;
+  }
+
+  /** Returns a sentence for each declared view whose stored rows its code would misread. No view may be kept yet. */
+  public Future<List<String>> misreadRows(Context context) {
+    return Future.all(new TreeMap<>(declared).values().stream()
+            .map(each -> new RowCheck(context, host, each.view()).run()).toList())
+        .map(all -> all.<ViewInfo.Failure>list().stream().filter(Objects::nonNull).map(ViewInfo.Failure::message)
+            .toList());
   }
 
   /** Begins to keep the declared views. The node can send calls. */

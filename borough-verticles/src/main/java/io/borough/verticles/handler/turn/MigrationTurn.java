@@ -9,7 +9,9 @@ import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.schema.OldForms;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
+import io.borough.verticles.handler.turn.version.MigrationCheck;
 import io.borough.verticles.handler.turn.version.StepRehearsal;
 import io.borough.verticles.handler.turn.version.StepRows;
 import io.borough.verticles.handler.turn.version.VersionTroubles;
@@ -41,10 +43,12 @@ final class MigrationTurn implements StepRehearsal.Actors {
   private final Map<String, String> begun; // the progress before the step
   private final String partition;
   private final VersionTroubles troubles;
+  private OldForms forms;
   private StepRows rows;
   private TurnView view;
   private BoroughException smaller; // null unless the step has turned out too large
   private Predicate<Mutation> omitted = write -> false;
+  private StoredVersion.Origin origin; // what the check of the state leaves for the next step, or null
   private StoredVersion next; // null before the actor has succeeded
   private Throwable refusal; // null unless the step has failed before its write
 
@@ -62,7 +66,11 @@ final class MigrationTurn implements StepRehearsal.Actors {
   /** Makes an actor and calls it. */
   Future<Void> run() {
     return chain.requireNoImport(call.request()) // the entries that are still to come would not be migrated
-        .compose(whole -> attempt()).andThen(done -> refusal = done.cause());
+        .compose(whole -> shared.rules().oldForms().of(partition, from.originVersion(), shared.context()))
+        .compose(known -> {
+          forms = known;
+          return attempt();
+        }).andThen(done -> refusal = done.cause());
   }
 
   /** Runs the step, and again with fewer rows if it was too large. Without time for that, the caller tries again. */
@@ -73,7 +81,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
     Map<String, String> progress = new HashMap<>(begun);
     Future<Void> checked = withActor(own -> {
       AtomicBoolean failed = new AtomicBoolean();
-      return call.runTurn(own, view, () -> migrate(own, view, progress).andThen(done -> failed.set(done.failed())))
+      return call.runTurn(own, view, () -> migrateChecked(own, progress).andThen(done -> failed.set(done.failed())))
           .recover(cause -> Future.failedFuture((view.isTooLarge() || isSlow(cause, failed.get())) && shrink() != null
               ? smaller : cause));
     }).transform(done -> {
@@ -93,7 +101,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
     if (!ended && !view.hasWrites() && progress.equals(begun)) {
       throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
     }
-    next = ended ? new StoredVersion(from.version() + 1, null) : new StoredVersion(from.version(), progress);
+    next = new StoredVersion(from.version() + (ended ? 1 : 0), ended ? null : progress, origin);
     return !rows.hasMore() ? Future.succeededFuture()
         : new StepRehearsal(this, view, rows, begun, progress).check().map(repeated -> omitted = repeated).mapEmpty();
   }
@@ -103,6 +111,16 @@ final class MigrationTurn implements StepRehearsal.Actors {
       Activation own = new Activation(shared.metrics(), partition, actor, chain.leader(), chain.directWrite(), 0);
       return run.apply(own).andThen(done -> own.end(done.succeeded() ? ActorEnd.IDLE : ActorEnd.FAILED));
     });
+  }
+
+  private Future<Boolean> migrateChecked(Activation own, Map<String, String> progress) {
+    MigrationCheck state = new MigrationCheck(forms, view, from);
+    view.reportDecodingTo(state);
+    return migrate(own, view, progress).compose(ended ->
+        state.afterStep(progress.keySet(), ended && from.version() + 1 == shared.options().getVersion()).map(left -> {
+          origin = left;
+          return ended;
+        }));
   }
 
   private Future<Boolean> migrate(Activation own, TurnView turn, Map<String, String> progress) {

@@ -21,10 +21,12 @@ import java.util.function.UnaryOperator;
  * @param taskInterfaces returns the tasks of an interface, or null when this node has not registered it
  * @param methods returns the methods of the service that this node has for a partition, or null when it knows none
  * @param isForOtherCode finds whether only another version of a partition's service takes a call
+ * @param oldForms finds what the actors would misread in a partition that they migrate
  */
 public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> storedTaskNames,
     UnaryOperator<String> taskNames, Function<Class<?>, TaskInterface> taskInterfaces,
-    Function<String, Set<String>> methods, BiFunction<String, Payload, Future<Boolean>> isForOtherCode) {
+    Function<String, Set<String>> methods, BiFunction<String, Payload, Future<Boolean>> isForOtherCode,
+    OldFormsSource oldForms) {
   /** Returns the stored name of a function. Throws {@code INVALID_ARGUMENT} unless this node has the function. */
   String storedTaskName(String name) {
     String stored = name == null ? null : storedTaskNames.apply(name);

@@ -31,6 +31,7 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.spi.DecodedEntries;
 import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.spi.TableWalks;
 import io.borough.impl.spi.TypedTasks;
@@ -60,7 +61,8 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpdates, TypedTasks, TableWalks {
+public final class TurnView extends ReadView
+    implements Turn, TurnWrites, KeyUpdates, TypedTasks, TableWalks, DecodedEntries {
   private static final int MAX_WAITING_OPERATIONS = 1_000_000;
   // The highest maxTasks and maxOutbox. A migration's results and its messages to itself wait for the migration's end.
   private static final int MIGRATION_TASKS = 100_000;
@@ -84,6 +86,7 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   private TurnOutbox outbox; // null until the turn sends a message
   private TurnTasks tasks; // null until the turn changes a task
   private TableWalks walks; // null outside of a migration
+  private DecodedEntries decoded; // null unless the turn is a step of a migration that counts
   private BoroughException refusedUse; // null unless the actor has broken a rule of messages or tasks
   private HandlerException aborted; // null unless the actor has called abort
 
@@ -166,6 +169,23 @@ public final class TurnView extends ReadView implements Turn, TurnWrites, KeyUpd
   @Override
   public Future<Rows> nextRows(Buffer table, Buffer after) {
     return walks.nextRows(table, after);
+  }
+
+  /** Sets what is told of the entries that a migration decodes, before the actor is called. */
+  public void reportDecodingTo(DecodedEntries check) {
+    decoded = check;
+  }
+
+  @Override
+  public void decodes(Buffer key, Codec<?> codec, Buffer bytes) {
+    if (decoded != null) {
+      decoded.decodes(key, codec, bytes);
+    }
+  }
+
+  /** Returns the puts, deletions, clears and timers of an actor that has succeeded. */
+  public List<Command.Mutation> mutations() {
+    return batch.command().mutations();
   }
 
   /** Passes on the puts, deletions, clears and timers that a read sees which is called now, before that read begins. */

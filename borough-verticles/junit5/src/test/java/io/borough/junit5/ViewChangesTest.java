@@ -1,0 +1,129 @@
+package io.borough.junit5;
+
+import static io.borough.junit5.Orders.store;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Borough;
+import io.borough.ScanOptions;
+import io.borough.ViewFunction;
+import io.borough.ViewPage;
+import io.borough.ViewRow;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.junit5.Orders.Code;
+import io.borough.junit5.Orders.Price;
+import io.borough.junit5.Orders.Renamed;
+import io.borough.options.BoroughOptions;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** The types of a view's rows, and of the entries that it reads, change. */
+@NodeTest
+@BoroughTest(perTest = true, callSeconds = 60, timeoutSeconds = 180)
+class ViewChangesTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Code<Price, Long> FIRST = Orders.of(0, Price.class);
+  private static final Code<Renamed, Long> SECOND = Orders.of(1, Renamed.class).migrating((actor, step) ->
+      step.takeValue("order", Price.class, price -> actor.order.set(new Renamed(price.cents(), null))));
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setShards(1);
+  }
+
+  private static <T> Function<Borough, Future<?>> withView(Code<T, Long> code, int version, Function<T, ViewRow> row) {
+    return node -> {
+      node.view("prices", version, "order/*",
+          ViewFunction.ofValue("order", code.type(), (partition, order) -> List.of(row.apply(order))));
+      return code.apply(node);
+    };
+  }
+
+  private static ViewPage.Row row(Borough borough) {
+    return borough.view("prices").list(new ScanOptions()).await().rows().get(0);
+  }
+
+  private static void build(BoroughCluster cluster, Function<Price, ViewRow> row) {
+    cluster.roll(withView(FIRST, 1, row));
+    store(cluster.borough(), "order/1", "{\"cents\":500}");
+    cluster.awaitDrained(PATIENCE);
+  }
+
+  private static String stuck(Borough borough) {
+    return Awaitility.await().atMost(PATIENCE)
+        .until(() -> borough.view("prices").info().await().failure(), Objects::nonNull).message();
+  }
+
+  @Test
+  void aRenamedFieldNeedsTheViewsNextVersionAndMigratedPartitions(Borough borough, BoroughCluster cluster) {
+    build(cluster, price -> ViewRow.of("all", price));
+
+    assertThatThrownBy(() -> cluster.roll(withView(SECOND, 1, order -> ViewRow.of("all", order))))
+        .hasMessageContainingAll("the view prices", "cents", "priceCents", "version above 1")
+        .isInstanceOfSatisfying(BoroughException.class,
+            refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.INCOMPATIBLE_SCHEMA));
+
+    cluster.node(0).restart(withView(SECOND, 2, order -> ViewRow.of("all", order)));
+    assertThat(stuck(borough)).contains("cents", "priceCents", "borough migrate");
+    borough.admin().migrate("order/*").await();
+    cluster.awaitDrained(PATIENCE);
+    assertThat(row(borough).valueAs(Renamed.class).priceCents()).isEqualTo(500);
+  }
+
+  @Test
+  void rowsOfATypeThatNoActorStoresAreNotMisread(Borough borough, BoroughCluster cluster) {
+    build(cluster, price -> ViewRow.of("all", price));
+
+    cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
+
+    assertThatThrownBy(() -> row(borough).valueAs(Renamed.class)).isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("cents", "priceCents", "view's version");
+    assertThat(stuck(borough)).contains("cents", "priceCents", "version above 1");
+    cluster.roll(withView(FIRST, 2, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
+    cluster.awaitDrained(PATIENCE);
+    assertThat(row(borough).valueAs(Renamed.class).priceCents()).isEqualTo(500);
+  }
+
+  @Test
+  void keysWhoseComponentsHaveMovedMakeTheViewStuck(Borough borough, BoroughCluster cluster) {
+    record Key(long day, long cents) {}
+
+    record Swapped(long cents, long day) {}
+
+    build(cluster, price -> ViewRow.of(new Key(1, price.cents()), ""));
+
+    cluster.roll(withView(FIRST, 1, price -> ViewRow.of(new Swapped(price.cents(), 1), "")));
+
+    assertThat(stuck(borough)).contains("key", "version above 1");
+  }
+
+  @Test
+  void aViewThatIgnoresTheRenamedFieldGoesOn(Borough borough, BoroughCluster cluster) {
+    build(cluster, price -> ViewRow.of("all", "a"));
+
+    cluster.roll(withView(SECOND, 1, order -> ViewRow.of("all", "a")));
+    store(borough, "order/2", "{\"cents\":700}");
+
+    cluster.awaitDrained(PATIENCE);
+    assertThat(borough.view("prices").list(new ScanOptions()).await().rows()).hasSize(2);
+  }
+
+  // A node of the previous code may keep the view while newer nodes migrate partitions.
+  @Test
+  void thePreviousCodeMakesNoRowOfAMigratedEntry(Borough borough, BoroughCluster cluster) {
+    build(cluster, price -> ViewRow.of("all", price.cents()));
+    cluster.roll(SECOND);
+    Orders.read(borough, "order/1");
+
+    cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", price.cents())));
+
+    assertThat(stuck(borough)).contains("priceCents");
+    assertThat(row(borough).valueAs(Long.class)).isEqualTo(500);
+  }
+}

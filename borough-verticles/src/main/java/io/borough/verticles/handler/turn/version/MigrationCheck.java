@@ -1,0 +1,142 @@
+package io.borough.verticles.handler.turn.version;
+
+import io.borough.ActorCalls.DeclaredState;
+import io.borough.Entry;
+import io.borough.KeyRange;
+import io.borough.Listing;
+import io.borough.ScanOptions;
+import io.borough.codec.Codec;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.client.request.StoredVersion.Origin;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.schema.Loss;
+import io.borough.impl.schema.OldForms;
+import io.borough.impl.schema.WaivedChanges;
+import io.borough.impl.schema.WaivedChanges.Rewrite;
+import io.borough.impl.spi.DecodedEntries;
+import io.borough.verticles.handler.turn.view.TurnView;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Fails a step of a migration that has misread state, and a last step that leaves state which its actors would misread.
+ * The check is part of the step, because a migration that has ended must not be called again.
+ *
+ * <p>Thread: the runner's context.
+ */
+public final class MigrationCheck implements DecodedEntries {
+  private static final int PAGE_ROWS = 1_000;
+  private static final int PAGES = 10; // from each end of a table, so that the last step ends within a turn's time
+
+  private final OldForms forms;
+  private final TurnView view;
+  private final int originVersion;
+  private final Set<String> touched = new TreeSet<>();
+  private final Map<Buffer, List<Loss>> misread = new LinkedHashMap<>(); // by the entries' keys
+
+  /** Creates the check of one step. */
+  public MigrationCheck(OldForms forms, TurnView view, StoredVersion from) {
+    this.forms = forms;
+    this.view = view;
+    this.originVersion = from.originVersion();
+    touched.addAll(from.origin() == null ? Set.of() : from.origin().touched());
+  }
+
+  @Override
+  public void decodes(Buffer key, Codec<?> codec, Buffer bytes) {
+    List<Loss> losses = forms.lossesBy(codec, bytes);
+    if (!losses.isEmpty()) {
+      misread.put(key, losses);
+    }
+  }
+
+  /**
+   * Checks the step, whose actor has succeeded.
+   *
+   * @param walked the keys of the migration's progress
+   * @param isLast whether the partition has the actors' version after the step
+   * @return what the next step must know, or null
+   */
+  public Future<Origin> afterStep(Set<String> walked, boolean isLast) {
+    List<Rewrite> rewrites = forms.rewrites(originVersion);
+    Map<Buffer, Buffer> puts = misread.isEmpty() && rewrites.isEmpty() ? Map.of() : puts();
+    misread.forEach((key, losses) -> losses.forEach(loss -> requireReplaced(key, loss, puts)));
+    rewrites.stream().flatMap(each -> Stream.concat(Stream.of(each.key()), each.heirs().stream()))
+        .filter(key -> walked.contains(key) || puts.keySet().stream().anyMatch(rangeOf(key)::contains))
+        .forEach(touched::add);
+    if (!isLast) {
+      return Future.succeededFuture(rewrites.isEmpty() ? null : new Origin(originVersion, touched));
+    }
+    Future<Void> checked = Future.succeededFuture();
+    for (DeclaredState state : forms.changed()) {
+      checked = checked.compose(before -> inspect(state, state.range(), false, PAGES));
+    }
+    for (Rewrite each : rewrites.stream().filter(each -> !each.isAmong(touched)).toList()) {
+      checked = checked.compose(before -> list(rangeOf(each.key()), false, 1))
+          .compose(entries -> entries.isEmpty() ? Future.succeededFuture()
+              : unconverted(each.problem() + ". Convert it in migrateState"));
+    }
+    return checked.mapEmpty();
+  }
+
+  private Map<Buffer, Buffer> puts() {
+    Map<Buffer, Buffer> puts = new LinkedHashMap<>();
+    for (Mutation each : view.mutations()) {
+      if (each instanceof Mutation.Put put) {
+        puts.put(put.key(), put.value());
+      } else if (each instanceof Mutation.PutExpiring put) {
+        puts.put(put.key(), put.value());
+      }
+    }
+    return puts;
+  }
+
+  /** An entry that is not replaced may have been copied, to any key. */
+  private static void requireReplaced(Buffer key, Loss loss, Map<Buffer, Buffer> puts) {
+    if (puts.containsKey(key) ? loss.lastsIn(puts.get(key), true)
+        : puts.values().stream().anyMatch(value -> loss.lastsIn(value, false))) {
+      throw ErrorCode.TURN_FAILED.failure("it has misread the entry " + key + ": " + loss + ". " + loss.remedy()
+          + ". Or read the entry in its previous type.");
+    }
+  }
+
+  private static KeyRange rangeOf(String key) {
+    Buffer bytes = Buffer.buffer(key);
+    return WaivedChanges.isTable(key) ? KeyRange.prefix(bytes) : KeyRange.all().gte(bytes).lte(bytes);
+  }
+
+  private Future<Void> inspect(DeclaredState state, KeyRange rest, boolean reverse, int pages) {
+    return list(rest, reverse, PAGE_ROWS).compose(entries -> {
+      for (Entry entry : entries) {
+        String problem = forms.problemOf(state, entry);
+        if (problem != null) {
+          return unconverted(problem);
+        }
+      }
+      if (entries.isEmpty() || !Listing.isCut(entries) || reverse && pages == 1) {
+        return Future.succeededFuture();
+      }
+      Buffer last = entries.get(entries.size() - 1).key();
+      return inspect(state, reverse ? rest.lt(last) : rest.gt(last), reverse || pages == 1,
+          pages == 1 ? PAGES : pages - 1);
+    });
+  }
+
+  private Future<List<Entry>> list(KeyRange range, boolean reverse, int limit) {
+    return view.list(new ScanOptions().setRange(range).setReverse(reverse).setLimit(limit))
+        .recover(cause -> limit > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE
+            ? list(range, reverse, limit / 10) : Future.failedFuture(cause));
+  }
+
+  private static Future<Void> unconverted(String problem) {
+    return Future.failedFuture(ErrorCode.TURN_FAILED.failure("it has not converted " + problem + "."));
+  }
+}

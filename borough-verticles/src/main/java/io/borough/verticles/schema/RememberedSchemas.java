@@ -1,0 +1,96 @@
+package io.borough.verticles.schema;
+
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.OldForms;
+import io.borough.impl.schema.SchemaJson;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.NamePattern;
+import io.borough.options.Consistency;
+import io.borough.verticles.handler.Deployment.Actors;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Keeps the schemas that the cluster remembers for the code that serves, during one run of a node. Thread: any. */
+final class RememberedSchemas {
+  private static final long CALL_MS = 2_000;
+
+  private final SchemaHost host;
+  private final SchemaStore store;
+  private final Map<String, Remembered> remembered = new ConcurrentHashMap<>(); // by patterns
+  private final Map<List<String>, Compared> compared = new ConcurrentHashMap<>(); // by a pattern and its predecessor
+
+  /** The schemas of a pattern, read at or after a revision of its history. */
+  private record Remembered(long revision, List<ActorSchema> schemas) {}
+
+  private record Compared(List<ActorSchema> history, Actors actors, OldForms forms) {}
+
+  RememberedSchemas(SchemaHost host) {
+    this.host = host;
+    this.store = new SchemaStore(host.cluster().partition(FeedScope.SCHEMA_PARTITION, CALL_MS));
+  }
+
+  boolean hasLevel() {
+    return Feature.SCHEMAS.isAvailable(host.routes().featureLevel());
+  }
+
+  /** Reads the history each time, since new code may just have been accepted. */
+  Future<List<ActorSchema>> of(String pattern, Consistency consistency) {
+    return store.history(pattern, consistency).compose(history -> {
+      Remembered known = remembered.get(pattern);
+      return known != null && known.revision() >= history.revision() ? Future.succeededFuture(known.schemas())
+          : store.read(pattern, SchemaJson::readActor)
+              .onSuccess(schemas -> remembered.put(pattern, new Remembered(history.revision(), schemas)));
+    });
+  }
+
+  /**
+   * Returns the forms that actors would misread in a partition. Fails with {@code UNAVAILABLE} when their schemas were
+   * never read, and cannot be read now.
+   *
+   * @param origin the partition's version; a pattern that never had it may have taken the partition over
+   * @param context on which the future completes
+   */
+  Future<OldForms> formsOf(Actors actors, String partition, int origin, Context context) {
+    if (!hasLevel()) {
+      return Future.succeededFuture(OldForms.NONE);
+    }
+    String pattern = actors.pattern();
+    Future<OldForms> forms = latest(pattern).compose(own ->
+        own.isEmpty() || own.stream().anyMatch(each -> each.version() <= origin)
+            ? compare(List.of(pattern), own, actors, context)
+            : store.patterns().compose(all -> {
+              String former =
+                  NamePattern.longest(all.stream().filter(each -> !each.equals(pattern)).toList(), partition);
+              return former == null ? compare(List.of(pattern), own, actors, context)
+                  : latest(former).compose(taken -> compare(List.of(pattern, former),
+                      Stream.concat(taken.stream(), own.stream()).toList(), actors, context));
+            }));
+    return CallerContext.later(context, forms.recover(cause ->
+        Failures.of(cause).code() == ErrorCode.KEY_TOO_LARGE // nothing is remembered of such a pattern
+            ? Future.succeededFuture(OldForms.NONE)
+            : Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
+                "the schemas of " + pattern + " were not read: " + Failures.messageOf(cause), cause))));
+  }
+
+  /** Needs no quorum once the schemas have been read. */
+  private Future<List<ActorSchema>> latest(String pattern) {
+    return of(pattern, Consistency.LOCAL).recover(cause -> remembered.containsKey(pattern)
+        ? Future.succeededFuture(remembered.get(pattern).schemas()) : Future.failedFuture(cause));
+  }
+
+  private Future<OldForms> compare(List<String> patterns, List<ActorSchema> history, Actors actors, Context context) {
+    Compared known = compared.get(patterns);
+    return known != null && known.actors() == actors && known.history().equals(history)
+        ? Future.succeededFuture(known.forms())
+        : context.executeBlocking(() -> new OldForms(history, actors.schema(), actors.state()), false)
+            .onSuccess(forms -> compared.put(patterns, new Compared(history, actors, forms)));
+  }
+}

@@ -1,0 +1,129 @@
+package io.borough.impl.schema;
+
+import io.borough.ActorCalls.DeclaredState;
+import io.borough.Entry;
+import io.borough.codec.Codec;
+import io.borough.codec.StateCodecs;
+import io.borough.error.Failures;
+import io.borough.impl.schema.WaivedChanges.Rewrite;
+import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Recognizes the entries that a deployment would misread, because they have the form of another version. A start
+ * cannot know which changes a migration converts, so migrations and views ask this class. Thread: any.
+ */
+public final class OldForms {
+  /** Of code that no change concerns. */
+  public static final OldForms NONE = new OldForms(List.of(), ActorSchema.EMPTY, List.of());
+
+  private final ActorSchema now;
+  private final WaivedChanges changes;
+  private final List<DeclaredState> changed;
+  private final Map<Type, ActorSchema> readers = new ConcurrentHashMap<>(); // of the types that migrations name
+
+  /**
+   * Compares schemas, which does not belong on an event loop.
+   *
+   * @param history in the order of their deployments
+   * @param state the declarations of the deployment's schema
+   */
+  public OldForms(List<ActorSchema> history, ActorSchema now, List<DeclaredState> state) {
+    this.now = now;
+    this.changes = new WaivedChanges(history, now);
+    this.changed = state.stream().filter(each -> changes.concerns(WaivedChanges.keyOf(each))).toList();
+  }
+
+  /** Returns the values and tables whose entries may have another form. */
+  public List<DeclaredState> changed() {
+    return changed;
+  }
+
+  /** Returns the changes that no bytes show, for a partition whose migrations began at a version. */
+  public List<Rewrite> rewrites(int origin) {
+    return changes.rewrites(origin);
+  }
+
+  /** Returns why an entry of a {@link #changed} value or table cannot be served, with the remedy; or null. */
+  public String problemOf(DeclaredState state, Entry entry) {
+    Buffer key = entry.key().getBuffer(state.storedKey().length(), entry.key().length());
+    String problem;
+    try {
+      if (state.keys() != null) {
+        state.keys().decode(key.copy());
+      }
+      state.values().decode(entry.value().copy());
+      problem = lossesOf(state, entry.value()).stream().filter(loss -> !readsItself(state, entry.value(), loss))
+          .map(loss -> loss + ". " + loss.remedy() + ". Or convert it in migrateState").findFirst().orElse(null);
+    } catch (RuntimeException e) { // also anything that a user's codec throws
+      problem = "it cannot be decoded: " + Failures.messageOf(e) + ". Convert it in migrateState";
+    }
+    return problem == null ? null
+        : state + (state.keys() == null ? "" : ", at " + StateCodecs.describeKey(state.keys(), key)) + ": " + problem;
+  }
+
+  /** Returns whether a class takes a lost value in a way that its shape does not show, as by {@code @JsonAnySetter}. */
+  private boolean readsItself(DeclaredState state, Buffer value, Loss loss) {
+    Function<Buffer, Buffer> rewrite = bytes -> rewrite(state.values(), bytes);
+    Buffer whole = tryOn(value, rewrite);
+    return !loss.merged() && whole != null && whole.equals(tryOn(value, rewrite))
+        && !whole.equals(tryOn(jsonOf(state, value).change(loss, false), rewrite));
+  }
+
+  private static <T> Buffer rewrite(Codec<T> codec, Buffer value) {
+    return codec.encode(codec.decode(value));
+  }
+
+  private List<Loss> lossesOf(DeclaredState state, Buffer value) {
+    return now.types().isEmpty() ? List.of() : jsonOf(state, value).losses(changes.renamings());
+  }
+
+  private StoredJson jsonOf(DeclaredState state, Buffer value) {
+    return new StoredJson(now, state.keys() == null ? now.values().get(state.name())
+        : now.tables().get(state.name()).values(), value);
+  }
+
+  /** Returns what any codec loses of a value. */
+  public List<Loss> lossesBy(Codec<?> codec, Buffer value) {
+    Type type = changed.isEmpty() ? null : StateCodecs.typeOf(codec);
+    ActorSchema reader = type == null || !codec.contentType().equals(Codec.json().contentType()) ? ActorSchema.EMPTY
+        : readers.computeIfAbsent(type, ActorSchemas::ofValue);
+    return reader.types().isEmpty() ? List.of()
+        : new StoredJson(reader, reader.values().get(ActorSchemas.ONLY_VALUE), value).losses(changes.renamings());
+  }
+
+  /**
+   * Returns a loss of an entry that changes a function's result, or null. The function misreads the entry if it ignores
+   * the lost value, and heeds that value under the name of its heirs.
+   *
+   * @param result of the function for the entry's value
+   */
+  public <R> Loss lossFor(Entry entry, R result, Function<Buffer, R> function) {
+    for (DeclaredState state : changed) {
+      if (state.range().contains(entry.key())) {
+        for (Loss loss : lossesOf(state, entry.value())) {
+          R without = tryOn(jsonOf(state, entry.value()).change(loss, false), function);
+          R moved = tryOn(jsonOf(state, entry.value()).change(loss, true), function);
+          if (Objects.equals(result, without) && moved != null && !moved.equals(result)) {
+            return loss;
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Returns null when the function refuses the value, which no code has stored. */
+  private static <R> R tryOn(Buffer value, Function<Buffer, R> function) {
+    try {
+      return function.apply(value);
+    } catch (RuntimeException e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.borough.impl.spi;
+
+import io.borough.ViewRow;
+import io.vertx.core.buffer.Buffer;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Connects the classes in which views' rows are written and read with their checks. Rows hold only bytes. */
+public final class RowTypes {
+  private static final ThreadLocal<Map<ViewRow, Typed>> MADE = new ThreadLocal<>();
+  private static volatile BiConsumer<Class<?>, Buffer> readCheck = (type, value) -> { };
+
+  /** A row with the classes that it was made of. */
+  public record Typed(ViewRow row, Class<?> key, Class<?> value) {}
+
+  private RowTypes() {}
+
+  /** Calls a view's function on this thread, and returns its rows with their classes. */
+  public static List<Typed> of(Supplier<List<ViewRow>> function) {
+    Map<ViewRow, Typed> made = new IdentityHashMap<>();
+    MADE.set(made);
+    try {
+      return function.get().stream().map(row -> made.getOrDefault(row, new Typed(row, Buffer.class, Buffer.class)))
+          .toList();
+    } finally {
+      MADE.remove();
+    }
+  }
+
+  /** Notes the classes of a new row for {@link #of}, and returns the row. */
+  public static ViewRow made(ViewRow row, Class<?> key, Class<?> value) {
+    Map<ViewRow, Typed> made = MADE.get();
+    if (made != null) {
+      made.put(row, new Typed(row, key, value));
+    }
+    return row;
+  }
+
+  /** Sets what {@link #checkRead} does. The code that lists rows sets it, since the API cannot import that code. */
+  public static void setReadCheck(BiConsumer<Class<?>, Buffer> check) {
+    readCheck = check;
+  }
+
+  /** Throws {@link IllegalArgumentException} when a class misreads the value of a row. */
+  public static void checkRead(Class<?> type, Buffer value) {
+    readCheck.accept(type, value);
+  }
+}

@@ -1,0 +1,174 @@
+package io.borough.impl.view;
+
+import io.borough.Entry;
+import io.borough.KeyRange;
+import io.borough.ScanOptions;
+import io.borough.ViewPage;
+import io.borough.codec.Codec;
+import io.borough.codec.StateCodecs;
+import io.borough.error.Failures;
+import io.borough.impl.schema.Loss;
+import io.borough.impl.schema.RowShapes;
+import io.borough.impl.spi.RowTypes;
+import io.borough.impl.spi.RowTypes.Typed;
+import io.borough.info.ViewInfo;
+import io.borough.options.SchemaCheck;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Finds that the classes of a view's rows have changed while its version has not. No declaration names them, so the
+ * check has the function make some stored rows again, and reads these in the classes that it uses now.
+ *
+ * <p>Thread: the given context; the function runs on a worker.
+ */
+final class RowCheck {
+  private static final int ROWS = 16; // of each end of the view
+
+  private final Context context;
+  private final ViewHost host;
+  private final ViewDeclaration declared;
+  private final ViewStore store;
+
+  RowCheck(Context context, ViewHost host, ViewDeclaration declared) {
+    this.context = context;
+    this.host = host;
+    this.declared = declared;
+    this.store = new ViewStore(host, declared.name());
+  }
+
+  /** Throws when a class loses a part of a row's value. */
+  static void requireRead(Class<?> type, Buffer value) {
+    Loss loss = RowShapes.lossOf(type, value);
+    if (loss != null) {
+      throw new Misread(type, loss);
+    }
+  }
+
+  /** Checks the view as it is stored now, for code that has changed. */
+  Future<ViewInfo.Failure> run() {
+    return store.head().compose(head -> run(head, true)).otherwiseEmpty();
+  }
+
+  /**
+   * Returns a row that the declared code misreads, or null. A row that cannot be read now proves nothing.
+   *
+   * @param alsoTexts whether rows of plain text are made again too, which only an enum could misread
+   */
+  Future<ViewInfo.Failure> run(ViewHead head, boolean alsoTexts) {
+    if (head == null || head.isBuilding() || head.version() != declared.version()
+        || !head.scope().equals(declared.scope()) || host.options().getSchemaCheck() != SchemaCheck.REFUSE) {
+      return Future.succeededFuture();
+    }
+    List<ViewPage.Row> rows = new ArrayList<>();
+    return sample(head, false, rows).compose(first -> rows.size() < ROWS ? Future.succeededFuture()
+            : sample(head, true, rows))
+        .map(sampled -> !alsoTexts && rows.removeIf(RowCheck::isText))
+        .compose(typed -> Future.all(rows.stream()
+            .map(row -> host.partitions().apply(row.partition()).getEntry(row.sourceKey()).otherwiseEmpty()).toList()))
+        .compose(sources -> rows.isEmpty() ? Future.<ViewInfo.Failure>succeededFuture()
+            : context.executeBlocking(() -> compare(head, rows, sources.list()), false))
+        .otherwiseEmpty();
+  }
+
+  /** Returns whether a row has no field, and no component or number in its key, that could have changed. */
+  private static boolean isText(ViewPage.Row row) {
+    return (row.value().length() == 0 || "{[".indexOf(row.value().getByte(0)) < 0)
+        && row.key().toString().chars().noneMatch(each -> each < ' ' || each == '\uFFFD');
+  }
+
+  private Future<Boolean> sample(ViewHead head, boolean reverse, List<ViewPage.Row> into) {
+    return store.scanWhile(new ScanOptions().setLimit(ROWS).setReverse(reverse)
+        .setRange(ViewLayout.rows(head.builds().served(), KeyRange.all(), null, reverse)),
+        stored -> into.add(ViewLayout.row(stored)));
+  }
+
+  private ViewInfo.Failure compare(ViewHead head, List<ViewPage.Row> rows, List<Entry> sources) {
+    for (int i = 0; i < rows.size(); i++) {
+      ViewPage.Row row = rows.get(i);
+      Entry source = sources.get(i);
+      String problem = source == null || !head.cursor().includes(row.partition(), source.revision()) ? null
+          : problemOf(row, madeOf(row.partition(), source));
+      if (problem != null) {
+        return new ViewInfo.Failure(row.partition(), row.sourceKey(), "the view " + declared.name() + " has a row "
+            + problem + ". Give the view a version above " + declared.version() + ", and run \"borough migrate\" for"
+            + " its partitions if their actors have a new version too.", 1);
+      }
+    }
+    return null;
+  }
+
+  /** Returns no rows for an entry that the function refuses, such as one that is not migrated yet. */
+  private List<Typed> madeOf(String partition, Entry source) {
+    try {
+      return RowTypes.of(() -> declared.function().rows(partition, source));
+    } catch (RuntimeException e) {
+      return List.of();
+    }
+  }
+
+  private static String problemOf(ViewPage.Row stored, List<Typed> made) {
+    List<Typed> sameKey = made.stream().filter(each -> each.row().key().equals(stored.key())).toList();
+    String ofKey = sameKey.isEmpty() ? ofAll(made, each -> keyProblem(each, stored.key())) : null;
+    return ofKey != null ? ofKey
+        : ofAll(sameKey.isEmpty() ? made : sameKey, each -> valueProblem(each, stored));
+  }
+
+  /** An entry may have rows of several classes, so a row is misread only if each of them misreads it. */
+  private static String ofAll(List<Typed> made, Function<Typed, String> check) {
+    List<String> problems = made.stream().map(check).toList();
+    return problems.isEmpty() || problems.stream().anyMatch(Objects::isNull) ? null : problems.get(0);
+  }
+
+  private static String keyProblem(Typed made, Buffer stored) {
+    Codec<?> codec = Codec.ordered(made.key());
+    try {
+      codec.decode(stored.copy());
+    } catch (IllegalArgumentException e) {
+      return "whose key is no " + made.key().getSimpleName() + ": " + Failures.messageOf(e);
+    }
+    return !made.key().isRecord() || !Arrays.equals(sorted(stored), sorted(made.row().key())) ? null
+        : "whose key has its components in another order than " + StateCodecs.describeKey(codec, made.row().key());
+  }
+
+  private static byte[] sorted(Buffer key) {
+    byte[] bytes = key.getBytes();
+    Arrays.sort(bytes);
+    return bytes;
+  }
+
+  /** A class that cannot read its own rows is not meant for reading. */
+  private static String valueProblem(Typed made, ViewPage.Row stored) {
+    ViewPage.Row own = new ViewPage.Row(made.row().key(), made.row().value(), stored.partition(), stored.sourceKey());
+    String failure = failureOf(stored, made.value());
+    return failure == null || failureOf(own, made.value()) != null ? null : "that its code would misread: " + failure;
+  }
+
+  private static String failureOf(ViewPage.Row row, Class<?> type) {
+    try {
+      row.valueAs(type);
+      return null;
+    } catch (IllegalArgumentException e) {
+      return e instanceof Misread misread ? misread.problem : Failures.messageOf(e);
+    }
+  }
+
+  /** The failure of a reader whose class loses a part of a row's value. */
+  private static final class Misread extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    private final String problem;
+
+    Misread(Class<?> type, Loss loss) {
+      super("the row was made of another form of " + type.getSimpleName() + ": " + loss + ". " + loss.remedy()
+          + ". Or raise the view's version, and read the view when that version is built.");
+      this.problem = loss.toString();
+    }
+  }
+}
