@@ -241,11 +241,16 @@ final class ShapeComparison {
 
   private void compareConstants(Constants was, Constants now, String path) {
     Stream.concat(was.names().stream(), was.aliases().stream()).filter(name -> !reads(now, name)).forEach(name ->
-        add(Effect.UNREADABLE, path, isByIndex(was), "the constant " + name + " is gone",
+        add(Effect.UNREADABLE, path, isByIndex(was) && hasMoved(name, now), "the constant " + name + " is gone",
             ordered ? "Keep it under that name" : "Keep it, mark a renamed constant " + annotation("JsonProperty", name)
                 + ", or mark its successor " + annotation("JsonAlias", name)));
     now.names().stream().filter(name -> !reads(was, name)).forEach(name ->
         add(Effect.EXTENDED, path, "older code cannot read the new constant " + name, ALL_NODES_FIRST));
+  }
+
+  /** Returns whether a constant that was stored by its index has another one. */
+  private static boolean hasMoved(String name, Constants now) {
+    return now.names().stream().anyMatch(each -> each.split(" ")[0].equals(name.split(" ")[0]));
   }
 
   private static boolean reads(Constants shape, String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -121,6 +122,36 @@ class OldFormsTest {
     assertThat(problem("5", Long.class, Price.class)).contains("cannot be decoded");
     assertThat(formsOf(Long.class, Instant.class).rewrites(0)).hasSize(1);
     assertThat(formsOf(Long.class, Instant.class, Instant.class).rewrites(1)).isEmpty();
+  }
+
+  @Test
+  void aKeyThatKeepsItsBytesNeedsNoRewrite() {
+    ActorSchema was = new Declaring().table("t", Long.class, Price.class).schema();
+    Function<Class<?>, List<WaivedChanges.Rewrite>> rewrites = keys -> {
+      ActorSchema now = new Declaring().table("t", keys, Price.class).schema();
+      return new WaivedChanges(List.of(was), new ActorSchema(1, true, Map.of(), now.tables(), Map.of(), now.types()))
+          .rewrites(0);
+    };
+
+    assertThat(Codec.ordered(Integer.class).encode(7)).isEqualTo(Codec.ordered(Long.class).encode(7L));
+    assertThat(rewrites.apply(Integer.class)).isEmpty();
+    assertThat(rewrites.apply(Double.class)).hasSize(1);
+  }
+
+  @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+  enum State { HELD, PAID }
+
+  @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+  enum Respelled { RESERVED, PAID }
+
+  @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+  enum Reordered { PAID, HELD }
+
+  @Test
+  void aConstantThatIsStoredByItsIndexMayBeRenamedButNotMoved() {
+    assertThat(formsOf(State.class, Respelled.class).rewrites(0)).isEmpty();
+    assertThat(formsOf(State.class, Reordered.class).rewrites(0)).isNotEmpty();
+    assertThat(formsOf(State.class, String.class).rewrites(0)).isNotEmpty();
   }
 
   @Test
