@@ -18,8 +18,8 @@ import picocli.CommandLine.ParseResult;
  */
 final class UnusedFlags {
   /** The headers of a request that reach its handler, or that HTTP or the gateway heeds. */
-  private static final Pattern USED_HEADER = Pattern.compile(
-      "(?i)(content|borough|x|if|accept)-.*|accept|idempotency-key|traceparent|tracestate|(proxy-)?authorization");
+  private static final Pattern USED_HEADER = Pattern.compile("(?i)(content|borough|x|if|accept)-.*|accept|expect|host"
+      + "|origin|(repr-)?digest|idempotency-key|traceparent|tracestate|(proxy-)?authorization");
 
   private final ParseResult typed;
   private final List<String> warnings = new ArrayList<>();

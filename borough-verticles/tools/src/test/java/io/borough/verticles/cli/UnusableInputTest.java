@@ -54,6 +54,12 @@ class UnusableInputTest {
     assertThat(Run.of(line.split(" ")).err()).doesNotContain("warning");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Digest", "Repr-Digest", "Content-MD5", "Expect", "Host", "Origin"})
+  void aHeaderThatTheGatewayHeedsIsNotNamed(String name) {
+    assertThat(Run.of("request", "p", "-H", name + ":1").err()).doesNotContain("warning");
+  }
+
   @Test
   void aLimitOfTheJsonParserIsNamedInFiles() throws IOException {
     Path deep = Files.writeString(folder.resolve("deep"), "{\"a\":" + "[".repeat(1_001) + "]".repeat(1_001) + "}\n");

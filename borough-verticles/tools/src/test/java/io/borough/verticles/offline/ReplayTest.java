@@ -14,6 +14,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.cli.Run;
 import io.borough.verticles.kit.RandomMarkers;
 import io.borough.verticles.storage.AppliedWrite;
 import io.borough.verticles.storage.feed.FeedRecord;
@@ -181,6 +182,10 @@ class ReplayTest {
     assertThatThrownBy(() -> stateAt(2_999)).hasMessageContaining("was erased at 1970-01-01T00:00:03Z");
     assertThat(stateAt(4_000)).containsOnlyKeys("a");
     assertThat(history()).map(AppliedWrite::timeMs).containsExactly(3_000L, 4_000L);
+    String from = "--from=" + folder.resolve("target");
+    assertThat(Run.of("history", "p", from).err()).contains("warning: the partition was erased");
+    assertThat(Run.of("history", "p", from, "--since=1970-01-01T00:00:03Z").err()).contains(": 1")
+        .doesNotContain("warning");
     assertThat(restore(5_000)).isZero();
     assertThat(markers.in(folder.resolve("target/files"))).containsOnlyKeys("key", "value");
     assertThat(markers.in(folder.resolve("data"))).containsOnlyKeys("later");

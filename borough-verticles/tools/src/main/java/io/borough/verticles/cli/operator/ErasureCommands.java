@@ -148,7 +148,7 @@ public final class ErasureCommands {
         if (TextTable.objects(listed).stream().filter(each -> each.getString("completed") != null).count()
             >= MAX_COMPLETE) {
           warnCut("erasures", "a shard lists its last " + MAX_COMPLETE + " complete erasures, so older ones may be"
-              + " missing; ask by a partition's name");
+              + " missing" + (partitions.isEmpty() ? "; ask by a partition's name" : ""));
         }
         erasures.addAll(listed);
       }

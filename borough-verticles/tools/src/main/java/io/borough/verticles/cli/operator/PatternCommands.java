@@ -40,6 +40,10 @@ public final class PatternCommands {
       return SweepOptions.DEFAULT_TIMEOUT_MS;
     }
 
+    final boolean isPrefix() {
+      return pattern.endsWith("*");
+    }
+
     final RequestUri uri(String route) {
       return RequestUri.of("/patterns").segment(pattern.getBytes(UTF_8)).segment(route.getBytes(UTF_8))
           .parameter("timeoutMs", timeoutMs());
@@ -97,7 +101,8 @@ public final class PatternCommands {
       } while (cursor != null);
       print(report.toJson(), tablesOf(report));
       if (report.visited() == 0) {
-        console().warn("borough migrate", "no partition matches the pattern; a prefix needs a star behind it");
+        console().warn("borough migrate", "no partition of this pattern's actors has entries"
+            + (isPrefix() ? "" : "; a prefix needs a star behind it"));
       } else if (report.failed() > 0) {
         throw new CommandException(ExitCodes.FAILED,
             report.failed() + " of " + report.visited() + " partitions failed");

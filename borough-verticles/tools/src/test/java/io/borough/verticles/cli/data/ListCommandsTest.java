@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.cli.GatewayStub;
 import io.borough.verticles.cli.Run;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -86,5 +87,20 @@ class ListCommandsTest {
   @Test
   void aLimitThatLeavesNoPartitionIsNamed() {
     assertThat(Run.of("partitions", "--limit", "0", "--url", gateway.url()).err()).contains("than --limit 0");
+  }
+
+  private String warningsOfErasures(int complete, String... arguments) {
+    gateway.answering(200, Collections.nCopies(complete, "{\"nameHash\":\"0123456789ab\",\"completed\":\"then\"}")
+        .toString());
+    Run run = Run.with().variable("BOROUGH_URL", gateway.url()).run(arguments);
+    assertThat(run.out()).as(run.err()).hasLineCount(1 + complete);
+    return run.err();
+  }
+
+  @Test
+  void aListOfErasuresThatMayBeCutSaysSo() {
+    assertThat(warningsOfErasures(99, "erasures")).isEmpty();
+    assertThat(warningsOfErasures(100, "erasures")).contains("older ones may be missing; ask by a partition's name");
+    assertThat(warningsOfErasures(100, "erasures", "p")).contains("older ones may be missing").doesNotContain("ask by");
   }
 }

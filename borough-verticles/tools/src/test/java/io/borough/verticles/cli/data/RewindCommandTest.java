@@ -326,6 +326,7 @@ class RewindCommandTest {
       assertThat(failed("rewind", "p", "--at", time, "--force")).contains("it may be a copy", "was erased");
       assertThat(failed("rewind", "p", "--at", time, "--dry-run")).contains("was erased").doesNotContain("secret");
       assertThat(done("history", "p") + done("export", "p")).doesNotContain("secret");
+      assertThat(run("history", "p").err()).contains("warning: the partition was erased");
       assertThat(undo()).doesNotExist();
     }
   }

@@ -163,6 +163,20 @@ class RecoverCommandTest {
     assertThat(twice.err()).contains("two of the folders are those of node");
   }
 
+  @Test
+  void aShardOfWhichTheFoldersHaveNoCopyIsNamed() throws IOException {
+    Path partial = folder.resolve("partial");
+    copy(early, partial);
+    JsonObject ofShardOne = new JsonObject(Run.of("recover", "--data", partial.toString(), "-o", "json").out())
+        .getJsonArray("copies").getJsonObject(1);
+    LocalCluster.delete(partial.resolve("shards").resolve(ofShardOne.getString("group")));
+
+    Run done = Run.of("recover", "--data", partial.toString(), "--yes");
+
+    assertThat(done.exitCode()).as(done.err()).isZero();
+    assertThat(done.err()).contains("warning: these folders hold no copy of the shards [1]");
+  }
+
   private static BoroughOptions options(LocalCluster cluster, int index) {
     return cluster.options(index).setStartTimeoutMs(60_000);
   }

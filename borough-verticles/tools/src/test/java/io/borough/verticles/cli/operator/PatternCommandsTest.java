@@ -192,6 +192,15 @@ class PatternCommandsTest {
   }
 
   @Test
+  void aSweepThatVisitsNothingSaysSo() {
+    deployOver("shelf/", 1);
+
+    assertThat(borough("migrate", "shelf/").err()).contains("warning: no partition", "a prefix needs a star");
+    assertThat(borough("migrate", "shelf/none*").err()).contains("warning: no partition").doesNotContain("star");
+    assertThat(borough("migrate", "shelf/*").err()).doesNotContain("warning");
+  }
+
+  @Test
   void aPartitionWithOnlyATimerHasNothingToMigrate() {
     await(node.partition("alarm/only").setTimer("t", Instant.now().plus(DAY), null));
     deployOver("alarm/", 1);
