@@ -102,6 +102,11 @@ public final class Chain {
     return moments.values().stream().anyMatch(moment -> moment.untilMs() >= timeMs);
   }
 
+  /** Returns whether a route leads to a time. That may be a little outside the {@link #spans}. */
+  public boolean reaches(long timeMs) {
+    return runs.stream().anyMatch(run -> covers(run, timeMs));
+  }
+
   /** Returns whether the log has a moment from before a backup. */
   public boolean hasMomentBefore(BackupId backup) {
     return moments.lowerKey(backup.number()) != null;
@@ -195,9 +200,13 @@ public final class Chain {
     return index;
   }
 
+  private static boolean covers(List<MomentId> run, long timeMs) {
+    return (run.get(0).untilMs() <= timeMs || run.get(0).timeMs() == timeMs)
+        && run.stream().anyMatch(moment -> moment.untilMs() >= timeMs);
+  }
+
   private List<MomentId> runAt(long timeMs) {
-    return runs.stream().filter(run -> run.get(0).untilMs() <= timeMs || run.get(0).timeMs() == timeMs)
-        .filter(run -> run.stream().anyMatch(moment -> moment.untilMs() >= timeMs)).reduce((older, newer) -> newer)
+    return runs.stream().filter(run -> covers(run, timeMs)).reduce((older, newer) -> newer)
         .orElseThrow(() -> ErrorCode.NOT_FOUND.failure(target + " cannot reach " + Instant.ofEpochMilli(timeMs) + ": "
             + whyNot(timeMs) + ". " + reach()));
   }

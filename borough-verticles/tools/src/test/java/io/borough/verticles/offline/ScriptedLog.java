@@ -89,6 +89,11 @@ public final class ScriptedLog implements AutoCloseable {
   }
 
   public Moment moment(long timeMs) throws IOException {
+    return moment(timeMs, timeMs);
+  }
+
+  /** Makes a moment whose shard is cut later than it has begun, as in a cluster. */
+  public Moment moment(long timeMs, long untilMs) throws IOException {
     long previous = anew ? 0 : number;
     anew = false;
     number++;
@@ -101,7 +106,7 @@ public final class ScriptedLog implements AutoCloseable {
     BackupFile file = pending.isEmpty() ? null : upload(LogFile.NAME, bytes.toByteArray(), id()::logFile);
     pending.clear();
     Moment moment = new Moment(cluster.toString(), number, previous, timeMs, LEVEL, number, List.of(
-        new Moment.Cut(SHARD, cluster, NODE, 1, store.index(), store.revision(), store.digest(), timeMs, file)));
+        new Moment.Cut(SHARD, cluster, NODE, 1, store.index(), store.revision(), store.digest(), untilMs, file)));
     target.log().complete(moment);
     return moment;
   }

@@ -128,12 +128,14 @@ public final class HistoryCommand extends PartitionCommand {
 
   /** Returns the time after which the list begins, and warns if the log lacks a part of what was asked before it. */
   private long start(Chain chain) {
-    List<BackupSpan> spans = chain.spans().stream().filter(span -> span.fromMs() <= untilMs).toList();
+    if (sinceMs != null && chain.reaches(sinceMs)) {
+      return sinceMs;
+    }
+    List<Long> starts = chain.spans().stream().map(BackupSpan::fromMs).filter(fromMs -> fromMs <= untilMs).toList();
     long startMs = sinceMs == null
-        ? spans.stream().mapToLong(BackupSpan::fromMs).max().orElse(Math.min(untilMs, System.currentTimeMillis()))
-        : spans.stream().filter(span -> span.toMs() >= sinceMs).mapToLong(span -> Math.max(sinceMs, span.fromMs()))
-            .min().orElse(sinceMs);
-    boolean followsGap = spans.stream().anyMatch(span -> span.fromMs() < startMs);
+        ? starts.stream().max(Long::compare).orElse(Math.min(untilMs, System.currentTimeMillis()))
+        : starts.stream().filter(fromMs -> fromMs > sinceMs).min(Long::compare).orElse(sinceMs);
+    boolean followsGap = starts.stream().anyMatch(fromMs -> fromMs < startMs);
     if (sinceMs == null ? followsGap : startMs > sinceMs) {
       console().warn(NAME, (followsGap ? "the log has a gap before " : "the log begins at ") + TimeFlag.text(startMs)
           + ", so earlier writes are left out; 'borough backups' lists the times that it reaches");

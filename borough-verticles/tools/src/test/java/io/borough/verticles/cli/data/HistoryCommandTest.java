@@ -130,6 +130,21 @@ class HistoryCommandTest {
     }
   }
 
+  /** A backup of the log answers with the end of its moment, which a script may give as --since. */
+  @Test
+  void aGapThatBeginsAtSinceFailsWithItsCause() throws IOException {
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.moment(2_000, 3_000);
+      log.gap();
+      log.backup(5_000);
+    }
+    Run run = history("--since", MINUTE + "03Z");
+
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.err()).contains("the cluster began it anew");
+  }
+
   @Test
   void aPatternIsRefusedAndAPartitionOfSuchANameIsListed() throws IOException {
     try (ScriptedLog log = new ScriptedLog(folder)) {
