@@ -29,6 +29,7 @@ final class CommitOrder {
   private final Runnable proceed;
   private final ArrayDeque<Place> places = new ArrayDeque<>(0);
   private int ready; // the places that have their report, and wait for those before them
+  private boolean reporting; // a report runs, whose handlers may end a turn and so add a write
 
   private static final class Place {
     private Runnable report; // null until the write is known to be applied
@@ -109,9 +110,17 @@ final class CommitOrder {
   }
 
   private void report() {
-    while (!places.isEmpty() && places.peek().report != null) {
-      ready--;
-      places.poll().report.run();
+    if (reporting) {
+      return;
+    }
+    reporting = true;
+    try {
+      while (!places.isEmpty() && places.peek().report != null) {
+        ready--;
+        places.poll().report.run();
+      }
+    } finally {
+      reporting = false;
     }
     Place first = places.peek();
     if (ready > 0 && first.unknown && !first.timed) {

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How long later writes wait for one whose outcome is unknown. */
+/** What later writes wait for, and how long. */
 @UnitTest
 class CommitOrderTest {
   private final World world = new World(1);
@@ -53,6 +53,20 @@ class CommitOrderTest {
     runFor(1, () -> outcome.complete(() -> reported.add("first")));
     assertThat(reported).containsExactly("first");
     assertThat(order.isEmpty()).isTrue();
+  }
+
+  /** A commit handler may complete what the open turn awaits, whose write may then be applied at once. */
+  @Test
+  void aWriteThatAHandlerCausesIsReportedAfterTheOtherHandlers() {
+    runFor(1, () -> {
+      Promise<WriteReply> first = Promise.promise();
+      order.add(first.future(), null).onSuccess(applied -> {
+        order.add(Future.succeededFuture(new WriteReply(2)), null).onSuccess(next -> reported.add("second"));
+        reported.add("first");
+      });
+      first.complete(new WriteReply(1));
+    });
+    assertThat(reported).containsExactly("first", "second");
   }
 
   private void addUnknown(Future<Runnable> late) {
