@@ -122,6 +122,7 @@ class ArchitectureTest {
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
         "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
+        "BoundedBuffer", // the ranges of a buffer
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")

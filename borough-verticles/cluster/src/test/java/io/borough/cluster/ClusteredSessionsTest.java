@@ -5,6 +5,7 @@ import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Partition;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.TestClock;
 import io.borough.testing.NodeTest;
@@ -142,6 +143,28 @@ class ClusteredSessionsTest {
 
     SessionStore trusting = site(new SharedDataOptions().allowClass(session.getClass())).store();
     assertThat(await(trusting.get(session.id())).<Object>get("cart")).isInstanceOf(Cart.class);
+  }
+
+  /** A session allocates what its lengths ask for before it reads, so each of these would take gigabytes. */
+  @Test
+  void aDamagedSessionIsRefusedBeforeItsLengthsAreAllocated() {
+    SessionStore store = site(new SharedDataOptions()).store();
+    Session session = store.createSession(3_600_000).put("k", "v");
+    await(store.put(session));
+    Partition map = borough.partition(".shared/" + name + "/map/" + ClusteredSessionStore.DEFAULT_SESSION_MAP_NAME);
+    Buffer key = Buffer.buffer("\1T" + session.id());
+    Buffer whole = await(map.get(key));
+    int textLength = whole.length() - 5;
+    int valueCount = textLength - 10;
+
+    for (int field : List.of(textLength, valueCount)) {
+      assertThat(whole.getInt(field)).isOne();
+      await(map.put(key, whole.copy().setInt(field, Integer.MAX_VALUE - 1_000)));
+      assertThat(failure(store.get(session.id()))).hasMessageContaining("more than its bytes can fill");
+    }
+    await(store.clear());
+    Session nested = store.createSession(3_600_000).put("inner", session);
+    assertThat(failure(store.put(nested))).hasMessageContaining("a session within a session");
   }
 
   private Site site(SharedDataOptions options) {

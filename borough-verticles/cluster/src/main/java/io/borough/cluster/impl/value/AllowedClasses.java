@@ -4,6 +4,8 @@ import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.InvalidClassException;
+import java.io.InvalidObjectException;
+import java.io.ObjectStreamException;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.util.HashMap;
@@ -23,10 +25,12 @@ public final class AllowedClasses {
       + "|java\\.util\\.(UUID|Date|ArrayDeque|(Array|Linked)List|(Hash|LinkedHash|Tree)(Map|Set)|CollSer"
       + "|Arrays\\$ArrayList|Collections\\$(Empty|Singleton|Unmodifiable)(Collection|List|RandomAccessList|Map|Set))");
 
+  private static final String SESSION = "io.vertx.ext.web.sstore.impl.SharedDataSessionImpl";
+  private static final int SESSION_HEAD_BYTES = 24; // beside its id: the id's length, two times and a version
+
   /** What Vert.x and its libraries put into maps. These are names, since the libraries may be absent. */
   private static final Set<String> VERTX = Set.of("io.vertx.core.json.JsonObject", "io.vertx.core.json.JsonArray",
-      "io.vertx.ext.auth.impl.UserImpl", "io.vertx.ext.web.handler.impl.UserHolder",
-      "io.vertx.ext.web.sstore.impl.SharedDataSessionImpl");
+      "io.vertx.ext.auth.impl.UserImpl", "io.vertx.ext.web.handler.impl.UserHolder", SESSION);
 
   private final Map<String, Class<?>> classes = new HashMap<>();
   private final List<String> packagePrefixes;
@@ -65,19 +69,23 @@ public final class AllowedClasses {
   /**
    * Lets an object read its bytes. A session of vertx-web and its user instantiate any {@code ClusterSerializable} that
    * their bytes name, through the context class loader. Unless the user has vouched for the object's class, that loader
-   * finds only those that are allowed.
+   * finds only those that are allowed, and the bytes bound what is allocated.
    */
-  void read(ClusterSerializable object, Buffer bytes) throws InvalidClassException {
+  void read(ClusterSerializable object, Buffer bytes) throws ObjectStreamException {
     if (isAllowedByUser(object.getClass().getName())) {
       object.readFromBuffer(0, bytes);
       return;
+    }
+    if (object.getClass().getName().equals(SESSION)
+        && bytes.getInt(SESSION_HEAD_BYTES + bytes.getInt(0)) > bytes.length()) { // it sizes a hash table by this
+      throw new InvalidObjectException("the values of the session are more than its bytes can fill");
     }
     Thread thread = Thread.currentThread();
     ClassLoader former = thread.getContextClassLoader();
     Guard guard = new Guard();
     thread.setContextClassLoader(guard);
     try {
-      object.readFromBuffer(0, bytes);
+      object.readFromBuffer(0, new BoundedBuffer(bytes.getBytes()));
     } catch (VertxException e) {
       if (guard.refusal != null) {
         throw guard.refusal;
@@ -104,6 +112,9 @@ public final class AllowedClasses {
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
       Class<?> type = classes.containsKey(name) ? classes.get(name) : loader.loadClass(name);
       try {
+        if (name.equals(SESSION)) { // its number of values would pass unchecked
+          throw new InvalidClassException("a session within a session is not allowed");
+        }
         return ClusterSerializable.class.isAssignableFrom(type) ? load(name) : type;
       } catch (InvalidClassException e) {
         refusal = e;
