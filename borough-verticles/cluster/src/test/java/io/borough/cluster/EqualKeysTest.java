@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Arrays;
@@ -147,7 +148,7 @@ class EqualKeysTest {
   @BeforeEach
   void create(Borough borough) {
     String name = UUID.randomUUID().toString();
-    SharedDataOptions options = new SharedDataOptions().allowPackage("io.borough.cluster");
+    SharedDataOptions options = new SharedDataOptions().allowPackage("io.borough.cluster").allowClass(URI.class);
     one = await(BoroughSharedData.create(vertx, borough, options).getAsyncMap(name));
     other = await(BoroughSharedData.create(vertx, borough, options).getAsyncMap(name));
     stored = borough.partition(".shared/default/map/" + name);
@@ -172,6 +173,12 @@ class EqualKeysTest {
         new Pair(new Range(DAY, DAY), day()), new Pair(new Range(day(), day()), day()));
     int[] row = new int[8];
     assertOneEntry(new int[8][8], Stream.generate(() -> row).limit(8).toArray(int[][]::new));
+  }
+
+  @Test
+  void aPartWhoseFieldsAreClosedHidesNoEqualPartsBesideIt() {
+    URI page = URI.create("/prices");
+    assertOneEntry(new Pair(page, new Pair(DAY, DAY)), new Pair(page, new Pair(DAY, day())));
   }
 
   @Test
@@ -229,6 +236,14 @@ class EqualKeysTest {
       assertThat(failure(one.putIfAbsent(key, 4))).hasMessageContaining("equals a stored key");
       assertThat(await(one.get(equal))).isEqualTo(3);
     });
+  }
+
+  @Test
+  void aNodeThatHasFoundAKeyRefusesAnEqualOneThatItHadMissedBefore() {
+    assertThat(await(one.get(Host.of("ADA")))).isNull();
+    await(other.put(Host.of("ada"), 1));
+    assertThat(await(one.get(Host.of("ada")))).isEqualTo(1);
+    assertThat(failure(one.putIfAbsent(Host.of("ADA"), 2))).hasMessageContaining("equals a stored key");
   }
 
   @Test

@@ -49,6 +49,7 @@ final class KeyLookup {
       if (taken.isEmpty()) {
         return checkRival(transaction).map(new Found(key.stored(), null, List.of()));
       }
+      prefer(key.stored());
       return Future.succeededFuture(new Found(key.places().get(taken.get(0)), reads.get(taken.get(0)).result(),
           taken.stream().skip(1).map(key.places()::get).toList()));
     });
@@ -56,12 +57,19 @@ final class KeyLookup {
 
   private Future<Void> checkRival(Transaction transaction) {
     return rival == null ? Future.succeededFuture() : transaction.get(rival).map(value -> {
+      prefer(value != null ? rival : key.stored()); // an earlier attempt may have found the rival absent
       if (value != null) {
         throw ErrorCode.INVALID_ARGUMENT.failure("a key of the class " + key.comparable().getClass().getTypeName()
             + " equals a stored key that has other contents; let keys hold only what their equals compares");
       }
-      recent.replaceRival(partition, key);
       return null;
     });
+  }
+
+  /** Notes which of two rivals has the entry, or may get it, so that the other one is refused next. */
+  private void prefer(Buffer place) {
+    if (rival != null) {
+      recent.replace(partition, key, place);
+    }
   }
 }

@@ -31,9 +31,9 @@ final class RecentKeys {
     }
   }
 
-  /** Notes a key in place of its rival, which has no entry. */
-  synchronized void replaceRival(String partition, Key key) {
-    places.replace(List.of(partition, key.comparable()), key.stored());
+  /** Notes another place for a key that has a rival. */
+  synchronized void replace(String partition, Key key, Buffer place) {
+    places.replace(List.of(partition, key.comparable()), place);
   }
 
   private synchronized Buffer note(List<Object> key, Buffer place) {

@@ -20,7 +20,7 @@ final class PartCopies {
     this.allowed = allowed;
   }
 
-  /** Returns the copy. Throws if the object has too many parts, contains itself, or has fields that are closed. */
+  /** Returns the copy. Throws if the object has too many parts, or contains itself. */
   static Object apart(Object object, AllowedClasses allowed) throws IOException, ReflectiveOperationException {
     return new PartCopies(allowed).copy(object, 0);
   }
@@ -46,12 +46,11 @@ final class PartCopies {
     return copy;
   }
 
-  /** Includes transient fields, which the class's own {@code writeObject} may write. */
+  /** Includes transient fields, which the class's own {@code writeObject} may write. Closed fields stay as read. */
   private void copyFields(Object owner, int depth) throws IOException, ReflectiveOperationException {
     for (Class<?> type = owner.getClass(); Serializable.class.isAssignableFrom(type); type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
-        if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()) {
-          field.trySetAccessible();
+        if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive() && field.trySetAccessible()) {
           field.set(owner, copy(field.get(owner), depth + 1));
         }
       }
