@@ -247,6 +247,59 @@ class MigrationStepsTest {
   }
 
   @Test
+  void eachRowStartsATaskWithARandomKey() {
+    fill(1_001, (step, shop) -> step.forEachRow(shop.orders,
+        (id, euros) -> step.turn().startTask(UUID.randomUUID().toString(), "endless", null)));
+    call();
+
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(1_001L);
+  }
+
+  /** As by chance, only the first run picks an order. */
+  @Test
+  void aMessageThatDependsOnChanceIsSentWithItsRow() {
+    AtomicLong runs = new AtomicLong();
+    fill(1_001, (step, shop) -> {
+      boolean picks = runs.incrementAndGet() == 1;
+      return step.forEachRow(shop.orders, (id, euros) -> {
+        if (picks && id.equals("00007")) {
+          step.turn().sendAfter(Duration.ofDays(1), name, Payload.of(id));
+        }
+      });
+    });
+    call();
+
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(1L);
+  }
+
+  /** The coin shows 1 in one run alone, so a single repetition of the steps does not show that it is random. */
+  @Test
+  void aRandomValueThatRepeatsItselfIsAccepted() {
+    AtomicLong tosses = new AtomicLong();
+    fill(1_001, (step, shop) -> step.takeValue("rate", Codec.int64(),
+        rate -> shop.total.set(tosses.incrementAndGet() == 2 ? 1L : 0L)).compose(taken -> shop.toCents(step)));
+
+    assertThat(call()).isEqualTo("0");
+  }
+
+  @Test
+  void aTimeACounterARowElsewhereAndACommitHandlerForEachRowAreAccepted() {
+    AtomicLong committed = new AtomicLong();
+    fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      shop.orders.delete(id);
+      shop.drafts.put(id, step.turn().now().toEpochMilli());
+      shop.drafts.update("a", was -> was + 1);
+      shop.total.update(was -> was + euros);
+      step.turn().onCommit(revision -> committed.incrementAndGet());
+    }));
+
+    assertThat(call()).isEqualTo("2001");
+    assertThat(rows("orders")).isEmpty();
+    assertThat(rows("drafts")).hasSize(2_002).endsWith(2_008L);
+    assertThat(committed).hasValue(2_001);
+  }
+
+  @Test
   void aMessageAndATaskOfEveryStepBeginOnce() {
     AtomicLong earlyTasks = new AtomicLong();
     fill(2_001, (step, shop) -> {

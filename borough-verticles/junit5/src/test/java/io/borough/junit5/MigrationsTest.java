@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -254,6 +255,19 @@ class MigrationsTest {
 
     assertFails(send(name, "a"), ErrorCode.ACTIVATION_FAILED, ":log");
     repair(name);
+  }
+
+  @Test
+  void theStrictModeAcceptsAMessageToARandomPartitionForEachRow() {
+    String name = "hall/random";
+    Hall.MIGRATIONS.put(name, step -> step.from() > 0 ? Future.succeededFuture(true)
+        : step.forEachRow(table(step, "seats"), (seat, old) -> step.turn()
+            .sendAfter(Duration.ofDays(300), "plain/random/" + UUID.randomUUID(), Payload.of(seat))));
+    Hall.fill(borough, name, 5);
+
+    send(name, "a").await();
+
+    assertThat(borough.admin().pending("plain/random/*").await().rows()).map(row -> row.count()).containsExactly(5L);
   }
 
   private static Table<String, String> table(Migration step, String name) {

@@ -81,6 +81,11 @@ final class StepEffects {
         ? new Mutation.Delete(key) : last;
   }
 
+  /** Returns whether these effects have a message or a change of a task. */
+  boolean has(Mutation write) {
+    return outgoing.getOrDefault(subjectOf(write), Map.of()).containsKey(write);
+  }
+
   /** Returns whether these and other effects have the same messages or task of a {@link #subjectOf subject}. */
   boolean agreesOn(String subject, StepEffects other) {
     return Objects.equals(outgoing.get(subject), other.outgoing.get(subject));

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.TaskChange;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -19,12 +20,13 @@ import java.util.function.Predicate;
  * writes can tell that: a sum in a local variable is lost between steps, and one that is added to a value is not.
  *
  * <p>So the migration runs twice more, without effect: for a last step behind this one, and for the rows of both as one
- * step. The two steps must leave what the one leaves. If they do not, they are repeated, and what differs between the
- * repetitions is random, and does not count.
+ * step. The two steps must leave what the one leaves. If they do not, all runs are repeated, and what differs
+ * between repetitions is random, and does not count.
  *
  * <p>Thread: the runner's context.
  */
 public final class StepRehearsal {
+  private static final int REPETITIONS = 5; // the toss of one coin passes for a fault in one of 2,000 steps
   private static final String REMEDY = ". Each step runs all of migrateState on a new actor: keep sums and counters in"
       + " values, and write outside of an action only when forEachRow has completed with true";
 
@@ -64,8 +66,11 @@ public final class StepRehearsal {
    * @return which messages and tasks the step is to leave out, because the next step has them again
    */
   public Future<Predicate<Mutation>> check() {
-    return lastAfter(step).compose(last ->
-        run(step.view, false, step.rows.with(last.rows), begun).compose(both -> judge(last, both)));
+    return lastAfter(step).compose(last -> asOne(step, last).compose(both -> judge(last, both)));
+  }
+
+  private Future<Run> asOne(Run first, Run last) {
+    return run(step.view, false, first.rows.with(last.rows), begun);
   }
 
   private Future<Run> lastAfter(Run first) {
@@ -106,28 +111,47 @@ public final class StepRehearsal {
     }
     StepEffects once = new StepEffects(both.writes, List.of());
     StepEffects next = new StepEffects(last.writes, List.of());
-    Predicate<Mutation> repeated = write -> ahead.isEmpty() && !StepEffects.subjectOf(write).isEmpty()
+    Predicate<Mutation> needless = write -> ahead.isEmpty() && !StepEffects.subjectOf(write).isEmpty()
         && next.agreesOn(StepEffects.subjectOf(write), once);
-    StepEffects twice = effectsOf(step, repeated, last);
+    // A write may seem needless by chance, as one with a random key does. Only a task that begins again is sure to be.
+    Predicate<Mutation> restarted = needless.and(write -> write instanceof TaskChange && next.has(write));
+    StepEffects twice = effectsOf(step, restarted, last);
     return differences(twice, once).compose(found -> {
       if (!found.isEmpty() && !ahead.isEmpty()) {
         throw writtenAhead(ahead.get(0));
       }
-      return found.isEmpty() ? Future.succeededFuture() : requireRandom(found, twice, repeated);
-    }).map(repeated);
+      return withoutRandom(found, twice, once, restarted, REPETITIONS);
+    }).compose(found -> found.isEmpty() ? Future.succeededFuture(restarted)
+        : differences(effectsOf(step, needless, last), once).map(left -> {
+          requireNone(found, left);
+          return needless;
+        }));
   }
 
-  private Future<Void> requireRandom(Map<String, String> found, StepEffects twice, Predicate<Mutation> repeated) {
-    return run(step.view, false, step.rows.repeated(), begun)
-        .compose(first -> lastAfter(first).compose(last -> differences(twice, effectsOf(first, repeated, last))))
-        .map(random -> {
+  /** Repeats the runs, and returns the differences in which each run has agreed with its repetitions. */
+  private Future<Map<String, String>> withoutRandom(Map<String, String> found, StepEffects twice, StepEffects once,
+      Predicate<Mutation> omitted, int repetitions) {
+    if (found.isEmpty() || repetitions == 0) {
+      return Future.succeededFuture(found);
+    }
+    return run(step.view, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
+        differences(twice, effectsOf(first, omitted, last)).compose(random -> {
           found.keySet().removeAll(random.keySet());
-          if (!found.isEmpty()) {
-            throw ErrorCode.TURN_FAILED.failure("its result in several steps would differ from that in one, in "
-                + String.join(" and ", found.values()) + REMEDY);
-          }
-          return null;
+          return found.isEmpty() ? Future.succeededFuture(random)
+              : asOne(first, last).compose(both -> differences(once, new StepEffects(both.writes, List.of())));
+        }))).compose(random -> {
+          found.keySet().removeAll(random.keySet());
+          return withoutRandom(found, twice, once, omitted, repetitions - 1);
         });
+  }
+
+  /** Fails if a difference that is not random is left when the step omits its needless messages and tasks. */
+  private static void requireNone(Map<String, String> found, Map<String, String> left) {
+    found.keySet().retainAll(left.keySet());
+    if (!found.isEmpty()) {
+      throw ErrorCode.TURN_FAILED.failure("its result in several steps would differ from that in one, in "
+          + String.join(" and ", found.keySet().stream().map(left::get).toList()) + REMEDY);
+    }
   }
 
   private static StepEffects effectsOf(Run first, Predicate<Mutation> omitted, Run last) {
