@@ -3,6 +3,7 @@ package io.borough.cluster;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
@@ -21,6 +22,9 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.http.HttpServer;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,6 +48,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Singletons on clients that have a Vert.x each. With the lease of an hour, only a release can move one. */
 @NodeTest
@@ -354,6 +360,35 @@ class SingletonTest {
     awaitEvents("a works");
     await(cluster.node(0).partition(".shared/default/singleton/" + name).delete(Buffer.buffer("holder")));
     awaitEvents("a works", "a started");
+  }
+
+  /** Vert.x begins with the children, and does not come to a verticle whose child has failed to stop. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itEndsWhenItIsUndeployedByItselfAlthoughAChildDoesNotStop(boolean hangs) {
+    Site a = impatient();
+    Deployable child = verticle(vertx -> Future.succeededFuture(), () -> hangs ? never() : Future.failedFuture("no"));
+    await(a.shared.singleton(name, () -> !events.isEmpty() ? new Worker("a", 0)
+        : verticle(vertx -> vertx.deployVerticle(child).compose(id -> work(vertx))
+            .onSuccess(begun -> vertx.undeploy(vertx.getOrCreateContext().deploymentID())), Future::succeededFuture)));
+    awaitEvents("a works", "a started");
+  }
+
+  @Test
+  void theServerAndThePeriodicTimerOfAChildWhoseStopHangsAreClosed() {
+    Site a = impatient();
+    Promise<HttpServer> listening = Promise.promise();
+    AtomicLong periodic = new AtomicLong();
+    await(a.shared.singleton(name, () -> withChild(verticle(vertx -> {
+      periodic.set(vertx.setPeriodic(HOUR.toMillis(), due -> { }));
+      return vertx.createHttpServer().requestHandler(request -> request.response().end()).listen(0, "127.0.0.1")
+          .onComplete(listening);
+    }, SingletonTest::never)).with(vertx -> Future.succeededFuture())));
+    int port = await(listening.future()).actualPort();
+    await(a.shared.close());
+    assertThat(a.vertx.cancelTimer(periodic.get())).isFalse();
+    Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() ->
+        assertThatThrownBy(() -> new Socket("127.0.0.1", port).close()).isInstanceOf(ConnectException.class));
   }
 
   @Test

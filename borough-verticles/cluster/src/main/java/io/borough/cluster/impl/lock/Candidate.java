@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -154,7 +155,7 @@ final class Candidate extends VerticleBase {
     @Override
     public Future<?> deploy(Context given) {
       own = given;
-      return Future.succeededFuture();
+      return vertx.deployVerticle(new Lookout(end, stopMs / 2));
     }
 
     /** Makes and starts the verticle on its own context, to which the timers of its constructor then belong. */
@@ -180,6 +181,24 @@ final class Candidate extends VerticleBase {
           .compose(running -> guarded("stop()", () -> application.undeploy(own))
               .onFailure(cause -> report("has not stopped cleanly", cause)))
           .otherwiseEmpty();
+    }
+  }
+
+  /**
+   * A child of an {@link Instance}, by which the round ends when another undeploys that. Vert.x begins with all
+   * children, and never comes to the instance if one of them does not stop. It gets some time, since its caller would
+   * fail if the {@link Teardown} came first.
+   */
+  private record Lookout(Promise<Void> end, long patienceMs) implements Deployable {
+    @Override
+    public Future<?> deploy(Context own) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> undeploy(Context own) {
+      end.future().timeout(patienceMs, TimeUnit.MILLISECONDS).onFailure(late -> end.tryComplete());
+      return Future.succeededFuture();
     }
   }
 
