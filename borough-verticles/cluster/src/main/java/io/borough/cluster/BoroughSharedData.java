@@ -52,7 +52,7 @@ public interface BoroughSharedData extends SharedData {
    * held until it is released or lost, or this shared data is closed; undeploying the caller does not release it.
    *
    * <p>A {@link Future#timeout} or a timed {@code await} of the returned future itself gives up the wait when it
-   * expires, unless something else listens for the lock when its turn comes.
+   * expires. Whoever else listens for the lock, then or later, still gets it.
    *
    * @param name any text
    * @param wait for how long to wait while another holds the lock; 0 or more. A last attempt follows that time

@@ -27,6 +27,7 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -148,6 +149,30 @@ class FencedLockTest {
     Future<FencedLock> again = waiting.timeout(1, TimeUnit.HOURS);
     await(first.unlock());
     assertThat(await(again).isHeld()).isTrue();
+  }
+
+  @Test
+  void aWaiterThatListensAgainAfterItsTurnHasPassedGetsTheLock() {
+    BoroughSharedData shared = on(0);
+    FencedLock first = await(shared.fencedLock("returning", HOUR));
+    Future<FencedLock> waiting = shared.fencedLock("returning", HOUR);
+    assertThatThrownBy(() -> waiting.await(1, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+    await(first.unlock());
+    await(shared.fencedLock("returning", HOUR).compose(FencedLock::unlock));
+    assertThat(await(waiting).isHeld()).isTrue();
+  }
+
+  /** An application may pass the future of its shutdown to every call. */
+  @Test
+  void aFutureToGiveUpByKeepsNothingOfAWaitThatHasEnded() {
+    Promise<Void> shutdown = Promise.promise();
+    WeakReference<FencedLock> released = await(on(0).fencedLock("forgotten", HOUR, shutdown.future())
+        .compose(lock -> lock.unlock().map(new WeakReference<>(lock))));
+    Awaitility.await().atMost(Futures.PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> {
+      System.gc();
+      return released.get() == null;
+    });
+    shutdown.complete();
   }
 
   @Test

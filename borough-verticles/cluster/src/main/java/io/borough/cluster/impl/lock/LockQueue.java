@@ -68,8 +68,8 @@ final class LockQueue {
   }
 
   /**
-   * Adds a waiter. It leaves with {@code STOPPED} when {@code withdrawn} completes, which may be null, and when it is
-   * {@code abandoned} at its turn.
+   * Adds a waiter. It leaves with {@code STOPPED} when {@code withdrawn} completes, which may be null, and with null
+   * when it is {@code abandoned} at its turn.
    */
   Future<FencedLock> add(long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
     if (waiters.size() >= MAX_WAITERS) {
@@ -107,9 +107,9 @@ final class LockQueue {
 
   /** Removes the abandoned waiters before the first one that still waits. */
   private void dropAbandoned() {
-    List<Waiter> gone = waiters.stream().takeWhile(waiter -> waiter.abandoned.getAsBoolean()).toList();
-    if (!gone.isEmpty()) {
-      fail(gone, cancelled(description));
+    for (Waiter gone : waiters.stream().takeWhile(waiter -> waiter.abandoned.getAsBoolean()).toList()) {
+      remove(gone);
+      gone.promise.complete();
     }
   }
 

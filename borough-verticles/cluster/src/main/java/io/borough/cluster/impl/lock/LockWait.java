@@ -18,9 +18,32 @@ import java.util.concurrent.TimeoutException;
  * <p>Vert.x's public interfaces do not show a future's listeners. Thread: any.
  */
 final class LockWait<T extends Lock> extends FutureImpl<T> {
-  private int takers; // guarded by this, as the next two fields
+  private int takers; // guarded by this, as all fields
   private boolean timedOut;
   private boolean granted;
+  private Runnable wanted; // null unless it awaits the next taker
+
+  /** Returns a future that completes with another one, which keeps nothing of this wait after its end. */
+  Future<Void> whileOpen(Future<?> other) {
+    Promise<Void> ended = Promise.promise();
+    Completable<Object> listener = (result, failure) -> ended.complete();
+    other.onComplete(listener);
+    if (other instanceof FutureImpl<?> listened) {
+      super.addListener((lock, failure) -> listened.removeListener(listener));
+    }
+    return ended.future();
+  }
+
+  /** Runs a task as soon as anybody would get the lock. */
+  void whenWanted(Runnable task) {
+    synchronized (this) {
+      if (isAbandoned()) {
+        wanted = task;
+        return;
+      }
+    }
+    task.run();
+  }
 
   /** Returns whether the caller has given up. */
   synchronized boolean isAbandoned() {
@@ -49,10 +72,16 @@ final class LockWait<T extends Lock> extends FutureImpl<T> {
 
   @Override
   public void addListener(Completable<? super T> listener) {
+    Runnable task;
     synchronized (this) {
       takers++;
+      task = wanted;
+      wanted = null;
     }
     super.addListener(listener);
+    if (task != null) {
+      task.run();
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.Json;
 import io.vertx.core.shareddata.Lock;
@@ -59,14 +60,25 @@ public final class Locks {
     boolean endless = wait.compareTo(Duration.ofMillis(FOR_EVER_MS)) >= 0;
     long waitMs = endless ? FOR_EVER_MS : wait.plusNanos(999_999).toMillis();
     LockWait<T> result = new LockWait<>();
-    acquire("lock", name, waitMs, giveUp, result::isAbandoned).compose(lock -> {
-      if ((giveUp == null || !giveUp.isComplete()) && result.offer(type.cast(lock))) {
-        return Future.succeededFuture();
-      }
-      lock.release();
-      return Future.failedFuture(LockQueue.cancelled("the lock " + Json.encode(name)));
-    }).onFailure(cause -> result.tryFail(Failures.metIn("the lock " + Json.encode(name), Failures.of(cause))));
+    queue(result, type, name, waitMs, giveUp == null ? Promise.promise().future() : giveUp);
     return result;
+  }
+
+  /** A caller whose turn passes while it does not listen queues again when it does, for the rest of its wait. */
+  private <T extends Lock> void queue(LockWait<T> result, Class<T> type, String name, long waitMs, Future<?> giveUp) {
+    long sinceMs = LockLoop.nowMs();
+    acquire("lock", name, waitMs, result.whileOpen(giveUp), result::isAbandoned).compose(lock -> {
+      if (lock != null && !giveUp.isComplete() && result.offer(type.cast(lock))) {
+        return Future.succeededFuture();
+      } else if (lock != null) {
+        lock.release();
+      }
+      if (giveUp.isComplete()) {
+        return Future.failedFuture(LockQueue.cancelled("the lock " + Json.encode(name)));
+      }
+      result.whenWanted(() -> queue(result, type, name, Math.max(0, waitMs - (LockLoop.nowMs() - sinceMs)), giveUp));
+      return Future.succeededFuture();
+    }).onFailure(cause -> result.tryFail(Failures.metIn("the lock " + Json.encode(name), Failures.of(cause))));
   }
 
   /** Waits for the lock of a kind and a name, as {@link LockQueue#add} does. */
