@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
 public record RandomRun(long seed, String digest, List<String> workloads, Map<Fault, Integer> faults,
     Map<RingSplit.State, Integer> splits) {
   private static final Duration FAULTY_TIME = Duration.ofSeconds(20);
+  private static final int HAND_OVERS_PER_PREEMPTION = 30;
 
   /** Runs a seed, or throws an {@link AssertionError} with its trace and the command that repeats it. */
   public static RandomRun of(long seed) {
@@ -59,7 +60,9 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     workloads.forEach(workload -> workload.start(users));
 
     Splits splits = new Splits(cluster);
+    cluster.world().preempt((cluster.world().seed() & 2) == 0 ? 0 : HAND_OVERS_PER_PREEMPTION);
     faults.runFor(FAULTY_TIME);
+    cluster.world().preempt(0);
     splits.end();
 
     Trace trace = cluster.world().trace();
