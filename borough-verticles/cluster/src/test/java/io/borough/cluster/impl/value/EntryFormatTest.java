@@ -317,6 +317,32 @@ class EntryFormatTest {
         .isEqualTo(new Points(0));
   }
 
+  static final class First implements Serializable {
+    private static final long serialVersionUID = 1L;
+    long cents = 500;
+  }
+
+  static final class Other implements Serializable {
+    private static final long serialVersionUID = 1L;
+    long points;
+  }
+
+  static final class Alike implements Serializable {
+    private static final long serialVersionUID = 1L;
+    long priceCents;
+  }
+
+  @Test
+  void aClassThatKeepsItsSerialVersionMayReplaceAFieldByAnUnrelatedOne()
+      throws IOException, ReflectiveOperationException {
+    String stored = hex(ValueCodec.encode(new First()));
+    AllowedClasses allowed = new AllowedClasses(Set.of(Other.class, Alike.class), Set.of());
+
+    assertThat(ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Other"))), allowed)).isInstanceOf(Other.class);
+    assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Alike"))), allowed))
+        .hasMessageContainingAll("cents", "priceCents");
+  }
+
   private static EntryFormat allowing(Class<?>... classes) {
     return new EntryFormat(new AllowedClasses(Set.of(classes), Set.of()));
   }
