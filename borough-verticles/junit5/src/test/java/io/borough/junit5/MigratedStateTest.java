@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.borough.Borough;
+import io.borough.ChangeOptions;
+import io.borough.TypedChangeStream;
+import io.borough.ValueDeclaration;
 import io.borough.WriteBatch;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -14,6 +17,7 @@ import io.borough.junit5.Orders.Price;
 import io.borough.junit5.Orders.Renamed;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -89,6 +93,48 @@ class MigratedStateTest {
     assertThat(closed(borough, "order/rewritten")).contains("cents", "priceCents", "previous type");
     assertThat(closed(borough, "order/partly")).contains("the table rows", "the key 250", "cents");
     assertThat(read(borough, "order/converted")).contains("priceCents=500");
+  }
+
+  @Test
+  void aRowInTheMiddleOfALargeTableIsFound(Borough borough, BoroughCluster cluster) {
+    cluster.roll(Orders.of(0, Price.class));
+    for (long first = 0; first < 21_000; first += 1_000) {
+      WriteBatch rows = borough.partition("order/large").batch();
+      for (long i = first; i < first + 1_000; i++) {
+        rows.put(Orders.rowKey(Long.class, i), Buffer.buffer(i == 10_500 ? PRICE : "{\"cents\":0}"));
+      }
+      rows.write().await();
+    }
+
+    cluster.roll(Orders.of(1, Renamed.class));
+
+    assertThat(closed(borough, "order/large")).contains("the key 10500", "cents");
+    borough.partition("order/large").delete(Orders.rowKey(Long.class, 10_500L)).await();
+    assertThat(read(borough, "order/large")).isEqualTo("null");
+  }
+
+  @Test
+  void aTypedFeedDoesNotReadAnUnmigratedEntryAsZero(Borough borough) {
+    record Points(long points) {}
+
+    store(borough, "order/1", PRICE);
+
+    assertThat(catchThrowableOfType(BoroughException.class, () -> first(borough, Renamed.class)))
+        .hasMessageContainingAll("order/1", "cents", "priceCents", "borough migrate");
+    assertThat(first(borough, Price.class)).isEqualTo(new Price(500));
+    assertThat(first(borough, Points.class)).isEqualTo(new Points(0));
+  }
+
+  private static <T> T first(Borough borough, Class<T> type) {
+    Promise<T> value = Promise.promise();
+    TypedChangeStream<?, T> feed = borough.partition("order/1")
+        .changes(ValueDeclaration.of("order", type, null), new ChangeOptions().setSnapshot(true));
+    feed.exceptionHandler(value::tryFail).handler(change -> {
+      if (change.value() != null) {
+        value.tryComplete(change.value());
+      }
+    });
+    return value.future().eventually(feed::close).await();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.borough.junit5.Orders.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import io.borough.Borough;
 import io.borough.ScanOptions;
 import io.borough.ViewFunction;
@@ -88,6 +89,36 @@ class ViewChangesTest {
     cluster.roll(withView(FIRST, 2, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
     cluster.awaitDrained(PATIENCE);
     assertThat(row(borough).valueAs(Renamed.class).priceCents()).isEqualTo(500);
+  }
+
+  static final class Lazy {
+    public long priceCents;
+
+    @JsonAnySetter
+    void other(String name, Object value) {
+      priceCents = name.equals("cents") ? ((Number) value).longValue() : priceCents;
+    }
+  }
+
+  @Test
+  void aReaderMayTakeAPartOfARowOrReadAnotherNameByItself(Borough borough, BoroughCluster cluster) {
+    record Row(long cents, String buyer) {}
+
+    record Part(long cents, String note) {}
+
+    record Amount(long amount, String buyer) {}
+
+    record Written(long cents, String customer) {}
+
+    build(cluster, price -> ViewRow.of("all", new Row(price.cents(), "Ann")));
+    ViewPage.Row row = row(borough);
+
+    assertThat(row.valueAs(Part.class)).isEqualTo(new Part(500, null));
+    assertThat(row.valueAs(Lazy.class).priceCents).isEqualTo(500);
+    assertThatThrownBy(() -> row.valueAs(Amount.class)).hasMessageContainingAll("cents", "amount");
+    cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Written(price.cents(), "Ann"))));
+    assertThat(stuck(borough)).contains("buyer", "customer");
+    assertThatThrownBy(() -> row.valueAs(Written.class)).hasMessageContainingAll("buyer", "customer");
   }
 
   @Test

@@ -7,11 +7,8 @@ import io.borough.codec.StateCodecs;
 import io.borough.error.Failures;
 import io.borough.impl.schema.WaivedChanges.Rewrite;
 import io.vertx.core.buffer.Buffer;
-import java.lang.reflect.Type;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -25,7 +22,6 @@ public final class OldForms {
   private final ActorSchema now;
   private final WaivedChanges changes;
   private final List<DeclaredState> changed;
-  private final Map<Type, ActorSchema> readers = new ConcurrentHashMap<>(); // of the types that migrations name
 
   /**
    * Compares schemas, which does not belong on an event loop.
@@ -58,7 +54,8 @@ public final class OldForms {
         state.keys().decode(key.copy());
       }
       state.values().decode(entry.value().copy());
-      problem = lossesOf(state, entry.value()).stream().filter(loss -> !readsItself(state, entry.value(), loss))
+      problem = lossesOf(state, entry.value()).stream()
+          .filter(loss -> !readsItself(state.values(), entry.value(), jsonOf(state, entry.value()), loss))
           .map(loss -> loss + ". " + loss.remedy() + ". Or convert it in migrateState").findFirst().orElse(null);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       problem = "it cannot be decoded: " + Failures.messageOf(e) + ". Convert it in migrateState";
@@ -68,15 +65,15 @@ public final class OldForms {
   }
 
   /** Returns whether a class takes a lost value in a way that its shape does not show, as by {@code @JsonAnySetter}. */
-  private boolean readsItself(DeclaredState state, Buffer value, Loss loss) {
-    Function<Buffer, Buffer> rewrite = bytes -> rewrite(state.values(), bytes);
-    Buffer whole = tryOn(value, rewrite);
-    return !loss.merged() && whole != null && whole.equals(tryOn(value, rewrite))
-        && !whole.equals(tryOn(jsonOf(state, value).change(loss, false), rewrite));
+  static boolean readsItself(Codec<?> codec, Buffer value, StoredJson json, Loss loss) {
+    Buffer whole = rewritten(codec, value);
+    return !loss.merged() && whole != null && whole.equals(rewritten(codec, value))
+        && !whole.equals(rewritten(codec, json.change(loss, false)));
   }
 
-  private static <T> Buffer rewrite(Codec<T> codec, Buffer value) {
-    return codec.encode(codec.decode(value));
+  /** Returns what a codec writes of a value that it has read, or null if it fails. */
+  static <T> Buffer rewritten(Codec<T> codec, Buffer value) {
+    return tryOn(value, bytes -> codec.encode(codec.decode(bytes)));
   }
 
   private List<Loss> lossesOf(DeclaredState state, Buffer value) {
@@ -90,9 +87,7 @@ public final class OldForms {
 
   /** Returns what any codec loses of a value. */
   public List<Loss> lossesBy(Codec<?> codec, Buffer value) {
-    Type type = changed.isEmpty() ? null : StateCodecs.typeOf(codec);
-    ActorSchema reader = type == null || !codec.contentType().equals(Codec.json().contentType()) ? ActorSchema.EMPTY
-        : readers.computeIfAbsent(type, ActorSchemas::ofValue);
+    ActorSchema reader = changed.isEmpty() ? ActorSchema.EMPTY : RowShapes.readerOf(codec);
     return reader.types().isEmpty() ? List.of()
         : new StoredJson(reader, reader.values().get(ActorSchemas.ONLY_VALUE), value).losses(changes.renamings());
   }

@@ -2,33 +2,67 @@ package io.borough.impl.schema;
 
 import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
+import io.borough.impl.schema.Shape.Simple;
+import io.borough.impl.spi.RowTypes;
 import io.vertx.core.buffer.Buffer;
-import java.util.List;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
-/** Compares the value of a view's row with the class that reads it, since no schema has its type. Thread: any. */
+/**
+ * Compares a row of a view or a feed with the type that reads it, since no schema says which type has written it. A
+ * reader may take a part of a row, and have optional fields. So a field that the row lacks needs a further reason to
+ * count as renamed, such as a similar name.
+ *
+ * <p>Thread: any. Bound: the application's types.
+ */
 public final class RowShapes {
-  private static final ClassValue<ActorSchema> READERS = new ClassValue<>() {
-    @Override
-    protected ActorSchema computeValue(Class<?> type) {
-      return ActorSchemas.ofValue(type);
-    }
-  };
+  private static final Map<Type, ActorSchema> READERS = new ConcurrentHashMap<>();
 
   private RowShapes() {}
 
-  /** Returns what a class loses of a value that it has decoded, or null. */
-  public static <V> Loss lossOf(Class<V> type, Buffer value) {
-    ActorSchema reader = type == Buffer.class || type == String.class ? ActorSchema.EMPTY : READERS.get(type);
-    if (reader.types().isEmpty()) {
-      return null;
-    }
+  /**
+   * Returns what a class loses of a view's row that it has decoded, or null. No field is optional in a class that rows
+   * are made of, and no primitive one in any class.
+   */
+  public static Loss lossOf(Class<?> type, Buffer value) {
+    ActorSchema reader = type == Buffer.class || type == String.class ? ActorSchema.EMPTY : readerOf(type);
+    return reader.types().isEmpty() ? null : lossOf(reader, StateCodecs.ofErased(type), value, field ->
+        RowTypes.makesRows(type) || field instanceof Simple simple && ShapeComparison.isPrimitive(simple.name()));
+  }
+
+  /** Returns what a codec loses of a feed's value that it has decoded, or null. */
+  public static Loss lossOf(Codec<?> codec, Buffer value) {
+    ActorSchema reader = readerOf(codec);
+    return reader.types().isEmpty() ? null : lossOf(reader, codec, value, field -> false);
+  }
+
+  private static Loss lossOf(ActorSchema reader, Codec<?> codec, Buffer value, Predicate<Shape> required) {
     Shape shape = reader.values().get(ActorSchemas.ONLY_VALUE);
-    List<Loss> losses = new StoredJson(reader, shape, value).losses();
-    if (losses.isEmpty()) {
-      return null;
+    for (Loss loss : new StoredJson(reader, shape, value).losses(required)) {
+      Buffer own = OldForms.rewritten(codec, value); // has the computed properties
+      if (own == null || !new StoredJson(reader, shape, own).hasUnknown(loss.name())
+          && !OldForms.readsItself(codec, value, new StoredJson(reader, shape, value), loss)) {
+        return loss;
+      }
     }
-    Codec<V> codec = StateCodecs.ofErased(type);
-    StoredJson own = new StoredJson(reader, shape, codec.encode(codec.decode(value))); // has the computed properties
-    return losses.stream().filter(each -> !own.hasUnknown(each.name())).findFirst().orElse(null);
+    return null;
+  }
+
+  /** Returns a schema whose only value has a codec's type. It has no types unless the codec reads objects of JSON. */
+  static ActorSchema readerOf(Codec<?> codec) {
+    Type type = StateCodecs.typeOf(codec);
+    return type == null || !codec.contentType().equals(Codec.json().contentType()) ? ActorSchema.EMPTY : readerOf(type);
+  }
+
+  private static ActorSchema readerOf(Type type) {
+    return READERS.computeIfAbsent(type, first -> {
+      try {
+        return ActorSchemas.ofValue(type);
+      } catch (RuntimeException e) { // a class that is only read need not have a form that Jackson can write
+        return ActorSchema.EMPTY;
+      }
+    });
   }
 }

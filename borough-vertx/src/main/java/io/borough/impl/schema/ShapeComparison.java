@@ -145,6 +145,10 @@ final class ShapeComparison {
     return WIDER_KEYS.get(0).contains(PRIMITIVES.getOrDefault(type, type));
   }
 
+  static boolean isPrimitive(String type) {
+    return PRIMITIVES.containsValue(type);
+  }
+
   static boolean isNumber(String type) {
     return WIDER_JSON.subList(0, 3).stream().anyMatch(types -> types.contains(PRIMITIVES.getOrDefault(type, type)));
   }

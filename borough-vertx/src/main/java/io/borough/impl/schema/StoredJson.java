@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds in stored JSON what a reader of some shape would lose without a failure. Pure; needs jackson-databind. */
 final class StoredJson {
@@ -50,16 +52,17 @@ final class StoredJson {
   /** Returns the names that the reader merges, and the fields that it misses after known renamings. */
   List<Loss> losses(Collection<Renaming> renamings) {
     return losses((name, absent) -> renamings.stream().filter(each -> each.lost().equals(name))
-        .map(Renaming::heirs).filter(absent::containsAll).findFirst().orElse(Set.of()));
+        .map(Renaming::heirs).filter(absent.keySet()::containsAll).findFirst().orElse(Set.of()));
   }
 
-  /** Returns the losses where no history is known: each field that the JSON lacks may be the heir of an unknown one. */
-  List<Loss> losses() {
-    return losses((name, absent) -> absent);
+  /** Returns the losses where no history is known. An heir has a similar name, or is a field that must be there. */
+  List<Loss> losses(Predicate<Shape> required) {
+    return losses((name, absent) -> absent.keySet().stream()
+        .filter(heir -> Renaming.areAlike(name, heir) || required.test(absent.get(heir))).collect(Collectors.toSet()));
   }
 
-  /** The function gets an unknown name and the names that its object lacks, and returns the possible heirs. */
-  private List<Loss> losses(BiFunction<String, Set<String>, Set<String>> heirs) {
+  /** The function gets an unknown name and the fields that its object lacks, and returns the possible heirs. */
+  private List<Loss> losses(BiFunction<String, Map<String, Shape>, Set<String>> heirs) {
     List<Loss> found = new ArrayList<>();
     visit(shape, json, json, (read, object) -> {
       if (read instanceof Fields fields) {
@@ -83,7 +86,7 @@ final class StoredJson {
     }
   }
 
-  private void addUnknown(Fields fields, ObjectNode object, BiFunction<String, Set<String>, Set<String>> heirs,
+  private void addUnknown(Fields fields, ObjectNode object, BiFunction<String, Map<String, Shape>, Set<String>> heirs,
       List<Loss> into) {
     Map<String, Shape> absent = new HashMap<>(fields.fields());
     object.fieldNames().forEachRemaining(name -> absent.remove(ShapeComparison.readerOf(fields, name)));
@@ -91,7 +94,7 @@ final class StoredJson {
       String name = each.getKey();
       if (ShapeComparison.readerOf(fields, name) == null && !fields.ignored().contains(name)
           && !isDefault(each.getValue())) {
-        List<String> possible = heirs.apply(name, absent.keySet()).stream().sorted().toList();
+        List<String> possible = heirs.apply(name, absent).stream().sorted().toList();
         List<String> alike = possible.stream().filter(heir -> Renaming.areAlike(name, heir)).toList();
         List<String> likely = !alike.isEmpty() ? alike
             : possible.stream().filter(heir -> mayHold(schema.resolve(absent.get(heir)), each.getValue())).toList();

@@ -5,12 +5,19 @@ import io.vertx.core.buffer.Buffer;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Connects the classes in which views' rows are written and read with their checks. Rows hold only bytes. */
 public final class RowTypes {
   private static final ThreadLocal<Map<ViewRow, Typed>> MADE = new ThreadLocal<>();
+  private static final ClassValue<AtomicBoolean> MAKES_ROWS = new ClassValue<>() {
+    @Override
+    protected AtomicBoolean computeValue(Class<?> type) {
+      return new AtomicBoolean();
+    }
+  };
   private static volatile BiConsumer<Class<?>, Buffer> readCheck = (type, value) -> { };
 
   /** A row with the classes that it was made of. */
@@ -32,11 +39,17 @@ public final class RowTypes {
 
   /** Notes the classes of a new row for {@link #of}, and returns the row. */
   public static ViewRow made(ViewRow row, Class<?> key, Class<?> value) {
+    MAKES_ROWS.get(value).set(true);
     Map<ViewRow, Typed> made = MADE.get();
     if (made != null) {
       made.put(row, new Typed(row, key, value));
     }
     return row;
+  }
+
+  /** Returns whether this process has made the value of a row of a class. */
+  public static boolean makesRows(Class<?> type) {
+    return MAKES_ROWS.get(type).get();
   }
 
   /** Sets what {@link #checkRead} does. The code that lists rows sets it, since the API cannot import that code. */

@@ -329,7 +329,8 @@ final class ActorCall {
     }
   }
 
-  private long callMs() {
+  /** Returns how long the actor has for a call that begins now. */
+  long callMs() {
     return Math.min(request.callMs(), shared.options().getTurnTimeoutMs());
   }
 

@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
@@ -20,6 +21,7 @@ import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
   private OldForms forms;
   private StepRows rows;
   private TurnView view;
-  private BoroughException smaller; // null unless the step has turned out too large
+  private BoroughException smaller; // null unless the step or its check has turned out too large
   private Predicate<Mutation> omitted = write -> false;
   private StoredVersion.Origin origin; // what the check of the state leaves for the next step, or null
   private StoredVersion next; // null before the actor has succeeded
@@ -114,11 +116,17 @@ final class MigrationTurn implements StepRehearsal.Actors {
   }
 
   private Future<Boolean> migrateChecked(Activation own, Map<String, String> progress) {
-    MigrationCheck state = new MigrationCheck(forms, view, from);
+    Map<Buffer, Buffer> lastKeys = troubles.checked().of(partition, chain.leader(), forms);
+    MigrationCheck state =
+        new MigrationCheck(forms, view, from, lastKeys, Deadline.after(shared.ticker(), call.callMs() / 2));
     view.reportDecodingTo(state);
     return migrate(own, view, progress).compose(ended ->
         state.afterStep(progress.keySet(), ended && from.version() + 1 == shared.options().getVersion()).map(left -> {
           origin = left;
+          if (state.hasLeftRows()) {
+            troubles.checked().keep(partition, chain.leader(), forms, lastKeys);
+            smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with the check of its rows");
+          }
           return ended;
         }));
   }

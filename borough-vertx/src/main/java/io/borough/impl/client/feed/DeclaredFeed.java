@@ -13,6 +13,8 @@ import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.schema.Loss;
+import io.borough.impl.schema.RowShapes;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
@@ -107,7 +109,12 @@ public final class DeclaredFeed<K, V> {
 
   private <T> T decode(Codec<T> codec, Buffer bytes, Change change) {
     try {
-      return Objects.requireNonNull(codec.decode(bytes), "the codec has returned null");
+      T decoded = Objects.requireNonNull(codec.decode(bytes), "the codec has returned null");
+      Loss loss = RowShapes.lossOf(codec, bytes);
+      if (loss != null) {
+        throw new IllegalArgumentException(loss + ". " + loss.remedy() + ". Or run \"borough migrate\" first.");
+      }
+      return decoded;
     } catch (RuntimeException e) { // also anything that a user's codec throws
       String row = keys == null ? "" : ", at " + StateCodecs.describeKey(keys, withinTable(change.key()));
       throw ErrorCode.INVALID_ARGUMENT.failure(description + " of partition " + change.partition()

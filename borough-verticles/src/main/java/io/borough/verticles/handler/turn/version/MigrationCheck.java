@@ -8,6 +8,7 @@ import io.borough.ScanOptions;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.client.request.StoredVersion.Origin;
 import io.borough.impl.command.Command.Mutation;
@@ -28,22 +29,33 @@ import java.util.stream.Stream;
 
 /**
  * Fails a step of a migration that has misread state, and a last step that leaves state which its actors would misread.
- * The check is part of the step, because a migration that has ended must not be called again.
+ * The check is part of the step, because a migration that has ended must not be called again. It reads every
+ * row of a changed table. If that takes too long, the step is repeated, and the check goes on where it has stopped.
  *
  * <p>Thread: the runner's context.
  */
 public final class MigrationCheck implements DecodedEntries {
   private static final int PAGE_ROWS = 1_000;
-  private static final int PAGES = 10; // from each end of a table, so that the last step ends within a turn's time
 
   private final OldForms forms;
   private final TurnView view;
   private final int originVersion;
   private final Set<String> touched = new TreeSet<>();
   private final Map<Buffer, List<Loss>> misread = new LinkedHashMap<>(); // by the entries' keys
+  private final Map<Buffer, Buffer> lastKeys;
+  private final Deadline enough;
+  private boolean hasLeftRows;
 
-  /** Creates the check of one step. */
-  public MigrationCheck(OldForms forms, TurnView view, StoredVersion from) {
+  /**
+   * Creates the check of one run of a step.
+   *
+   * @param lastKeys up to which the tables are checked, by their prefixes; the check changes them
+   * @param enough after which the check leaves further rows to the next run
+   */
+  public MigrationCheck(OldForms forms, TurnView view, StoredVersion from, Map<Buffer, Buffer> lastKeys,
+      Deadline enough) {
+    this.lastKeys = lastKeys;
+    this.enough = enough;
     this.forms = forms;
     this.view = view;
     this.originVersion = from.originVersion();
@@ -77,14 +89,19 @@ public final class MigrationCheck implements DecodedEntries {
     }
     Future<Void> checked = Future.succeededFuture();
     for (DeclaredState state : forms.changed()) {
-      checked = checked.compose(before -> inspect(state, state.range(), false, PAGES));
+      checked = checked.compose(before -> hasLeftRows ? Future.succeededFuture() : inspect(state));
     }
     for (Rewrite each : rewrites.stream().filter(each -> !each.isAmong(touched)).toList()) {
-      checked = checked.compose(before -> list(rangeOf(each.key()), false, 1))
+      checked = checked.compose(before -> list(rangeOf(each.key()), 1))
           .compose(entries -> entries.isEmpty() ? Future.succeededFuture()
-              : unconverted(each.problem() + ". Convert it in migrateState"));
+              : unconverted(each.problem() + ". Convert or delete it in migrateState"));
     }
     return checked.mapEmpty();
+  }
+
+  /** Returns whether the step must not be written yet, because rows are left to check. */
+  public boolean hasLeftRows() {
+    return hasLeftRows;
   }
 
   private Map<Buffer, Buffer> puts() {
@@ -113,27 +130,27 @@ public final class MigrationCheck implements DecodedEntries {
     return WaivedChanges.isTable(key) ? KeyRange.prefix(bytes) : KeyRange.all().gte(bytes).lte(bytes);
   }
 
-  private Future<Void> inspect(DeclaredState state, KeyRange rest, boolean reverse, int pages) {
-    return list(rest, reverse, PAGE_ROWS).compose(entries -> {
+  private Future<Void> inspect(DeclaredState state) {
+    return list(state.range().gt(lastKeys.get(state.storedKey())), PAGE_ROWS).compose(entries -> {
       for (Entry entry : entries) {
         String problem = forms.problemOf(state, entry);
         if (problem != null) {
           return unconverted(problem);
         }
       }
-      if (entries.isEmpty() || !Listing.isCut(entries) || reverse && pages == 1) {
+      if (entries.isEmpty() || !Listing.isCut(entries) || state.keys() == null) {
         return Future.succeededFuture();
       }
-      Buffer last = entries.get(entries.size() - 1).key();
-      return inspect(state, reverse ? rest.lt(last) : rest.gt(last), reverse || pages == 1,
-          pages == 1 ? PAGES : pages - 1);
+      lastKeys.put(state.storedKey(), entries.get(entries.size() - 1).key());
+      hasLeftRows = enough.hasPassed();
+      return hasLeftRows ? Future.succeededFuture() : inspect(state);
     });
   }
 
-  private Future<List<Entry>> list(KeyRange range, boolean reverse, int limit) {
-    return view.list(new ScanOptions().setRange(range).setReverse(reverse).setLimit(limit))
+  private Future<List<Entry>> list(KeyRange range, int limit) {
+    return view.list(new ScanOptions().setRange(range).setLimit(limit))
         .recover(cause -> limit > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE
-            ? list(range, reverse, limit / 10) : Future.failedFuture(cause));
+            ? list(range, limit / 10) : Future.failedFuture(cause));
   }
 
   private static Future<Void> unconverted(String problem) {

@@ -34,6 +34,7 @@ public final class VersionTroubles implements MetricSource {
   private final LongAdder failures = new LongAdder();
   private final LongAdder refusals = new LongAdder();
   private final StepSizes sizes = new StepSizes();
+  private final CheckedRows checked = new CheckedRows();
   private final Ticker ticker;
 
   private enum Kind { REFUSED, FAILED, UNFINISHED }
@@ -49,6 +50,11 @@ public final class VersionTroubles implements MetricSource {
     return sizes;
   }
 
+  /** Returns how far the checks of last steps have come. */
+  public CheckedRows checked() {
+    return checked;
+  }
+
   /** Notes that a step of a migration has taken effect, and whether it has raised the version. */
   public void stepped(String partition, boolean ended) {
     if (ended) {
@@ -56,6 +62,7 @@ public final class VersionTroubles implements MetricSource {
       forget(partition);
     } else {
       sizes.stepped(partition);
+      checked.forget(partition);
       troubles.computeIfPresent(partition, (name, last) -> last.kind == Kind.UNFINISHED ? last : null);
     }
   }
@@ -69,6 +76,7 @@ public final class VersionTroubles implements MetricSource {
   public void failed(ShardId shard, String partition, BoroughException why) {
     failures.increment();
     sizes.forget(partition);
+    checked.forget(partition);
     add(partition, new Trouble(shard, Kind.FAILED, ticker.nanos()), why.getMessage());
   }
 
@@ -91,6 +99,7 @@ public final class VersionTroubles implements MetricSource {
 
   void forget(String partition) {
     sizes.forget(partition);
+    checked.forget(partition);
     troubles.remove(partition);
   }
 
