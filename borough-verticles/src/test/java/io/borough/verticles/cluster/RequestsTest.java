@@ -37,6 +37,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
@@ -213,7 +214,7 @@ class RequestsTest {
     LocalCluster alone = new LocalCluster(folder.resolve("alone"));
     try {
       Borough node = alone.add(alone.options(0).setMaxRequestsInFlight(3).setShards(1));
-      List<Promise<Payload>> held = new ArrayList<>();
+      List<Promise<Payload>> held = new CopyOnWriteArrayList<>();
       String name = name();
       assertThat(failure(node.request(name, Payload.of("x"))).code()).isEqualTo(ErrorCode.NO_HANDLER);
       node.requestHandler(request -> {
@@ -225,7 +226,7 @@ class RequestsTest {
       for (int i = 0; i < 5; i++) {
         requests.add(node.request(name, Payload.of("x")));
       }
-      Awaitility.await().until(() -> requests.stream().filter(Future::failed).count() == 2);
+      Awaitility.await().until(() -> requests.stream().filter(Future::failed).count() == 2 && held.size() == 3);
       requests.stream().filter(Future::failed)
           .forEach(refused -> assertThat(failure(refused).code()).isEqualTo(ErrorCode.OVERLOADED));
       held.forEach(each -> each.complete(Payload.of("done")));

@@ -71,7 +71,8 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<WriteRequest>> writes = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
-  final AtomicInteger closedGates = new AtomicInteger(); // chains of turns that have begun, less those ended by EndTurn
+  final AtomicInteger chains = new AtomicInteger(); // of turns, for which the gate was asked
+  final AtomicInteger closedGates = new AtomicInteger(); // these, less those ended by EndTurn
   final AtomicInteger storeReads = new AtomicInteger(); // by actors
   volatile long directWrite; // the number of the last one
   volatile boolean holdsDirectWrite; // at the gate
@@ -109,6 +110,7 @@ final class ActorNode implements AutoCloseable {
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();
+          chains.incrementAndGet();
           begin.reply(new TurnBegun(1, directWrite, NOW_MS, 1));
         })
         .on(EndTurn.class, end -> {

@@ -135,10 +135,12 @@ class ActorReadsTest {
   void aReadIsCalledWhenAllWritesAreAppliedAndTurnsPassItForOneRoundOfTheLog() {
     node.turn("");
     Inbound<WriteRequest> first = take(node.writes);
+    int chains = node.chains.get();
     Future<Payload> read = node.read("");
     Future<Payload> passed = node.turn("");
-    Inbound<WriteRequest> second = take(node.writes);
+    Awaitility.await().until(() -> node.chains.get() > chains);
     first.reply(new WriteReply(2));
+    Inbound<WriteRequest> second = take(node.writes);
     Awaitility.await().until(() -> commits.get() == 2);
     Future<Payload> later = node.turn("");
     Awaitility.await().until(() -> node.metric("turns.waiting") == 2);

@@ -11,12 +11,15 @@ import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.transport.Inbound;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,8 +32,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class BusyPartitionTest {
   private static final long TIMEOUT_MS = 60_000;
   private static final int MAX_TURNS = 256;
+  private static final int BUSY_WRITES = 4;
 
   private final Deque<Inbound<WriteRequest>> unapplied = new ArrayDeque<>();
+  private final Promise<Void> queued = Promise.promise(); // the first turn waits for it
   private volatile boolean appends; // each turn writes another key
   private ActorNode node;
 
@@ -40,7 +45,7 @@ class BusyPartitionTest {
     @Override
     public Future<Payload> turn(Turn turn) {
       turn.put(Buffer.buffer(appends ? "key" + turns++ : "key"), Buffer.buffer("value"));
-      return Future.succeededFuture();
+      return queued.future().mapEmpty();
     }
   }
 
@@ -57,24 +62,31 @@ class BusyPartitionTest {
 
   private WriteRequest turn(long timeoutMs) {
     node.sendOnce("actor-a", false, timeoutMs);
+    return nextWrite();
+  }
+
+  private WriteRequest nextWrite() {
     Awaitility.await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> !node.writes.isEmpty());
     unapplied.add(node.writes.remove());
     return unapplied.getLast().message();
   }
 
-  /** Runs turns until one keeps the partition, and returns the number of those before it. */
-  private int makeBusy() {
-    while (turn(TIMEOUT_MS).nextMs() == 0) {
-      assertThat(unapplied).hasSizeLessThan(10);
-    }
-    node.closedGates.set(1);
-    return unapplied.size() - 1;
+  /** Runs turns that are queued together, and returns the write of the last. */
+  private WriteRequest lastOf(int turns) {
+    IntStream.range(0, turns).forEach(each -> node.sendOnce("actor-a", false, TIMEOUT_MS));
+    Awaitility.await().until(() -> node.metric("turns.waiting") == turns - 1);
+    queued.complete();
+    return Stream.generate(this::nextWrite).limit(turns).toList().get(turns - 1);
+  }
+
+  private void makeBusy() {
+    assertThat(lastOf(BUSY_WRITES + 1).nextMs()).as("how long the last write keeps the partition").isPositive();
   }
 
   /** Runs up to so many turns while the log follows closely, and returns the number of the one that ends the chain. */
   private int turnsOfChain(int most) {
     makeBusy();
-    int turns = 1;
+    int turns = unapplied.size();
     do {
       unapplied.remove().reply(new WriteReply(2));
       turns++;
@@ -83,8 +95,13 @@ class BusyPartitionTest {
   }
 
   @Test
+  void theLastOfFewWritesEndsItsChain() {
+    assertThat(lastOf(BUSY_WRITES).nextMs()).isZero();
+  }
+
+  @Test
   void aRequestFollowsTheWritesOfABusyPartitionAndDependsOnThem() {
-    assertThat(makeBusy()).as("turns that have stored no link").isEqualTo(4);
+    makeBusy();
     WriteRequest next = turn(TIMEOUT_MS);
     assertThat(node.closedGates).as("chains that have begun").hasValue(1);
     assertThat(CommandView.checked(next.command()).conditions()).hasSize(1);
@@ -109,7 +126,10 @@ class BusyPartitionTest {
   @Test
   void aRequestWithMoreTimeThanTheGateBeginsAnotherChain() {
     makeBusy();
-    assertThat(CommandView.checked(turn(10 * TIMEOUT_MS).command()).conditions()).isEmpty();
+    node.sendOnce("actor-a", false, 10 * TIMEOUT_MS);
+    Awaitility.await().until(() -> node.chains.get() == 2);
+    unapplied.forEach(write -> write.reply(new WriteReply(2)));
+    assertThat(CommandView.checked(nextWrite().command()).conditions()).isEmpty();
   }
 
   @Test

@@ -116,7 +116,7 @@ class TurnInputTest {
     IntStream.range(0, 8).forEach(each -> node.turn("large"));
     Awaitility.await().until(() -> node.metric("turns.waiting") == 8);
     caller.runOnContext(now -> file.end());
-    Awaitility.await().until(() -> node.writes.size() == 9);
+    Awaitility.await().until(() -> node.writes.stream().anyMatch(write -> write.message().nextMs() == 0));
     assertThat(node.writes.stream().skip(1).limit(6).map(write -> write.message().nextMs())).contains(0L);
   }
 

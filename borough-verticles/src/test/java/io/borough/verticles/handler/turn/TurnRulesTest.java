@@ -166,9 +166,13 @@ class TurnRulesTest {
   @Test
   void aLostWriteDoesNotFailTheReadsOfTheNextActor(Vertx vertx) {
     node = new ActorNode(vertx, Actor::new);
-    Future<Payload> lost = node.turn("write");
-    Inbound<WriteRequest> write = take(node.writes);
     node.turn("hold");
+    Promise<Payload> first = take(held);
+    Future<Payload> lost = node.turn("write");
+    node.turn("hold");
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 2);
+    first.complete();
+    Inbound<WriteRequest> write = take(node.writes);
     Promise<Payload> open = take(held);
     Future<Payload> next = node.turn("");
     Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
