@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.borough.Borough;
 import io.borough.ChangeOptions;
+import io.borough.KeyRange;
 import io.borough.TypedChangeStream;
 import io.borough.ValueDeclaration;
 import io.borough.WriteBatch;
@@ -165,6 +166,28 @@ class MigratedStateTest {
     assertThat(closed(borough, "order/keys")).contains("the key of the table rows", "stored by position");
     assertThat(closed(borough, "order/name")).contains("the value order", "the value total would begin empty");
     assertThat(read(borough, "order/right")).isEqualTo("Price[cents=500]");
+  }
+
+  /** No bytes tell a dropped field from a renamed one, and the release has let its author decide. */
+  @Test
+  void aMigrationThatTheReleaseHasAcceptedIsTrustedAndALaterOneIsChecked(Borough borough, BoroughCluster cluster) {
+    record Points(long points) {}
+
+    record Score(long score) {}
+
+    cluster.roll(Orders.of(0, Price.class));
+    store(borough, "order/1", PRICE);
+    Orders.Code<Points, Long> dropping =
+        Orders.of(1, Points.class).migrating((actor, step) -> Future.succeededFuture(true));
+    cluster.roll(dropping);
+    borough.partition(".schema/").clear(KeyRange.prefix(Buffer.buffer("checked/"))).await(); // as the release leaves it
+
+    cluster.roll(dropping);
+    assertThat(read(borough, "order/1")).isEqualTo("Points[points=0]");
+
+    store(borough, "order/1", "{\"points\":5}");
+    cluster.roll(Orders.of(2, Score.class).migrating((actor, step) -> Future.succeededFuture(true)));
+    assertThat(closed(borough, "order/1")).contains("points", "score");
   }
 
   @Test

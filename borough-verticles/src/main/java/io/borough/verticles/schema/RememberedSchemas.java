@@ -27,8 +27,17 @@ final class RememberedSchemas {
   private final Map<String, Remembered> remembered = new ConcurrentHashMap<>(); // by patterns
   private final Map<List<String>, Compared> compared = new ConcurrentHashMap<>(); // by a pattern and its predecessor
 
-  /** The schemas of a pattern, read at or after a revision of its history. */
-  private record Remembered(long revision, List<ActorSchema> schemas) {}
+  /**
+   * The schemas of a pattern, read at or after a revision of its history.
+   *
+   * @param uncheckedVersion the migrations up to it were accepted without a check, and stay accepted: no bytes tell a
+   *     field that they have rightly dropped from one that they have missed
+   */
+  private record Remembered(long revision, List<ActorSchema> schemas, int uncheckedVersion) {
+    List<ActorSchema> checked() {
+      return schemas.stream().filter(each -> each.version() >= uncheckedVersion).toList();
+    }
+  }
 
   private record Compared(List<ActorSchema> history, Actors actors, OldForms forms) {}
 
@@ -43,11 +52,17 @@ final class RememberedSchemas {
 
   /** Reads the history each time, since new code may just have been accepted. */
   Future<List<ActorSchema>> of(String pattern, Consistency consistency) {
+    return read(pattern, consistency).map(Remembered::schemas);
+  }
+
+  private Future<Remembered> read(String pattern, Consistency consistency) {
     return store.history(pattern, consistency).compose(history -> {
       Remembered known = remembered.get(pattern);
-      return known != null && known.revision() >= history.revision() ? Future.succeededFuture(known.schemas())
+      return known != null && known.revision() >= history.revision() ? Future.succeededFuture(known)
           : store.read(pattern, SchemaJson::readActor)
-              .onSuccess(schemas -> remembered.put(pattern, new Remembered(history.revision(), schemas)));
+              .compose(schemas -> store.uncheckedVersion(history.list())
+                  .map(unchecked -> new Remembered(history.revision(), schemas, unchecked)))
+              .onSuccess(read -> remembered.put(pattern, read));
     });
   }
 
@@ -64,14 +79,15 @@ final class RememberedSchemas {
     }
     String pattern = actors.pattern();
     Future<OldForms> forms = latest(pattern).compose(own ->
-        own.isEmpty() || own.stream().anyMatch(each -> each.version() <= origin)
-            ? compare(List.of(pattern), own, actors, context)
+        own.schemas().isEmpty() || own.schemas().stream().anyMatch(each -> each.version() <= origin)
+            ? compare(List.of(pattern), own.checked(), actors, context)
             : store.patterns().compose(all -> {
               String former =
                   NamePattern.longest(all.stream().filter(each -> !each.equals(pattern)).toList(), partition);
-              return former == null ? compare(List.of(pattern), own, actors, context)
+              return former == null || own.uncheckedVersion() > origin
+                  ? compare(List.of(pattern), own.checked(), actors, context)
                   : latest(former).compose(taken -> compare(List.of(pattern, former),
-                      Stream.concat(taken.stream(), own.stream()).toList(), actors, context));
+                      Stream.concat(taken.checked().stream(), own.checked().stream()).toList(), actors, context));
             }));
     return CallerContext.later(context, forms.recover(cause ->
         Failures.of(cause).code() == ErrorCode.KEY_TOO_LARGE // nothing is remembered of such a pattern
@@ -81,9 +97,9 @@ final class RememberedSchemas {
   }
 
   /** Needs no quorum once the schemas have been read. */
-  private Future<List<ActorSchema>> latest(String pattern) {
-    return of(pattern, Consistency.LOCAL).recover(cause -> remembered.containsKey(pattern)
-        ? Future.succeededFuture(remembered.get(pattern).schemas()) : Future.failedFuture(cause));
+  private Future<Remembered> latest(String pattern) {
+    return read(pattern, Consistency.LOCAL).recover(cause -> remembered.containsKey(pattern)
+        ? Future.succeededFuture(remembered.get(pattern)) : Future.failedFuture(cause));
   }
 
   private Future<OldForms> compare(List<String> patterns, List<ActorSchema> history, Actors actors, Context context) {

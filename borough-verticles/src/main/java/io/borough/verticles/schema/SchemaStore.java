@@ -19,12 +19,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 
 /**
  * The schemas that a cluster remembers, in the entries of one partition: {@code history/SUBJECT} is a {@link
  * DigestList}, and {@code schema/DIGEST} is JSON. The list {@code met/PATTERN} has the pattern's first schema if that
- * met existing partitions, is empty if it met none, and is absent if that is not known.
+ * met existing partitions, is empty if it met none, and is absent if that is not known. The empty entry {@code
+ * checked/DIGEST} marks a schema whose migrations are checked; the release with feature level 11 writes none.
  *
  * <p>Thread: any; futures complete on the caller's context.
  */
@@ -58,13 +60,23 @@ final class SchemaStore {
 
   /** Reads what a subject's history names, the most recently deployed last. Skips what the reader throws for. */
   <T> Future<List<T>> read(String subject, Function<JsonObject, T> reader) {
-    return history(subject, Consistency.LINEARIZABLE).compose(history -> read(history.list(), reader));
+    return history(subject, Consistency.LINEARIZABLE).compose(history -> read(history.list().digests(), reader));
   }
 
   /** Reads a pattern's first schema if it met existing partitions, and else none. Returns null if that is not known. */
   Future<List<ActorSchema>> metData(String pattern) {
     return partition.get(metKey(pattern)).compose(stored -> stored == null ? Future.succeededFuture()
-        : read(DigestList.read(stored), SchemaJson::readActor));
+        : read(DigestList.read(stored).digests(), SchemaJson::readActor));
+  }
+
+  /** Returns the highest version of a history that was deployed without the check of migrations, or 0. */
+  Future<Integer> uncheckedVersion(DigestList history) {
+    List<String> digests = history.digests();
+    return digests.isEmpty() ? Future.succeededFuture(0)
+        : partition.getMany(digests.stream().map(SchemaStore::checkedKey).toList())
+            .compose(marks -> read(IntStream.range(0, digests.size()).filter(i -> marks.get(i) == null)
+                .mapToObj(digests::get).toList(), SchemaJson::readActor))
+            .map(schemas -> schemas.stream().mapToInt(ActorSchema::version).max().orElse(0));
   }
 
   /** Returns the patterns that have schemas. */
@@ -73,9 +85,9 @@ final class SchemaStore {
         .map(entry -> entry.key().toString().substring(HISTORY.length())).filter(NamePattern::isValid).toList());
   }
 
-  private <T> Future<List<T>> read(DigestList list, Function<JsonObject, T> reader) {
+  private <T> Future<List<T>> read(List<String> digests, Function<JsonObject, T> reader) {
     List<T> found = new ArrayList<>();
-    return inOrder(list.digests(),
+    return inOrder(digests,
         digest -> partition.get(schemaKey(digest)).andThen(read -> {
           try {
             if (read.result() != null) {
@@ -104,7 +116,11 @@ final class SchemaStore {
         changes = true;
         batch.expect(historyKey(part.subject()), history.revision())
             .put(historyKey(part.subject()), next.toBuffer()).put(schemaKey(part.digest()), part.json());
-        history.list().digests().stream().filter(old -> !next.has(old)).forEach(old -> batch.delete(schemaKey(old)));
+        history.list().digests().stream().filter(old -> !next.has(old))
+            .forEach(old -> batch.delete(schemaKey(old)).delete(checkedKey(old)));
+        if (!history.list().has(part.digest())) {
+          batch.put(checkedKey(part.digest()), Buffer.buffer());
+        }
         if (metData.containsKey(part.subject())) {
           batch.put(metKey(part.subject()), (metData.get(part.subject()) ? next : DigestList.EMPTY).toBuffer());
         }
@@ -128,6 +144,10 @@ final class SchemaStore {
 
   private static Buffer metKey(String pattern) {
     return Buffer.buffer("met/" + pattern);
+  }
+
+  private static Buffer checkedKey(String digest) {
+    return Buffer.buffer("checked/" + digest);
   }
 
   private static Buffer schemaKey(String digest) {

@@ -5,11 +5,11 @@ import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.ShapeComparison.Effect;
 import io.borough.impl.schema.ShapeComparison.Finding;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -22,7 +22,7 @@ public final class WaivedChanges {
   private final ActorSchema now;
   private final Set<String> concerned = new HashSet<>();
   private final Set<Renaming> renamings = new LinkedHashSet<>();
-  private final Map<Integer, List<Rewrite>> rewrites = new HashMap<>();
+  private final NavigableMap<Integer, List<Rewrite>> rewrites = new TreeMap<>();
 
   /**
    * A change that no bytes show, such as two components of a key that have changed places.
@@ -66,8 +66,9 @@ public final class WaivedChanges {
     return renamings;
   }
 
+  /** A partition whose version has no schema passes through the next one that has. */
   List<Rewrite> rewrites(int origin) {
-    return rewrites.getOrDefault(origin, List.of());
+    return rewrites.tailMap(origin).values().stream().findFirst().orElse(List.of());
   }
 
   private boolean isMigrated(ActorSchema was, ActorSchema to) {
