@@ -24,6 +24,7 @@
     <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
     <module>borough-verticles/cluster</module>
+    <module>borough-verticles/simulation</module>
     <module>examples</module>
     <module>borough-verticles/bom</module>
     <module>borough-verticles/archive</module>
@@ -772,6 +773,7 @@
               <autoPublish>false</autoPublish>
               <excludeArtifacts>
                 <excludeArtifact>borough-examples</excludeArtifact>
+                <excludeArtifact>borough-simulation</excludeArtifact>
                 <excludeArtifact>borough-archive</excludeArtifact>
                 <excludeArtifact>borough-checkstyle</excludeArtifact>
               </excludeArtifacts>

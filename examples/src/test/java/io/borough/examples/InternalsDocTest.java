@@ -55,7 +55,8 @@ class InternalsDocTest {
   @BeforeAll
   static void readSources() throws IOException {
     for (String module : List.of("borough-vertx", "borough-verticles", "borough-verticles/tools",
-        "borough-verticles/junit5", "borough-verticles/s3", "borough-verticles/cluster", "examples")) {
+        "borough-verticles/junit5", "borough-verticles/s3", "borough-verticles/cluster",
+        "borough-verticles/simulation", "examples")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
         for (Path file : files.toList()) {
           Matcher path = SOURCE.matcher(file.toString().replace('\\', '/'));

@@ -43,7 +43,7 @@ public final class CalmPhase {
   }
 
   /** Runs until every node that has not left is up. */
-  void awaitNodes() {
+  public void awaitNodes() {
     await(this::missingNodes);
   }
 

@@ -12,27 +12,51 @@ import java.util.regex.Pattern;
  * Takes the lines that simulated nodes log from {@code System.err} into the trace. A node repairs some faults of its
  * code and only logs them, such as a replica that differs, so such a line fails the run.
  */
-final class NodeLogs extends OutputStream {
+final class NodeLogs implements AutoCloseable {
   private static final Pattern HEAD = Pattern.compile("^\\S+ \\[[^]]*] (\\w+) (?:\\w+\\.)*(\\w+) -");
   private static final Pattern UNEXPECTED = Pattern.compile("^ERROR (?!BackupCoordinator|MomentCoordinator"
       + "|ClusterJoin.*NODE_LEFT)" // a node was down when its leave completed
       + "|(NullPointer|ClassCast|ConcurrentModification|IndexOutOfBounds|NoSuchElement)Exception|AssertionError");
 
-  private final PrintStream stderr = System.err;
-  private final Thread owner = Thread.currentThread();
+  private static final ThreadLocal<NodeLogs> OF_THREAD = new ThreadLocal<>(); // runs may share the JVM
+  private static PrintStream stderr;
+  private static int open;
+
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final World world;
 
   NodeLogs(World world) {
     this.world = world;
-    System.setErr(new PrintStream(this, true, UTF_8));
+    OF_THREAD.set(this);
+    divert();
   }
 
-  @Override
-  public void write(int next) {
-    if (Thread.currentThread() != owner) { // such as a node that other tests share
-      stderr.write(next);
-    } else if (next != '\n') {
+  private static synchronized void divert() {
+    if (open++ == 0) {
+      PrintStream others = System.err;
+      stderr = others;
+      System.setErr(new PrintStream(new OutputStream() {
+        @Override
+        public void write(int next) {
+          NodeLogs logs = OF_THREAD.get();
+          if (logs == null) { // such as a node that other tests share
+            others.write(next);
+          } else {
+            logs.write(next);
+          }
+        }
+      }, true, UTF_8));
+    }
+  }
+
+  private static synchronized void restore() {
+    if (--open == 0) {
+      System.setErr(stderr);
+    }
+  }
+
+  private void write(int next) {
+    if (next != '\n') {
       line.write(next);
     } else {
       String who = world.current() == null ? "" : world.current().name();
@@ -47,6 +71,7 @@ final class NodeLogs extends OutputStream {
 
   @Override
   public void close() {
-    System.setErr(stderr);
+    OF_THREAD.remove();
+    restore();
   }
 }

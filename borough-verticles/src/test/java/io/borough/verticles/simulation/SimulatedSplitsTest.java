@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A split takes everything along, or changes nothing. {@link SplitCrashesTest} interrupts it. */
+/** A split takes everything along, or changes nothing. {@code SplitCrashesTest} interrupts it. */
 @NodeTest
 @SmokeTest
 class SimulatedSplitsTest {
@@ -156,14 +156,6 @@ class SimulatedSplitsTest {
     cluster.split(FIRST);
     cluster.runUntil("the commit", () -> cluster.ring().split().state() == RingSplit.State.COMMITTED);
     assertThat(active.values()).as("the parent's actors when the child may open").containsOnly(0);
-  }
-
-  /** Runs the first two tests for {@link MutationTest}. */
-  public static void main(String[] seeds) {
-    String test = SimulatedSplitsTest.class.getSimpleName();
-    ForkedRuns.print(seeds, seed -> "seed " + seed + ": "
-        + Simulation.run(test, seed, cluster -> new SimulatedSplitsTest().splitIdleActors(cluster)) + ", "
-        + Simulation.run(test, seed, cluster -> new SimulatedSplitsTest().splitThrice(cluster, 3)));
   }
 
   @Test

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /** Runs a script on a simulated cluster, and reports its failure. Its test must be a {@code NodeTest}. */
 public final class Simulation {
   private static final Path TRACES = Path.of("target", "simulation").toAbsolutePath();
-  private static final Path MODULE = Path.of("").toAbsolutePath().getFileName();
+  private static final String MODULE = ":borough-" // as its artifact is called
+      + String.valueOf(Path.of("").toAbsolutePath().getFileName()).replace("borough-", "");
   private static final int SHOWN_LINES = 30;
 
   private Simulation() {}
@@ -33,7 +34,7 @@ public final class Simulation {
    *
    * @param test the class that repeats the run when it is given the seed
    */
-  static String run(String test, long seed, Consumer<SimulatedCluster> script) {
+  public static String run(String test, long seed, Consumer<SimulatedCluster> script) {
     World world = new World(seed);
     SimulatedCluster cluster = new SimulatedCluster(world);
     NodeLogs logs = new NodeLogs(world);
@@ -63,8 +64,9 @@ public final class Simulation {
   }
 
   /** Returns the beginning of a run's failure, as one line. */
-  static String summaryOf(AssertionError failure) {
-    return String.format("%.400s", failure.getCause().toString().replaceAll("\\s+", " "));
+  public static String summaryOf(Throwable failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    return String.format("%.400s", cause.toString().replaceAll("\\s+", " "));
   }
 
   /** Returns the trace with the nodes' names in place of their ids and peer ids. */

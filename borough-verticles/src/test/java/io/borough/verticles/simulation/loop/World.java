@@ -53,6 +53,10 @@ public final class World implements AutoCloseable {
     return seed;
   }
 
+  public Choices choices() {
+    return new Choices(seed);
+  }
+
   public RandomGenerator random() {
     return random;
   }
@@ -111,7 +115,7 @@ public final class World implements AutoCloseable {
    * @param oneIn one of so many hand-overs is followed by a preemption; 0 for none
    */
   public void preempt(int oneIn) {
-    preemption = oneIn == 0 ? null : new Preemption(fork(), oneIn);
+    preemption = oneIn == 0 ? null : new Preemption(choices().of("preemptions"), oneIn);
   }
 
   /** Lets time pass. */

@@ -11,7 +11,10 @@ import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.World;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,15 +25,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * Makes the workloads' calls, each through a client or a data node that the seed chooses. Calls do not wait for one
+ * Makes one workload's calls, each through a client or a data node that the seed chooses. Calls do not wait for one
  * another, so both sides of a cut stay busy. A failure that no fault explains fails the run.
  */
 public final class Users {
 
-  private static final int CLIENTS = 2;
+  static final String BACKUPS = "backups";
   private static final int MAX_OPEN = 4; // of one activity at one node
   private static final int CALM_MS = 1_000; // an activity ends after the successes of this time
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -41,7 +43,7 @@ public final class Users {
   private final SimulatedCluster cluster;
   private final World world;
   private final Random random;
-  private final List<SimulatedNode> clients;
+  private final double lateShare;
   private final List<Activity> activities = new ArrayList<>();
   private long ids;
   private boolean calm;
@@ -52,23 +54,27 @@ public final class Users {
     /**
      * Runs on a context of the node. If the node crashes, no future of that node completes.
      *
-     * @param id unique in the run; the trace shows it with the result
+     * @param id unique among the workload's calls; the trace shows it with the result
      * @return a future that fails with an {@link AssertionError} if an invariant is broken
      */
     Future<?> run(Borough node, long id);
   }
 
-  /** Adds clients to a cluster that has started. */
-  public Users(SimulatedCluster cluster, Random random) {
+  /** Creates users whose random numbers depend only on the seed and on a name. */
+  Users(SimulatedCluster cluster, String name) {
     this.cluster = cluster;
     this.world = cluster.world();
-    this.random = random;
-    clients = Stream.generate(cluster::addClient).limit(CLIENTS).toList();
-    clients.forEach(client -> cluster.await(client.started()));
+    this.random = world.choices().of("users of " + name);
+    this.lateShare = world.choices().oneOf("late futures of " + name, List.of(0.0, 0.1, 0.5, 1.0));
   }
 
   SimulatedCluster cluster() {
     return cluster;
+  }
+
+  /** Returns the target of the run's backups, which exists only if the cluster has begun one. */
+  Path backupFolder() {
+    return cluster.folder().resolve(BACKUPS);
   }
 
   Random random() {
@@ -89,6 +95,25 @@ public final class Users {
     return new RequestOptions().setTimeoutMs(500L << random.nextInt(6));
   }
 
+  /**
+   * Returns a future as it is, or one that completes up to a few milliseconds after it, as the seed chooses. An
+   * application's code calls this on its context.
+   */
+  <T> Future<T> perhapsLater(Future<T> future) {
+    if (random.nextDouble() >= lateShare) {
+      return future;
+    }
+    Context context = Vertx.currentContext();
+    int ms = random.nextBoolean() ? 0 : random.nextInt(4);
+    return Future.future(later -> future.onComplete(result -> {
+      if (ms == 0) {
+        context.runOnContext(now -> later.handle(result));
+      } else {
+        context.owner().setTimer(ms, timer -> later.handle(result));
+      }
+    }));
+  }
+
   /** Repeats an action until {@link #finish}. It may also fail with the given codes. */
   Activity repeat(String name, int meanPauseMs, Action action, ErrorCode... allowed) {
     Activity activity = new Activity(name, meanPauseMs, action, List.of(allowed));
@@ -97,9 +122,14 @@ public final class Users {
     return activity;
   }
 
-  /** Ends the calls, once the faults have ended. Each activity must first succeed again, and each call must end. */
-  public void finish() {
+  /** Notes that the faults have ended. */
+  void calm() {
     calm = true;
+  }
+
+  /** Ends the calls, once the faults have ended. Each activity must first succeed again, and each call must end. */
+  void finish() {
+    calm();
     for (Activity each : activities) {
       assertThat(world.runUntil(() -> each.owed <= 0, LIMIT))
           .as("%s succeeds without faults; its last failure: %s", each.name, each.lastFailure).isTrue();
@@ -111,7 +141,7 @@ public final class Users {
 
   /** Makes a call through a client, which never crashes, and runs the world until the call has succeeded. */
   <T> T await(Function<Borough, Future<T>> call) {
-    return world.await(clients.get(0).call(call), LIMIT);
+    return world.await(cluster.clients().get(0).call(call), LIMIT);
   }
 
   /** Runs the world until some assertions hold. */
@@ -171,7 +201,7 @@ public final class Users {
     }
 
     private void call() {
-      List<SimulatedNode> nodes = new ArrayList<>(clients);
+      List<SimulatedNode> nodes = new ArrayList<>(cluster.clients());
       nodes.addAll(cluster.running());
       SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
       if (Collections.frequency(open, node) == MAX_OPEN) {

@@ -17,7 +17,6 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,9 @@ class SimulatedSplitBackupsTest {
     target = new BackupTarget(BackupStores.open("backup.to", to));
     cluster.options(options -> options.setShards(2).setRedundancy(2).getBackup().setTo(to).setLogEveryMs(3_600_000))
         .onStart(node -> transfers.deploy(node.borough(), node.vertx())).start(3);
-    users = new Users(cluster, new Random(cluster.world().seed()));
+    cluster.await(cluster.addClient().started());
+    users = new Users(cluster, "bank");
+    transfers.prepare(users);
     transfers.start(users);
     users.await(node -> node.admin().backupLog());
     first = target.ids().get(0);

@@ -1,15 +1,15 @@
-package io.borough.verticles.simulation;
+package io.borough.verticles.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.simulation.Simulation;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,18 +26,12 @@ public final class ForkedRuns {
    * @return {@link RandomRun#toString} for each seed that has passed, and a line with {@link #FAILS} if one has not
    */
   public static List<String> of(List<Path> overlays, List<Long> seeds) throws IOException, InterruptedException {
-    return of(overlays, ForkedRuns.class, seeds);
-  }
-
-  /** As above, with another main class, which calls {@link #print}. */
-  static List<String> of(List<Path> overlays, Class<?> main, List<Long> seeds)
-      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-ea", "-Xmx2g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     Stream.of(System.getProperty("borough.jvmFlags", "").split("\\s+")).filter(flag -> !flag.isEmpty())
         .forEach(command::add);
     String before = overlays.stream().map(folder -> folder + File.pathSeparator).collect(Collectors.joining());
-    command.addAll(List.of("-cp", before + System.getProperty("java.class.path"), main.getName()));
+    command.addAll(List.of("-cp", before + System.getProperty("java.class.path"), ForkedRuns.class.getName()));
     seeds.forEach(seed -> command.add(seed.toString()));
     Path folder = Files.createTempDirectory("borough-runs"); // so that its traces replace none of this build
     Path output = folder.resolve("output");
@@ -52,15 +46,11 @@ public final class ForkedRuns {
     }
   }
 
-  public static void main(String[] seeds) {
-    print(seeds, seed -> RandomRun.of(seed).toString());
-  }
-
   /** Runs seeds until one fails, prints a line for each, and ends the process. */
-  static void print(String[] seeds, LongFunction<String> run) {
+  public static void main(String[] seeds) {
     for (String seed : seeds) {
       try {
-        System.out.println(run.apply(Long.parseLong(seed)));
+        System.out.println(RandomRun.of(Long.parseLong(seed)));
       } catch (AssertionError failure) {
         System.out.println("seed " + seed + FAILS + Simulation.summaryOf(failure));
         break;

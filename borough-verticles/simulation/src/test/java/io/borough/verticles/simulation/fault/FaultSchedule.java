@@ -2,6 +2,7 @@ package io.borough.verticles.simulation.fault;
 
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.fault.Fault.Effect;
+import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.simulation.loop.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +24,6 @@ public final class FaultSchedule {
   /** The most data nodes of a run. */
   public static final int MAX_NODES = 5;
 
-  private static final int MIN_KINDS = 4;
 
   private final Targets targets;
   private final World world;
@@ -34,20 +33,20 @@ public final class FaultSchedule {
   private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
 
   /** Chooses the kinds and their pace. */
-  public FaultSchedule(SimulatedCluster cluster, RandomGenerator random) {
-    targets = new Targets(cluster, random, new ArrayList<>());
+  public FaultSchedule(SimulatedCluster cluster) {
     world = cluster.world();
-    for (int wanted = random.nextInt(MIN_KINDS, Fault.values().length + 1); kinds.size() < wanted;) {
-      kinds.add(targets.oneOf(List.of(Fault.values())));
-    }
-    meanPauseMs = targets.oneOf(List.of(100, 200, 400));
+    Choices choices = world.choices();
+    targets = new Targets(cluster, choices.of("faults"), new ArrayList<>());
+    double share = choices.oneOf("the share of faults", List.of(0.2, 0.4, 0.7, 1.0));
+    Stream.of(Fault.values()).filter(kind -> choices.isOn("fault " + kind, share)).forEach(kinds::add);
+    meanPauseMs = choices.oneOf("the pause between faults", List.of(100, 200, 400, 1_000));
   }
 
   /** Runs the world with faults, and then ends those that still last. */
   public void runFor(Duration time) {
     for (long endMs = world.nowMs() + time.toMillis(); world.nowMs() < endMs;) {
       world.runFor(Duration.ofNanos(targets.random().nextLong(TimeUnit.MILLISECONDS.toNanos(2L * meanPauseMs))));
-      if (!targets.cluster().running().isEmpty()) {
+      if (!kinds.isEmpty() && !targets.cluster().running().isEmpty()) {
         begin(choose());
       }
     }

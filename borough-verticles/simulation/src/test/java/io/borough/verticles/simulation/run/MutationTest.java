@@ -1,4 +1,4 @@
-package io.borough.verticles.simulation;
+package io.borough.verticles.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The default seeds notice when a mechanism is taken out of the product. Only copies of the source are changed. */
 @ProcessTest
 class MutationTest {
-  private static final Path SOURCES = Path.of("src/main/java/io/borough/verticles");
+  private static final Path SOURCES = Path.of("../src/main/java/io/borough/verticles");
 
   @TempDir
   Path overlay;
@@ -49,13 +49,13 @@ class MutationTest {
   void withoutTheNewTermActorsOutliveASplit() throws Exception {
     replace("shard/split/SplitDriver.java", "group.isUntrimmed() ? group.log().stand()", "false ? group.log().stand()");
     replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
-    assertThat(failure(SimulatedSplitsTest.class)).contains("the parent's actors when the child may open");
+    assertThat(failure()).contains("the parent's actors when the child may open");
   }
 
   @Test
   void withoutTheTrimOfASplitWorkOfTheOtherHalfNeverEnds() throws Exception {
     replace("storage/apply/ArcApplier.java", "byte[] rest = records", "byte[] rest = true ? null : records");
-    assertThat(failure(SimulatedSplitsTest.class))
+    assertThat(failure())
         .containsPattern("what is left after .* has (a timer|Outbox|\\{work)");
   }
 
@@ -69,11 +69,7 @@ class MutationTest {
   }
 
   private String failure() throws IOException, InterruptedException {
-    return failure(ForkedRuns.class);
-  }
-
-  private String failure(Class<?> main) throws IOException, InterruptedException {
-    List<String> runs = ForkedRuns.of(List.of(overlay), main, SimulationTest.SEEDS);
+    List<String> runs = ForkedRuns.of(List.of(overlay), SimulationTest.SEEDS);
     runs.forEach(System.out::println);
     assertThat(runs).last().asString().contains(ForkedRuns.FAILS);
     return runs.get(runs.size() - 1);

@@ -1,4 +1,4 @@
-package io.borough.verticles.simulation;
+package io.borough.verticles.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -12,8 +12,16 @@ public interface Workload {
     return getClass().getSimpleName();
   }
 
+  /** Gives the workload its users before any node starts, so that its options and its code can draw from them. */
+  default void prepare(Users users) {}
+
   /** Sets the options that the workload needs, at each start of a node. */
   default void configure(BoroughOptions options) {}
+
+  /** Returns whether the cluster must back itself up, into {@link Users#backupFolder}. Any other run may do so too. */
+  default boolean needsBackups() {
+    return false;
+  }
 
   /** Deploys the application's code, at each start of a data node. */
   default Future<?> deploy(Borough node, Vertx vertx) {
@@ -29,4 +37,10 @@ public interface Workload {
    * @return how much was checked, for the trace
    */
   String verify(Users users);
+
+  /** Checks a restored cluster, in which messages, timers, tasks and schedules still rest. */
+  default void verifyResting(Restored restored) {}
+
+  /** Checks a restored cluster that has just been resumed, and leaves no work or stream open in it. */
+  default void verifyResumed(Restored restored) {}
 }

@@ -1,22 +1,17 @@
-package io.borough.verticles.simulation;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.borough.verticles.simulation.workload;
 
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.simulation.CalmPhase;
+import io.borough.verticles.simulation.Simulation;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
-import io.borough.verticles.simulation.workload.Users;
-import io.borough.verticles.simulation.workload.Workload;
-import io.borough.verticles.simulation.workload.Workloads;
 import io.borough.verticles.statemachine.SeedFolder;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Each node, and then all, crash right after each step of a split, under transfers, timers and tasks. */
 @NodeTest
 class SplitCrashesTest {
-  private static final Set<String> WORKLOADS = Set.of("Transfers", "Jobs", "Counts");
+  private static final List<String> WORKLOADS = List.of("Transfers", "Jobs", "Counts");
 
   /** What the first replica shows when a step is taken. */
   enum Step {
@@ -57,19 +52,15 @@ class SplitCrashesTest {
   @EnumSource(Step.class)
   void theSplitEndsAndEveryInvariantHolds(Step step) {
     Simulation.run(cluster -> {
-      List<Workload> workloads =
-          Workloads.all(cluster.folder()).stream().filter(each -> WORKLOADS.contains(each.name())).toList();
-      assertThat(workloads).hasSameSizeAs(WORKLOADS);
       cluster.options(options -> options.setShards(1).setRedundancy(2));
-      workloads.forEach(workload -> cluster.onStart(node -> workload.deploy(node.borough(), node.vertx())));
-      Users users = new Users(cluster.start(3), new Random(cluster.world().random().nextLong()));
-      workloads.forEach(workload -> workload.start(users));
+      Applications applications = new Applications(cluster, Workloads.named(Workloads.all(), WORKLOADS));
+      cluster.start(3);
+      applications.start();
 
       cluster.nodes().forEach(node -> crashAfter(cluster, step, List.of(node)));
       crashAfter(cluster, step, cluster.nodes());
 
-      users.finish();
-      workloads.forEach(workload -> workload.verify(users));
+      applications.verify();
       new CalmPhase(cluster).verify();
     });
   }

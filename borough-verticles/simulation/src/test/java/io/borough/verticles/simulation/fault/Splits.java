@@ -1,18 +1,16 @@
 package io.borough.verticles.simulation.fault;
 
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.loop.World;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * An operator who splits shards beside the faults, in every second run. Most requests are refused or abandoned while
+ * An operator who splits shards beside the faults, in most runs. Most requests are refused or abandoned while
  * faults last, so they are frequent.
  */
 public final class Splits {
@@ -22,15 +20,14 @@ public final class Splits {
   private final SimulatedCluster cluster;
   private final World world;
   private final RandomGenerator random;
-  private final Map<RingSplit.State, Integer> counts = new EnumMap<>(RingSplit.State.class);
   private boolean ended;
 
-  /** Begins to ask for splits, if the seed is odd. */
+  /** Begins to ask for splits, if the seed chooses so. */
   public Splits(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.world = cluster.world();
-    this.random = new SplittableRandom(world.seed());
-    if (world.seed() % 2 != 0) {
+    this.random = world.choices().of("splits");
+    if (world.choices().isOn("whether to split", 0.6)) {
       scheduleNext();
     }
   }
@@ -40,13 +37,9 @@ public final class Splits {
     ended = true;
   }
 
-  /** Returns how many splits were committed and abandoned, as far as their caller has lived to see it. */
-  public Map<RingSplit.State, Integer> counts() {
-    return counts;
-  }
-
   private void count(RingSplit split) {
-    counts.merge(split.state(), 1, Integer::sum);
+    Probes.reached("a split is committed", split.state() == RingSplit.State.COMMITTED);
+    Probes.reached("a split is abandoned", split.state() == RingSplit.State.ABANDONED);
     world.trace().add("run", "the split has ended: " + split);
   }
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
-import io.borough.options.BoroughOptions;
-import io.borough.options.Role;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -34,19 +32,19 @@ final class Backups implements Workload {
   private static final int BEFORE_FAULTS = 2; // under dense faults few backups complete while messages flow
 
   private final Transfers transfers = new Transfers(PREFIX);
-  private final Path folder;
   private final Map<Long, Set<Long>> payments = new TreeMap<>(); // by the number of each backup that was read
+  private Path folder;
   private int inFlight;
 
-  Backups(Path folder) {
-    this.folder = folder;
+  @Override
+  public void prepare(Users users) {
+    folder = users.backupFolder();
+    transfers.prepare(users);
   }
 
   @Override
-  public void configure(BoroughOptions options) {
-    if (options.getRole() != Role.CLIENT) {
-      options.getBackup().setTo(folder.toString()).setKeep(3).setLogEveryMs(3_000);
-    }
+  public boolean needsBackups() {
+    return true;
   }
 
   @Override

@@ -1,0 +1,84 @@
+package io.borough.verticles.simulation.run;
+
+import io.borough.verticles.simulation.CalmPhase;
+import io.borough.verticles.simulation.Simulation;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.fault.Fault;
+import io.borough.verticles.simulation.fault.FaultSchedule;
+import io.borough.verticles.simulation.fault.Splits;
+import io.borough.verticles.simulation.loop.Choices;
+import io.borough.verticles.simulation.loop.World;
+import io.borough.verticles.simulation.workload.Applications;
+import io.borough.verticles.simulation.workload.Workload;
+import io.borough.verticles.simulation.workload.Workloads;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A run that has passed. Its seed has chosen the nodes, their options and limits, the workloads and the faults.
+ *
+ * @param digest of the trace
+ * @param faults how many of each kind have begun
+ * @param probes how often each was reached
+ */
+public record RandomRun(long seed, String digest, List<String> workloads, Map<Fault, Integer> faults,
+    Map<String, Integer> probes) {
+  private static final Duration FAULTY_TIME = Duration.ofSeconds(20);
+
+  /** Runs a seed, or throws an {@link AssertionError} with its trace and the command that repeats it. */
+  public static RandomRun of(long seed) {
+    return of(seed, Workloads.all());
+  }
+
+  /** Runs a seed with those of some workloads that it chooses. */
+  static RandomRun of(long seed, List<Workload> offered) {
+    List<Workload> workloads = Workloads.choose(new Choices(seed), offered);
+    List<String> names = workloads.stream().map(Workload::name).toList();
+    Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
+    Map<String, Integer> reached = new TreeMap<>();
+    String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
+      try (RunProbes probes = new RunProbes(cluster.world())) {
+        FaultSchedule faults = new FaultSchedule(cluster);
+        cluster.world().trace().add("run", "workloads " + names);
+        cluster.world().trace().add("run", "faults " + faults);
+        run(cluster, workloads, faults);
+        counts.putAll(faults.counts());
+        reached.putAll(probes.counts());
+      }
+    });
+    return new RandomRun(seed, digest, names, counts, reached);
+  }
+
+  private static void run(SimulatedCluster cluster, List<Workload> workloads, FaultSchedule faults) {
+    World world = cluster.world();
+    new RandomOptions(cluster).apply();
+    Applications applications = new Applications(cluster, workloads);
+    cluster.start(world.choices().of("nodes").nextInt(FaultSchedule.MIN_NODES, FaultSchedule.MAX_NODES + 1));
+    applications.start();
+
+    Splits splits = new Splits(cluster);
+    world.preempt(world.choices().oneOf("hand-overs per preemption", List.of(0, 0, 100, 30, 30, 10)));
+    faults.runFor(FAULTY_TIME);
+    world.preempt(0);
+    splits.end();
+
+    world.trace().add("run", "the calm phase begins");
+    CalmPhase calm = new CalmPhase(cluster);
+    calm.awaitNodes();
+    applications.verify();
+    calm.verify();
+  }
+
+  public int faultCount() {
+    return faults.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  @Override
+  public String toString() {
+    return "seed " + seed + ": " + workloads + ", " + faultCount() + " faults, " + probes.size() + " probes, trace "
+        + digest;
+  }
+}

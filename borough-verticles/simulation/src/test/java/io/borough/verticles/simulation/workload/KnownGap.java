@@ -1,0 +1,39 @@
+package io.borough.verticles.simulation.workload;
+
+/**
+ * The promises that Borough does not keep where two features meet. No invariant has any other exception.
+ * {@code -Dborough.strict=NAME} withdraws one of them, so that seeds fail by it.
+ */
+public enum KnownGap {
+  /** The log's backup ends at a split, so that restores, histories and rewinds cannot reach the times around it. */
+  LOG_BACKUP_ENDS_AT_SPLIT,
+
+  /** A restored cluster delivers the messages from and to a partition that was erased after the restore's time. */
+  RESTORE_DELIVERS_ERASED_MESSAGES,
+
+  /** A restored view shows the rows of a partition that was erased after the restore's time, until it is purged. */
+  RESTORED_VIEW_SHOWS_ERASED_ROWS,
+
+  /** A task that starts again after a restore has another id. */
+  RESTORE_CHANGES_TASK_IDS,
+
+  /** A singleton runs in a restored cluster before it is resumed. */
+  SINGLETON_RUNS_BEFORE_RESUME,
+
+  /** A rewind replaces the timers that its plan does not list, and takes their principals from them. */
+  REWIND_REPLACES_TIMERS,
+
+  /** A disk that fills while a split's child opens loses that replica. */
+  FULL_DISK_LOSES_CHILD,
+
+  /** A view that was current is built anew after a stop of all nodes. */
+  STOP_REBUILDS_VIEWS;
+
+  private static final KnownGap STRICT =
+      System.getProperty("borough.strict") == null ? null : valueOf(System.getProperty("borough.strict"));
+
+  /** Returns whether a check is waived, given whether its case lies in this gap. */
+  public boolean excuses(boolean applies) {
+    return applies && this != STRICT;
+  }
+}

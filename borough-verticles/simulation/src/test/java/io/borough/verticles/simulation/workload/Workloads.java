@@ -1,0 +1,45 @@
+package io.borough.verticles.simulation.workload;
+
+import io.borough.verticles.simulation.loop.Choices;
+import java.util.List;
+
+/** The list of all workloads. */
+public final class Workloads {
+  private static final String ONLY = System.getProperty("borough.workloads");
+
+  private Workloads() {}
+
+  /** Returns a new instance of each. */
+  public static List<Workload> all() {
+    return List.of(
+        new Backups(),
+        new Blobs(),
+        new Counts(),
+        new Expiries(),
+        new Feeds(),
+        new Jobs(),
+        new KeyValues(),
+        new LateWrites(),
+        new Migrations(),
+        new Transfers("ledger/"),
+        new Views());
+  }
+
+  /**
+   * Returns the workloads that a seed turns on, or those that {@code -Dborough.workloads} names. Most runs have few,
+   * so that some shards are idle, and no common event hides a rare one.
+   */
+  public static List<Workload> choose(Choices choices, List<Workload> offered) {
+    if (ONLY != null) {
+      return named(offered, List.of(ONLY.split(",")));
+    }
+    double share = choices.oneOf("the share of workloads", List.of(0.15, 0.25, 0.25, 0.5));
+    return offered.stream().filter(each -> choices.isOn("workload " + each.name(), share)).toList();
+  }
+
+  /** Returns the workloads that have some names. */
+  static List<Workload> named(List<Workload> offered, List<String> names) {
+    return names.stream().map(name -> offered.stream().filter(each -> each.name().equals(name)).findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no workload is called " + name))).toList();
+  }
+}
