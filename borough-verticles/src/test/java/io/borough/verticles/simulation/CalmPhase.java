@@ -34,7 +34,7 @@ import org.rocksdb.RocksIterator;
 /** What must hold of every cluster once its faults have ended, whatever its workloads were. */
 public final class CalmPhase {
   private static final long LIMIT_MS = 180_000;
-  private static final Duration POLL = Duration.ofMillis(97); // out of step with the nodes' own periods
+  private static final Duration POLL = Duration.ofMillis(197); // out of step with the nodes' own periods
 
   private final SimulatedCluster cluster;
 
@@ -69,33 +69,35 @@ public final class CalmPhase {
   private Stream<String> openWork() {
     Ring ring = cluster.ring();
     List<String> open = new ArrayList<>();
-    BiConsumer<Boolean, String> require = (holds, otherwise) -> open.add(holds ? null : otherwise);
-    require.accept(cluster.logs().isSettled(), "a log has no leader, or a voter lags");
-    require.accept(!ring.split().isOpen(), "the ring has " + ring.split());
-    require.accept(ring.tombstones().isEmpty(), "the ring has " + ring.tombstones());
-    ring.shards().forEach(row -> require.accept(row.move() == null, "shard " + row.shard() + " has " + row.move()));
+    BiConsumer<Boolean, Supplier<String>> require = (holds, otherwise) -> open.add(holds ? null : otherwise.get());
+    require.accept(cluster.logs().isSettled(), () -> "a log has no leader, or a voter lags");
+    require.accept(!ring.split().isOpen(), () -> "the ring has " + ring.split());
+    require.accept(ring.tombstones().isEmpty(), () -> "the ring has " + ring.tombstones());
+    ring.shards().forEach(row ->
+        require.accept(row.move() == null, () -> "shard " + row.shard() + " has " + row.move()));
     Stream.concat(cluster.nodes().stream(), cluster.clients().stream()).forEach(node -> {
       long bytes = node.messenger().budget().reserved();
-      require.accept(bytes == 0, node + " has reserved " + bytes + " bytes of its memory budget");
+      require.accept(bytes == 0, () -> node + " has reserved " + bytes + " bytes of its memory budget");
     });
     for (SimulatedNode node : cluster.nodes()) {
-      require.accept(ring.isUp(node.nodeId()), node + " is not UP in the ring");
+      require.accept(ring.isUp(node.nodeId()), () -> node + " is not UP in the ring");
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),
-          node + " and the ring differ on whether it holds shard " + row.shard()));
+          () -> node + " and the ring differ on whether it holds shard " + row.shard()));
       require.accept(Stream.of(node.folder().resolve("shards").toFile().list())
-          .noneMatch(name -> name.startsWith(SeedFolder.PREFIX)), node + " has a seed");
+          .noneMatch(name -> name.startsWith(SeedFolder.PREFIX)), () -> node + " has a seed");
       for (Replica replica : node.shards().replicas().all()) {
         String has = "shard " + replica.shard() + " on " + node + " has ";
         ShardStore store = replica.store();
-        require.accept(replica.batcher().isIdle(), has + "writes or turns");
-        require.accept(store.outboxTotals().equals(OutboxTotals.NONE), has + store.outboxTotals());
-        require.accept(store.taskTotals().isEmpty(), has + store.taskTotals());
-        require.accept(store.nextTimerMs() == ShardStore.NEVER, has + "a timer");
-        require.accept(store.untrimmed() == null, has + store.untrimmed());
+        require.accept(replica.batcher().isIdle(), () -> has + "writes or turns");
+        require.accept(store.outboxTotals().equals(OutboxTotals.NONE), () -> has + store.outboxTotals());
+        require.accept(store.taskTotals().isEmpty(), () -> has + store.taskTotals());
+        require.accept(store.nextTimerMs() == ShardStore.NEVER, () -> has + "a timer");
+        require.accept(store.untrimmed() == null, () -> has + store.untrimmed());
         Arc arc = ring.arcOf(replica.shard());
-        require.accept(store.arc() != null && store.arc().spans(arc.first(), arc.last()), has + store.arc());
-        require.accept(store.erasures().isEmpty(), has + "an erasure");
+        require.accept(store.arc() != null && store.arc().spans(arc.first(), arc.last()),
+            () -> has + store.arc());
+        require.accept(store.erasures().isEmpty(), () -> has + "an erasure");
       }
     }
     return open.stream().filter(Objects::nonNull);

@@ -3,11 +3,13 @@ package io.borough.verticles.simulation.loop;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /** Chooses when a task loses its processor to the other threads, and for how long. */
 final class Preemption {
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final long MAX_NANOS = 8_000_000; // longer than most writes take
 
   private final RandomGenerator random;
@@ -38,6 +40,6 @@ final class Preemption {
   @SuppressWarnings("deprecation") // Java 17 lacks threadId
   private static int heldMonitors() {
     long[] self = {Thread.currentThread().getId()};
-    return ManagementFactory.getThreadMXBean().getThreadInfo(self, true, false)[0].getLockedMonitors().length;
+    return THREADS.getThreadInfo(self, true, false)[0].getLockedMonitors().length;
   }
 }

@@ -4,7 +4,6 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -24,7 +23,7 @@ public final class World implements AutoCloseable {
   private final long seed;
   private final SplittableRandom random;
   private final Trace trace = new Trace(this::nanos);
-  private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+  private final Agenda tasks = new Agenda();
   private final List<Life> lives = new ArrayList<>();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final List<VirtualLoop> preempted = new ArrayList<>(); // their tasks are half done, one within the other
@@ -133,11 +132,12 @@ public final class World implements AutoCloseable {
       if (condition.getAsBoolean()) {
         return true;
       }
-      if (tasks.isEmpty() || tasks.peek().dueNanos() > endNanos) {
+      Task next = tasks.pollUntil(endNanos);
+      if (next == null) {
         nanos = Math.max(nanos, endNanos);
         return false;
       }
-      run(tasks.poll());
+      run(next);
     }
     throw new AssertionError("seed " + seed + " failed at " + nowMs() + " ms: " + failure.get(), failure.get());
   }
@@ -176,7 +176,7 @@ public final class World implements AutoCloseable {
     if (Thread.currentThread() != owner) {
       fail(new IllegalStateException("the thread " + Thread.currentThread().getName() + " has handed in a task"));
     } else {
-      tasks.add(new Task(dueNanos, taskCount++, life, loop, work));
+      tasks.add(new Task(dueNanos, taskCount++, life, loop, work), nanos);
     }
   }
 
@@ -191,8 +191,7 @@ public final class World implements AutoCloseable {
     long endNanos = nanos + forNanos;
     Task suspended = running;
     preempted.add(suspended.loop());
-    while (failure.get() == null && !tasks.isEmpty() && tasks.peek().dueNanos() <= endNanos) {
-      Task next = tasks.poll();
+    for (Task next; failure.get() == null && (next = tasks.pollUntil(endNanos)) != null;) {
       if (preempted.contains(next.loop())) {
         deferred.add(next);
       } else {
@@ -208,7 +207,7 @@ public final class World implements AutoCloseable {
 
   /** Takes back tasks that were held, as by a paused life. They are overdue, and so keep their order. */
   void release(List<Task> held) {
-    tasks.addAll(held);
+    held.forEach(task -> tasks.add(task, nanos));
   }
 
   /** Lets time pass within a task. No other task runs meanwhile, as if all machines stalled. */
