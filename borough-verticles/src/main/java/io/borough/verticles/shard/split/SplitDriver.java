@@ -9,6 +9,7 @@ import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.EndSplit;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Feature;
@@ -107,7 +108,8 @@ public final class SplitDriver {
     if (step == SplitStep.WIDEN) {
       return log(group, timeMs -> LogEntry.setArc(level, timeMs, wanted));
     } else if (step == SplitStep.TRIM) {
-      return log(group, timeMs -> LogEntry.trim(level, timeMs, wanted, TRIM_RECORDS));
+      int records = Probes.limit("the records of a trim's entry", TRIM_RECORDS, 4);
+      return log(group, timeMs -> LogEntry.trim(level, timeMs, wanted, records));
     } else if (outcome != null && outcome.number() == ring.split().number()) {
       return report(outcome);
     } else if (step == SplitStep.END_TERM) {

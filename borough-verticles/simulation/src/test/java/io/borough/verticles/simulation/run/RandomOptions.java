@@ -17,6 +17,8 @@ record RandomOptions(SimulatedCluster cluster) {
     choose("maxEntryCommands", (all, value) -> all.getRaft().setMaxEntryCommands(value), 1, 3, 4_096, 4_096);
     choose("maxQueuedCommands", (all, value) -> all.getRaft().setMaxQueuedCommands(value), 16, 16_384, 16_384);
     choose("auditMs", (all, value) -> all.getRaft().setAuditMs(value), 3_000, 30_000);
+    // A replica rests for six times this between two purges, which the calm phase awaits after splits.
+    choose("reclaimMs", (all, value) -> all.getRaft().setReclaimMs(value), 100, 100, 500);
     choose("idleTimeoutMs", (all, value) -> all.getStream().setIdleTimeoutMs(value), 4_000, 10_000);
     choose("downAfterMs", (all, value) -> all.getPlacement().setDownAfterMs(value), 1_500, 10_000);
     choose("replaceAfterMs / downAfterMs",
