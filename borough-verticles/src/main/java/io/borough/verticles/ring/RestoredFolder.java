@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /**
  * The data folder of the first node of a restored cluster, while it is being made. A marker is its first file and is
@@ -40,10 +40,11 @@ public final class RestoredFolder implements AutoCloseable {
   /**
    * Takes a folder that is missing, empty, or left by an interrupted restore.
    *
+   * @param random gives the node's id
    * @throws BoroughException {@code DATA_DIR_UNUSABLE} when it has anything else, which stays as it is;
    *     {@code DATA_DIR_IN_USE}
    */
-  public static RestoredFolder open(Path folder, String clusterName) throws IOException {
+  public static RestoredFolder open(Path folder, String clusterName, RandomGenerator random) throws IOException {
     Path absolute = folder.toAbsolutePath().normalize();
     requireUnused(absolute);
     FileChannel lockFile = DataFolder.lock(absolute);
@@ -52,8 +53,7 @@ public final class RestoredFolder implements AutoCloseable {
       if (!Files.exists(absolute.resolve(MARKER))) {
         DurableFiles.createEmpty(absolute.resolve(MARKER));
       }
-      RestoredFolder opened =
-          new RestoredFolder(absolute, lockFile, NodeRecord.minted(clusterName, new SecureRandom()));
+      RestoredFolder opened = new RestoredFolder(absolute, lockFile, NodeRecord.minted(clusterName, random));
       opened.empty();
       new PrivateFiles().tighten(absolute);
       PrivateFiles.makeFolder(opened.shards());

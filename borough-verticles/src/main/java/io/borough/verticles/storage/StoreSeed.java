@@ -1,6 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.client.export.ExportItems;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.command.Command;
@@ -60,9 +61,18 @@ public final class StoreSeed implements AutoCloseable {
    * @throws io.borough.error.BoroughException when the files cannot be copied or opened
    */
   public static StoreSeed make(ShardId shard, Path root, Path base) throws IOException {
+    return make(shard, root, base, Environment.SYSTEM);
+  }
+
+  /** Makes a store likewise, in an environment that may forbid compactions. */
+  public static StoreSeed make(ShardId shard, Path root, Path base, Environment environment) throws IOException {
     Files.createDirectories(root);
     RocksStores stores = new RocksStores(new StorageOptions());
     try {
+      if (!environment.allowsCompactions()) {
+        List.of(stores.settings().fresh(), stores.settings().existing())
+            .forEach(options -> options.setDisableAutoCompactions(true));
+      }
       stores.open(shard, root, base);
       return new StoreSeed(shard, stores, stores.find(shard));
     } catch (RuntimeException e) {

@@ -51,6 +51,11 @@ public interface Environment {
     return Runtime.getRuntime().maxMemory();
   }
 
+  /** Returns whether RocksDB's own threads may compact a store. They decide which files its checkpoints have. */
+  default boolean allowsCompactions() {
+    return true;
+  }
+
   /** Does what {@link Future#timeout} does, which uses a thread of Netty for a future without a context. */
   default <T> Future<T> timeout(Future<T> future, long timeoutMs) {
     return future.timeout(timeoutMs, TimeUnit.MILLISECONDS);

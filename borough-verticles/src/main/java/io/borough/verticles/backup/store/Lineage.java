@@ -16,9 +16,9 @@ import java.util.UUID;
 public final class Lineage {
   private Lineage() {}
 
-  /** Returns an id for a cluster that is restored from another. It has 74 new random bits. */
-  public static String successorOf(String clusterId) {
-    String random = UUID.randomUUID().toString();
+  /** Returns an id for a cluster that is restored from another. It has 74 bits of a new random id. */
+  public static String successorOf(String clusterId, UUID fresh) {
+    String random = fresh.toString();
     return random.substring(0, random.lastIndexOf('-') + 1) + familyOf(clusterId);
   }
 

@@ -63,6 +63,11 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
   }
 
   @Override
+  public boolean allowsCompactions() {
+    return false;
+  }
+
+  @Override
   public void park(long nanos) {
     life.world().stall(nanos);
   }

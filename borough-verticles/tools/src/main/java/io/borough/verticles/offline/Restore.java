@@ -1,6 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.LongConsumer;
 
 /**
@@ -38,6 +38,7 @@ public final class Restore {
   private final Chain.Route route;
   private final Manifest backup;
   private final LongConsumer progress;
+  private final Environment environment;
   private int erased;
 
   /** Prepares the restore of a backup without its log. */
@@ -51,6 +52,12 @@ public final class Restore {
    * @param progress is told the size of each file that has arrived
    */
   public Restore(BackupTarget target, Chain.Route route, LongConsumer progress) {
+    this(target, route, progress, Environment.SYSTEM);
+  }
+
+  /** Prepares a restore that takes the new ids and the time of day from an environment. */
+  public Restore(BackupTarget target, Chain.Route route, LongConsumer progress, Environment environment) {
+    this.environment = environment;
     this.target = target;
     this.route = route;
     this.backup = route.base();
@@ -80,7 +87,7 @@ public final class Restore {
     }
     LaterErasures erasures = new LaterErasures(target, backup);
     level = Math.max(level, erasures.level());
-    try (RestoredFolder folder = RestoredFolder.open(data, clusterName)) {
+    try (RestoredFolder folder = RestoredFolder.open(data, clusterName, environment.strongRandom())) {
       try {
         requireSpace(folder.shards(), backup.info().bytes() + erasures.spareBytes() + SPARE_BYTES);
         Ring ring = ring(clusterName, redundancy, folder.row(level), level, epoch);
@@ -124,22 +131,22 @@ public final class Restore {
   private Ring ring(String clusterName, int redundancy, RingNode node, int level, long epoch) {
     List<NodeId> replicas = List.of(node.nodeId());
     List<RingShard> rows = new ArrayList<>();
-    rows.add(new RingShard(ShardId.SYSTEM, 0, UUID.randomUUID(), 1, node.nodeId(), replicas, null));
+    rows.add(new RingShard(ShardId.SYSTEM, 0, environment.uuid(), 1, node.nodeId(), replicas, null));
     backup.shards().forEach(shard ->
-        rows.add(new RingShard(shard.shard(), shard.arcStart(), UUID.randomUUID(), 1, node.nodeId(), replicas, null)));
-    String clusterId = Lineage.successorOf(backup.clusterId());
+        rows.add(new RingShard(shard.shard(), shard.arcStart(), environment.uuid(), 1, node.nodeId(), replicas, null)));
+    String clusterId = Lineage.successorOf(backup.clusterId(), environment.uuid());
     return new Ring(clusterName, clusterId, epoch + Recovery.LEAP, List.of(), rows, List.of())
         .withFeatureLevel(level, List.of(node)).withRedundancy(redundancy).withBackups(RingBackups.RESTORED);
   }
 
   private void seed(Manifest.Shard shard, LaterErasures erasures, GroupSeed group) throws IOException {
     long term;
-    try (ShardReplay replay = new ShardReplay(target, route, shard, group.folder(), progress)) {
+    try (ShardReplay replay = new ShardReplay(target, route, shard, group.folder(), progress, environment)) {
       replay.advance(Replay.END);
       StoreSeed store = replay.store();
       store.fit(backup.arcOf(shard)); // before the erasures, whose rewrite then drops the other half's bytes too
       long revision = store.revision();
-      store.leap(System.currentTimeMillis());
+      store.leap(environment.now().toEpochMilli());
       erased += erasures.applyTo(shard, store, revision);
       term = store.term();
       store.snapshot(group.snapshot(term, store.index()));

@@ -2,6 +2,7 @@ package io.borough.verticles.offline;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -44,6 +45,11 @@ final class ShardReplay implements AutoCloseable {
    */
   ShardReplay(BackupTarget target, Chain.Route route, Manifest.Shard shard, Path folder, LongConsumer progress)
       throws IOException {
+    this(target, route, shard, folder, progress, Environment.SYSTEM);
+  }
+
+  ShardReplay(BackupTarget target, Chain.Route route, Manifest.Shard shard, Path folder, LongConsumer progress,
+      Environment environment) throws IOException {
     this.target = target;
     this.shard = shard.shard();
     this.moments = new ArrayList<>(route.moments());
@@ -53,7 +59,7 @@ final class ShardReplay implements AutoCloseable {
       target.download(route.base().id(), file, checkpoint.resolve(file.name()));
       progress.accept(file.bytes());
     }
-    store = StoreSeed.make(shard.shard(), folder, checkpoint);
+    store = StoreSeed.make(shard.shard(), folder, checkpoint, environment);
     timeMs = store.timeMs();
     try {
       DurableFiles.delete(checkpoint);
