@@ -49,7 +49,8 @@ public final class SimulatedCluster implements AutoCloseable {
   private static final int RAFT_PORTS = 8_000;
 
   private final World world;
-  private final Path folder = createFolder();
+  private final Path folder;
+  private final String prefix; // of the names of its machines
   private final List<SimulatedNode> machines = new ArrayList<>();
   private final List<Consumer<BoroughOptions>> settings = new ArrayList<>();
   private final List<Function<SimulatedNode, Future<?>>> deployments = new ArrayList<>();
@@ -57,10 +58,17 @@ public final class SimulatedCluster implements AutoCloseable {
   private final SimulatedLogs logs;
   private Ring ring;
   private int joined;
+  private SimulatedCluster successor; // null for none
 
   /** Creates a cluster without nodes. The caller closes the world after it. */
   public SimulatedCluster(World world) {
+    this(world, createFolder(), "");
+  }
+
+  private SimulatedCluster(World world, Path folder, String prefix) {
     this.world = world;
+    this.folder = folder;
+    this.prefix = prefix;
     this.network = new Network(world, machines);
     this.logs = new SimulatedLogs(world, (from, to, arrival) -> network.send(node(from), node(to), arrival));
   }
@@ -114,15 +122,32 @@ public final class SimulatedCluster implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Ends all processes, and returns a cluster without nodes that has the same options, deployments and folder. It is
+   * closed with this one.
+   */
+  public SimulatedCluster replace() {
+    release();
+    successor = new SimulatedCluster(world, folder, prefix + "r");
+    successor.settings.addAll(settings);
+    successor.deployments.addAll(deployments);
+    return successor;
+  }
+
+  /** Returns the data folder of the node that starts first, into which a backup may be restored. */
+  public Path firstDataFolder() {
+    return folder.resolve(prefix + "n1");
+  }
+
   /** Begins to start a data node with an empty folder. */
   public SimulatedNode join() {
     joined++;
-    return add(new SimulatedNode(this, "n" + joined, PORTS + joined));
+    return add(new SimulatedNode(this, prefix + "n" + joined, PORTS + joined));
   }
 
   /** Begins to start a client. */
   public SimulatedNode addClient() {
-    return add(new SimulatedNode(this, "c" + (clients().size() + 1), 0));
+    return add(new SimulatedNode(this, prefix + "c" + (clients().size() + 1), 0));
   }
 
   private SimulatedNode add(SimulatedNode node) {
@@ -263,10 +288,17 @@ public final class SimulatedCluster implements AutoCloseable {
     return folder;
   }
 
+  private void release() {
+    machines.stream().filter(SimulatedNode::isAlive).forEach(SimulatedNode::release);
+    if (successor != null) {
+      successor.release();
+    }
+  }
+
   @Override
   public void close() {
     try {
-      machines.stream().filter(SimulatedNode::isAlive).forEach(SimulatedNode::release);
+      release();
     } finally {
       LocalCluster.delete(folder);
     }

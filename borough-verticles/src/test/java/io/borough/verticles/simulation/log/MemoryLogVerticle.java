@@ -92,7 +92,8 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
     List<String> voters = request.initialPeers().stream().map(RingNode::peerId).toList();
     RaftDisk disk = group.diskOf(config.peerId());
     try {
-      ReplicaFiles.adoptSeed(group, disk, folderOf(request.groupId()), voters);
+      ReplicaFiles.adoptSeed(group, disk, folderOf(request.groupId()),
+          voters.isEmpty() ? List.of(config.peerId()) : voters); // a restored group begins with one voter
       MemoryLog log = new MemoryLog(this, group, voters,
           new ReplicaFiles(group, disk, stores, folderOf(request.groupId())), listener);
       open.put(request.groupId(), log);

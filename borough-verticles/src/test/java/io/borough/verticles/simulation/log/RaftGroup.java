@@ -28,7 +28,8 @@ final class RaftGroup {
   private final Map<String, RaftMember> members = new TreeMap<>();
   private final NavigableMap<Long, String> leaders = new TreeMap<>();
   private final List<Entry> committed = new ArrayList<>();
-  private Entry seed; // null unless the group is a split's child
+  private final NavigableMap<Long, Long> commitTimes = new TreeMap<>(); // by index
+  private Entry seed; // null unless the group is a split's child or was restored
 
   RaftGroup(ShardId shard, World world, SimulatedLogs.Network network) {
     this.shard = shard;
@@ -94,6 +95,7 @@ final class RaftGroup {
   void commit(int index, Entry entry) {
     if (index == committed.size()) {
       committed.add(entry);
+      commitTimes.put((long) index, world.nowMs());
     }
     check(committed.get(index) == entry, "has committed two entries at index", index);
   }
@@ -107,6 +109,10 @@ final class RaftGroup {
     check(committed.lastIndexOf(seed) == index && seed.term() == term
         && Set.copyOf(seed.quorum().current()).equals(Set.copyOf(voters)), "has different seeds, one at index", index);
     return committedThrough(index);
+  }
+
+  long commitMs(long index) {
+    return commitTimes.getOrDefault(index, world.nowMs());
   }
 
   List<Entry> committedThrough(int index) {

@@ -33,7 +33,7 @@ final class ReplicaFiles {
     this.store = stores.open(group.shard, root, disk.snapshot == null ? null : disk.snapshot.folder());
   }
 
-  /** Begins an empty log behind the snapshot that the folder of a split's child has when it is first opened. */
+  /** Begins an empty log behind the snapshot that a split's child or a restored group has when it is first opened. */
   static void adoptSeed(RaftGroup group, RaftDisk disk, Path root, List<String> voters) {
     if (!disk.entries.isEmpty() || Files.notExists(root.resolve("sm"))) {
       return;
@@ -42,14 +42,20 @@ final class ReplicaFiles {
       Path snapshot = DurableFiles.list(root.resolve("sm")).get(0);
       String[] name = snapshot.getFileName().toString().split("_");
       int index = Integer.parseInt(name[1]);
-      disk.term = Long.parseLong(name[0]);
-      disk.entries.addAll(group.seededThrough(disk.term, index, voters));
+      long term = Long.parseLong(name[0]);
+      disk.term = Math.max(term, termOfVote(root.resolve("current").resolve("raft-meta")));
+      disk.entries.addAll(group.seededThrough(term, index, voters));
       disk.snapshot = new Snapshot(index, snapshot);
       disk.firstIndex = index + 1;
       disk.installedIndex = index;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the term of the vote file that a restore has written, or 0. */
+  private static long termOfVote(Path file) throws IOException {
+    return Files.exists(file) ? Long.parseLong(Files.readAllLines(file).get(0).replace("term=", "")) : 0;
   }
 
   /** Takes a snapshot, and purges the log up to so many entries before it. */

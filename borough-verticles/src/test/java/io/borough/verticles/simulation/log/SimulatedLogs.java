@@ -77,6 +77,11 @@ public final class SimulatedLogs {
     return newest.values().stream().allMatch(RaftGroup::isSettled);
   }
 
+  /** Returns the time of the world at which an entry of a shard was committed, or the present time if it is not. */
+  public long commitMs(ShardId shard, long index) {
+    return newest.get(shard).commitMs(index);
+  }
+
   /** Has a node apply each entry so long after its commit, until the delay is set to zero. */
   public void slowApply(NodeId node, Duration delay) {
     applyDelays.put(node, delay);

@@ -70,6 +70,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     calm.awaitNodes();
     applications.verify();
     calm.verify();
+    applications.verifyRestore();
   }
 
   public int faultCount() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -13,34 +14,25 @@ import io.borough.verticles.kit.history.Ledger.Payment;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
- * A bank is backed up during its {@link Transfers}. Each complete backup is read from its files. It has the payments
- * that were acknowledged before it was asked for, and passes the bank's audit with its messages in flight. So do two
- * moments of the log.
+ * A {@link Bank} is backed up during its payments. Each complete backup is read from its files. It has the payments
+ * that were acknowledged before it was asked for, and passes the bank's audit with its messages in flight. So does the
+ * last moment of the log, and a restored cluster, whose messages rest until it is resumed.
  */
 final class Backups implements Workload {
-
-  private static final String PREFIX = "saved/";
   private static final int BEFORE_FAULTS = 2; // under dense faults few backups complete while messages flow
 
-  private final Transfers transfers = new Transfers(PREFIX);
-  private final Map<Long, Set<Long>> payments = new TreeMap<>(); // by the number of each backup that was read
-  private Path folder;
+  private final Bank bank = new Bank();
+  private final Map<Long, Set<Payment>> payments = new TreeMap<>(); // by the number of each backup that was read
+  private Users users;
+  private Users.Activity payers;
   private int inFlight;
-
-  @Override
-  public void prepare(Users users) {
-    folder = users.backupFolder();
-    transfers.prepare(users);
-  }
 
   @Override
   public boolean needsBackups() {
@@ -49,63 +41,75 @@ final class Backups implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    return transfers.deploy(node, vertx);
+    return bank.deploy(node);
   }
 
   @Override
   public void start(Users users) {
-    transfers.start(users);
+    this.users = users;
+    payers = users.repeat("payment", 100, (node, id) -> bank.pay(users, node, id));
     for (int made = 0; made < BEFORE_FAULTS; made++) {
-      users.await(node -> backUp(users, node));
+      users.await(this::backUp);
     }
-    users.repeat("backup", 4_000, (node, id) -> backUp(users, node), ErrorCode.BACKUP_FAILED);
+    users.repeat("backup", 4_000, (node, id) -> backUp(node), ErrorCode.BACKUP_FAILED);
   }
 
-  private Future<String> backUp(Users users, Borough node) {
-    auditNew(users);
-    transfers.payers().surge(30, 300); // so that messages cross between the shards' checkpoints
-    List<Long> required = transfers.acknowledged();
+  private Future<String> backUp(Borough node) {
+    auditNew();
+    payers.surge(30, 300); // so that messages cross between the shards' checkpoints
+    long askedMs = users.nowMs();
     return node.admin().backup().map(backup -> {
-      auditNew(users);
+      auditNew();
       assertThat(payments).as("the backups in the target").containsKey(backup.number());
-      assertThat(required.stream().filter(each -> !payments.get(backup.number()).contains(each)))
-          .as("the payments that backup %d lacks", backup.number()).isEmpty();
+      bank.check("backup " + backup.number(), payments.get(backup.number()), askedMs, users.nowMs());
       return "number " + backup.number();
     });
   }
 
   private BackupTarget target() {
-    return new BackupTarget(BackupStores.open("backup.to", folder.toString()));
+    return new BackupTarget(BackupStores.open("backup.to", users.backupFolder().toString()));
   }
 
-  private void auditNew(Users users) {
+  private void auditNew() {
     try (BackupTarget target = target()) {
-      for (BackupId id : Files.exists(folder) ? target.ids() : List.<BackupId>of()) {
-        payments.computeIfAbsent(id.number(), unread -> audit(users, target, id, List.of()));
+      for (BackupId id : Files.exists(users.backupFolder()) ? target.ids() : List.<BackupId>of()) {
+        payments.computeIfAbsent(id.number(), unread -> audit(target, id, List.of()));
       }
     }
   }
 
-  /** Returns the ids of the payments that a restore would have. */
-  private Set<Long> audit(Users users, BackupTarget target, BackupId id, List<MomentId> moments) {
+  /** Returns the payments that a restore would have. */
+  private Set<Payment> audit(BackupTarget target, BackupId id, List<MomentId> moments) {
     users.cluster().world().trace().add("run", "audit of backup " + id.number() + ", " + moments.size() + " moments");
-    SavedBank bank = new SavedBank(PREFIX, target, id, moments, users.cluster().folder().resolve("download"));
-    inFlight += bank.deliverMessages();
-    return bank.journals().audit().stream().map(Payment::id).collect(Collectors.toSet());
+    SavedBank saved = new SavedBank(Bank.PREFIX, target, id, moments, users.cluster().folder().resolve("download"));
+    inFlight += saved.deliverMessages();
+    return saved.journals().audit();
   }
 
   @Override
   public String verify(Users users) {
-    auditNew(users);
+    auditNew();
+    long askedMs = users.nowMs();
+    users.await(node -> node.admin().backupLog());
     try (BackupTarget target = target()) {
-      BackupId oldest = Collections.min(target.ids()); // the cleanup must have spared its files
-      List<MomentId> moments = target.log().chain(oldest).from(oldest).moments();
-      audit(users, target, oldest, moments.subList(0, users.random().nextInt(moments.size() + 1)));
-      users.await(node -> node.admin().backupLog());
-      Chain.Route newest = target.log().chain(oldest).toNewest();
-      assertThat(audit(users, target, newest.base().id(), newest.moments())).as("the payments of the last moment")
-          .containsAll(transfers.acknowledged());
+      Chain.Route newest = target.log().chain(target.ids().get(0)).toNewest();
+      bank.check("the last moment", audit(target, newest.base().id(), newest.moments()), askedMs, askedMs);
     }
-    return payments.size() + " backups with " + inFlight + " messages in flight, of " + transfers.verify(users);
+    List<Payment> all = bank.audit(users);
+    bank.check("the cluster", all, askedMs, askedMs);
+    return payments.size() + " backups with " + inFlight + " messages in flight, of " + all.size() + " payments";
+  }
+
+  @Override
+  public void verifyResting(Restored restored) {
+    List<Long> balances = bank.balances(restored.users());
+    restored.users().cluster().runFor(Duration.ofMillis(1_100)); // longer than any payment is delayed
+    assertThat(bank.balances(restored.users())).as("the balances while messages rest").isEqualTo(balances);
+    Probes.reached("a restore has messages in flight", balances.stream().mapToLong(Long::longValue).sum() != 0);
+  }
+
+  @Override
+  public void verifyResumed(Restored restored) {
+    bank.check("the restored cluster", bank.audit(restored.users()), restored.fromMs(), restored.toMs());
   }
 }

@@ -38,7 +38,10 @@ public interface Workload {
    */
   String verify(Users users);
 
-  /** Checks a restored cluster, in which messages, timers, tasks and schedules still rest. */
+  /**
+   * Checks a restored cluster, in which messages, timers, tasks and schedules still rest. A workload is deployed there
+   * only if it overrides this method or the next.
+   */
   default void verifyResting(Restored restored) {}
 
   /** Checks a restored cluster that has just been resumed, and leaves no work or stream open in it. */
