@@ -10,6 +10,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.handler.deadlock.BlockedRequests;
@@ -91,7 +92,8 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
   }
 
   private long maxQueuedBytes() {
-    return MemoryPlan.actorQueueBytes(shared.budget().get().maxBytes());
+    return Probes.limit("the bytes that wait for an actor",
+        MemoryPlan.actorQueueBytes(shared.budget().get().maxBytes()), 32 << 10);
   }
 
   @Override
@@ -348,6 +350,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
   }
 
   private void defer(TurnRequest read) {
+    Probes.reached("a read of a second actor runs again after the turn");
     if (shared.requests().isStopped()) {
       shared.requests().fail(read, TakenRequests.undeployed());
     } else {

@@ -13,6 +13,7 @@ import io.borough.impl.message.HandlerMessages.MigrateReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.borough.verticles.handler.turn.queue.EndedTask;
 import io.borough.verticles.handler.turn.queue.MessageBatch;
@@ -376,7 +377,8 @@ final class ActorTurns {
   /** Returns how long the partition is kept for the next turn; 0 when the next write ends the chain. */
   private long nextMs(TurnRequest writing) {
     TurnRequest following = queue.peekExclusive();
-    if (following == null && peakUnapplied < BUSY_WRITES || chain.isFull()) {
+    int busyWrites = Probes.limit("the writes of a busy partition", BUSY_WRITES, 1);
+    if (following == null && peakUnapplied < busyWrites || chain.isFull()) {
       return 0;
     }
     return (following == null ? writing : following).openMs();
@@ -476,6 +478,7 @@ final class ActorTurns {
 
   /** A write may not be in the log: what builds on it must be run again. */
   private void broken(TurnChain failed) {
+    Probes.reached("a write fails while later turns build on it", unapplied > 0);
     end(ActorEnd.FAILED);
     if (chain == failed) {
       chain = null;

@@ -34,6 +34,7 @@ import io.borough.impl.message.StorageMessages.StoredReplyRequest;
 import io.borough.impl.message.StorageMessages.StoredTimerRequest;
 import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.message.TaskMessages.FoundTask;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.handler.turn.queue.MessageBatch;
 import io.borough.verticles.handler.turn.queue.TurnRequest;
@@ -84,8 +85,9 @@ final class TurnChain {
   private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
   private final Set<String> changedTasks = new HashSet<>(); // likewise the keys of tasks
   private final Map<String, Long> marks = new HashMap<>(); // as they are after the chain's writes, by sender
+  private final int maxTurns = Probes.limit("the turns of a chain", MAX_TURNS, 4);
   private int writes;
-  private int maxWrites = MAX_TURNS;
+  private int maxWrites = maxTurns;
   private Deadline kept; // until which the Raft group keeps the partition for the next turn
   private Condition link; // holds when the last write is applied
   private Future<WriteReply> lastWrite = Future.succeededFuture();
@@ -147,8 +149,8 @@ final class TurnChain {
 
   /** Returns whether the next write must end the chain, so that direct writes get their time. */
   boolean isFull() {
-    return writes >= maxWrites - 1 || pending.bytes() + otherBytes >= MAX_BYTES
-        || ticker.nanos() - begunNanos > MAX_NANOS;
+    return writes >= maxWrites - 1 || ticker.nanos() - begunNanos > MAX_NANOS
+        || pending.bytes() + otherBytes >= Probes.limit("the bytes of a chain", MAX_BYTES, 512);
   }
 
   /** Returns whether the partition is kept from direct writes for as long as a request's turn may take. */
@@ -172,6 +174,7 @@ final class TurnChain {
   private Future<StoredReply.Replay> storedReply(TurnRequest request, Buffer id) {
     Written waiting = replies.get(id);
     if (waiting != null) { // its write is on its way
+      Probes.reached("a repeated request finds its reply in the open chain");
       return waiting.applied()
           .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
           .map(applied -> StoredReply.replay(request.message(), waiting.reply().reply(), applied.revision()));
@@ -276,7 +279,7 @@ final class TurnChain {
         view == null || !view.hasCommitHandlers() ? null
             : () -> awaitOutcome(bytes).map(applied -> () -> call.committed(view, applied.revision(), () -> { })));
     kept = Deadline.after(ticker, nextMs);
-    if (writes % EXTEND_EVERY == 0 && nextMs != 0) {
+    if (writes % Probes.limit("the writes that extend a chain", EXTEND_EVERY, 1) == 0 && nextMs != 0) {
       extendAfter(lastWrite, writes);
     }
     return lastWrite;
@@ -287,9 +290,9 @@ final class TurnChain {
    * new chain must wait for the log. It is cheaper all the same when many keys are pending, as each scan copies them.
    */
   private void extendAfter(Future<WriteReply> write, int number) {
-    if (pending.written().size() < MAX_TURNS && !pending.hasCleared()) {
+    if (pending.written().size() < maxTurns && !pending.hasCleared()) {
       write.compose(applied -> replicas.findHeld(new HeldWriteRequest(leader.shard(), partition, null, null)))
-          .onSuccess(found -> maxWrites = found.held() ? 0 : number + MAX_TURNS);
+          .onSuccess(found -> maxWrites = found.held() ? 0 : number + maxTurns);
     }
   }
 

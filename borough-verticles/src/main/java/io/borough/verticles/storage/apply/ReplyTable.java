@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.impl.command.GeneratedId;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.ReplyRecord;
@@ -136,7 +137,8 @@ public final class ReplyTable {
     ReplySession session = byId.get(id);
     if (session == null || !session.isOpen()) {
       boolean releases = session != null && session.releasesOldest(firstOpen); // which pays for the new record
-      if (!releases && (records >= MAX_RECORDS || !takes(reply))) {
+      boolean isFull = records >= Probes.limit("the records of a reply table", MAX_RECORDS, 2);
+      if (!releases && (isFull || !takes(reply))) {
         return false;
       }
       session = byId.computeIfAbsent(id, ReplySession::new);
@@ -158,7 +160,7 @@ public final class ReplyTable {
   }
 
   private boolean takes(ReplyRecord.Reply reply) {
-    return reply.length() <= MAX_REPLY_BYTES && replies < MAX_REPLIES;
+    return reply.length() <= MAX_REPLY_BYTES && replies < Probes.limit("the replies of a table", MAX_REPLIES, 3);
   }
 
   /** Ends an entry: adds the new records to its batch, and the deletions of those that were removed. */

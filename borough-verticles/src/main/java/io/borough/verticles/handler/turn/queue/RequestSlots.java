@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn.queue;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.probe.Probes;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -99,6 +100,7 @@ public final class RequestSlots {
     if (longest == null || own != null && own.waiting() + 1 >= longest.waiting()) {
       return false;
     }
+    Probes.reached("a request takes the slot of one in a longer queue");
     taken.incrementAndGet(); // first, so that no other thread takes the slot
     longest.failLast(exhausted());
     return took(request);
