@@ -14,13 +14,18 @@ public final class Workloads {
     return List.of(
         new Backups(),
         new Blobs(),
+        new Circles(),
         new Counts(),
+        new Crowds(),
         new Expiries(),
         new Feeds(),
         new Jobs(),
         new KeyValues(),
         new LateWrites(),
+        new Lifecycles(),
         new Migrations(),
+        new Repeats(),
+        new Sleepers(),
         new Transfers("ledger/"),
         new Views());
   }
