@@ -24,7 +24,14 @@ public final class Overlay {
 
   private static int compare(Buffer one, Buffer other) {
     int shared = Math.min(one.length(), other.length());
-    for (int i = 0; i < shared; i++) {
+    int at = 0;
+    while (at + Long.BYTES <= shared && one.getLong(at) == other.getLong(at)) { // a buffer checks every access
+      at += Long.BYTES;
+    }
+    if (at + Long.BYTES <= shared) {
+      return Long.compareUnsigned(one.getLong(at), other.getLong(at));
+    }
+    for (int i = at; i < shared; i++) {
       int difference = one.getUnsignedByte(i) - other.getUnsignedByte(i);
       if (difference != 0) {
         return difference;
