@@ -2,6 +2,7 @@ package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.LinkedHashSet;
@@ -29,11 +30,17 @@ public final class ExpiryDriver {
 
   /** How many entries are removed at once, and the pause after it. */
   private record Pace(int limit, long pauseMs) {
-    private static final Pace FIRST = new Pace(FIRST_LIMIT, LONGEST_PAUSE_MS);
-    private static final Pace FASTEST = new Pace(LAST_LIMIT, SHORTEST_PAUSE_MS);
+    static Pace first() {
+      return new Pace(Probes.limit("the first batch of expiries", FIRST_LIMIT, 4), LONGEST_PAUSE_MS);
+    }
+
+    static Pace fastest() {
+      return new Pace(Probes.limit("the largest batch of expiries", LAST_LIMIT, 8), SHORTEST_PAUSE_MS);
+    }
 
     Pace faster() {
-      return limit < LAST_LIMIT ? new Pace(Math.min(LAST_LIMIT, 2 * limit), pauseMs)
+      int most = fastest().limit;
+      return limit < most ? new Pace(Math.min(most, 2 * limit), pauseMs)
           : new Pace(limit, Math.max(SHORTEST_PAUSE_MS, pauseMs / 2));
     }
   }
@@ -56,7 +63,7 @@ public final class ExpiryDriver {
 
   /** Plans the removal of what expires before the next call. Entries that are written meanwhile wait for that call. */
   public void poll(LedShard shard) {
-    proceed(shard, Pace.FIRST);
+    proceed(shard, Pace.first());
   }
 
   /** Returns when the shard needs its next entry from this node. */
@@ -69,7 +76,7 @@ public final class ExpiryDriver {
   private void proceed(LedShard shard, Pace pace) {
     long dueMs = busy.contains(shard) ? ShardStore.NEVER : dueMs(shard);
     if (dueMs != ShardStore.NEVER && alarm.isDue(shard, dueMs, shard.clockMs(), () -> poll(shard))) {
-      propose(shard, shard.isExpiring() ? Pace.FASTEST : pace);
+      propose(shard, shard.isExpiring() ? Pace.fastest() : pace);
     }
   }
 
@@ -77,7 +84,7 @@ public final class ExpiryDriver {
     int level = features.level();
     busy.add(shard);
     shard.propose(timeMs -> LogEntry.expire(level, timeMs, pace.limit()), () -> {
-      Pace next = shard.nextExpiryMs() <= shard.clockMs() ? pace.faster() : Pace.FIRST;
+      Pace next = shard.nextExpiryMs() <= shard.clockMs() ? pace.faster() : Pace.first();
       Runnable resume = () -> {
         busy.remove(shard);
         proceed(shard, next);

@@ -12,6 +12,7 @@ import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
@@ -56,6 +57,7 @@ public final class CommandBatcher {
   /** The bytes of a change in the store's batch besides the partition's name, the key and the value. */
   private static final int STORED_CHANGE_BYTES = 32;
 
+  private final long largeEntryBytes = Probes.limit("the bytes of a large log entry", LARGE_ENTRY_BYTES, 100);
   private final int maxEntryBytes;
   private final int maxEntryCommands;
   private final int maxQueuedCommands;
@@ -339,13 +341,13 @@ public final class CommandBatcher {
       return false;
     }
     return openEntries.isEmpty() ? hurried || !gathering.waits(queue.size()) || isFullEnough()
-        : openEntries.size() < maxEntriesInFlight && queuedBytes >= LARGE_ENTRY_BYTES;
+        : openEntries.size() < maxEntriesInFlight && queuedBytes >= largeEntryBytes;
   }
 
   /** Returns whether the queued writes make a large entry, or come near the bounds of an entry or of the queue. */
   private boolean isFullEnough() {
     return queue.size() >= Math.min(maxEntryCommands, maxQueuedCommands / 2)
-        || queuedBytes >= Math.min(LARGE_ENTRY_BYTES, maxEntryBytes / 2);
+        || queuedBytes >= Math.min(largeEntryBytes, maxEntryBytes / 2);
   }
 
   private List<Inbound<WriteRequest>> nextEntry() {

@@ -1,5 +1,6 @@
 package io.borough.verticles.shard.write;
 
+import io.borough.impl.probe.Probes;
 import java.util.Arrays;
 
 /**
@@ -65,6 +66,6 @@ final class DirectWrites {
   }
 
   private static int slot(long partition) {
-    return (int) partition & SLOTS - 1;
+    return ((int) partition & SLOTS - 1) % Probes.limit("the slots of direct writes", SLOTS, 64);
   }
 }

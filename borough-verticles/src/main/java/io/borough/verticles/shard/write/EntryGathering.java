@@ -2,6 +2,7 @@ package io.borough.verticles.shard.write;
 
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.probe.Probes;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,7 +52,8 @@ public final class EntryGathering {
     long nowNanos = ticker.nanos();
     long tookNanos = nowNanos - sentNanos;
     long waitMs = Math.min(MAX_WAIT_MS, TimeUnit.NANOSECONDS.toMillis(tookNanos)); // timers count milliseconds
-    boolean pays = load.applied(answered, tookNanos) && answered >= MIN_WRITES && waitMs > 0;
+    boolean pays = load.applied(answered, tookNanos) && waitMs > 0
+        && answered >= Probes.limit("the writes of an entry that others wait for", MIN_WRITES, 1);
     wanted = pays ? (answered + queued) * 9 / 10 : 0;
     untilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs);
     if (queued < wanted) {

@@ -11,6 +11,7 @@ import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.transport.Inbound;
 import java.util.ArrayDeque;
@@ -46,6 +47,7 @@ final class PartitionGates {
   private final Map<String, Gate> gates = new HashMap<>();
   private final WriteShares shares;
   private final Ticker ticker;
+  private final int maxHeld = Probes.limit("the writes that wait for a turn", MAX_HELD, 3);
   private long turns;
   private int held;
   private long heldBytes;
@@ -133,10 +135,11 @@ final class PartitionGates {
     }
     if (gate == null) {
       return true;
-    } else if (gate.writes.size() >= MAX_HELD) {
+    } else if (gate.writes.size() >= maxHeld) {
       write.fail(ErrorCode.OVERLOADED.failure(
-          MAX_HELD + " writes wait for a turn of partition " + command.partition()));
+          maxHeld + " writes wait for a turn of partition " + command.partition()));
     } else {
+      Probes.reached("a direct write waits for a turn");
       gate.writes.add(write);
       count(gate, write, 1);
     }

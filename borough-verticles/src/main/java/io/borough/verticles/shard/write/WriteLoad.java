@@ -2,6 +2,7 @@ package io.borough.verticles.shard.write;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.probe.Probes;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -52,7 +53,7 @@ public final class WriteLoad {
     writeNanos += writes * tookNanos;
     long elapsedNanos = ticker.nanos() - periodStartNanos;
     if (elapsedNanos >= PERIOD_NANOS) {
-      manyWrites = writeNanos / elapsedNanos >= BUSY_WRITES;
+      manyWrites = writeNanos / elapsedNanos >= Probes.limit("the writes of a busy node", BUSY_WRITES, 0);
       periodStartNanos += elapsedNanos;
       writeNanos = 0;
       if (manyWrites) {

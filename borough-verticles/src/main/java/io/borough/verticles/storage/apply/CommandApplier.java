@@ -11,6 +11,7 @@ import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.statemachine.TaskTotals;
@@ -191,6 +192,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   CommandResult add(CommandView command, boolean held) throws RocksDBException {
     CommandResult before = command.id() == null ? null : sessions.answer(command.id());
     if (before != null) {
+      Probes.reached("a repeated write gets its first result", before.revision() > 0);
       return before;
     }
     CommandResult outcome = held && command.setsMark() ? new CommandResult(CommandResult.Status.REFUSED, 0)

@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.apply;
 
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -38,6 +39,7 @@ public final class ExpiryIndex {
   private final Expiring kind;
   private final ReadOptions uncached;
   private final AddedTimers added; // null in the indexes of other records
+  private final long maxReadBytes;
   private long readBytes; // for the entry of the log that is being applied
   private volatile byte[] from; // no pointer is before it, only the traces of those that were removed
   private boolean firstRemoved; // nextMs may be too early
@@ -47,6 +49,8 @@ public final class ExpiryIndex {
     this.kind = kind;
     this.uncached = uncached;
     this.added = kind == Expiring.TIMERS ? new AddedTimers() : null;
+    this.maxReadBytes = kind != Expiring.ENTRIES ? MAX_READ_BYTES
+        : Probes.limit("the bytes that are read for expiries", MAX_READ_BYTES, 128);
     this.from = kind.pointersFrom(0);
   }
 
@@ -142,7 +146,7 @@ public final class ExpiryIndex {
     byte[] last = from;
     try (RangeIterator range = RangeIterator.toEndOfSpace(db, from)) {
       RocksIterator pointers = range.first();
-      for (int followed = 0; followed < limit && readBytes < MAX_READ_BYTES && pointers.isValid(); followed++) {
+      for (int followed = 0; followed < limit && readBytes < maxReadBytes && pointers.isValid(); followed++) {
         byte[] pointer = pointers.key();
         long expiresMs = kind.pointerMs(pointer);
         if (expiresMs > upToMs) {
@@ -200,7 +204,7 @@ public final class ExpiryIndex {
    * overwritten.
    */
   void removePointer(RocksDB db, RawWriteBatch changes, byte[] key) throws RocksDBException {
-    long expiresMs = readBytes < MAX_READ_BYTES ? expiryOf(db, key) : 0;
+    long expiresMs = readBytes < maxReadBytes ? expiryOf(db, key) : 0;
     if (expiresMs != 0) {
       removePointer(changes, key, expiresMs);
     }

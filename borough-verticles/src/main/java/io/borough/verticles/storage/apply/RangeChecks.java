@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.impl.command.RangeCondition;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Arrays;
@@ -61,6 +62,7 @@ final class RangeChecks {
     }
     byte[] next = written.ceiling(first);
     if (next != null && Arrays.compareUnsigned(next, end) < 0) {
+      Probes.reached("a listed range is written in the log entry of its transaction");
       return false;
     }
     Map.Entry<byte[], byte[]> last = cleared.lowerEntry(end);

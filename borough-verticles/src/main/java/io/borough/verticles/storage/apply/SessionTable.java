@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
@@ -48,7 +49,9 @@ public final class SessionTable {
   private long timeMs;
 
   private SessionTable(Bounds bounds) {
-    this.bounds = bounds;
+    this.bounds = new Bounds(Probes.limit("the sessions of a shard", bounds.sessions, 5),
+        Probes.limit("the results of a session", bounds.answersOfOne, 8),
+        Probes.limit("the results of all sessions", bounds.answers, 32));
   }
 
   /** Reads the sessions of a store. */
@@ -82,6 +85,7 @@ public final class SessionTable {
     if (session == null) {
       if (!id.registers()) {
         // the session was removed, so the results of its writes are unknown
+        Probes.reached("a write comes from an evicted session");
         return new CommandResult(CommandResult.Status.EXPIRED, 0);
       }
       session = new WriteSession(id.session());

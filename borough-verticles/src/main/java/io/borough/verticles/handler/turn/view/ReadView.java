@@ -29,6 +29,7 @@ import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -423,7 +424,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     ValueCache values = cache;
     List<Buffer> cached = values.find(keys, partition.limits().maxBatchBytes());
     if (cached != null) {
-      return ++hits % HITS_PER_TASK != 0 ? CallerContext.succeeded(partition.vertx(), cached)
+      return ++hits % Probes.limit("the cached reads of a task", HITS_PER_TASK, 1) != 0
+          ? CallerContext.succeeded(partition.vertx(), cached)
           : CallerContext.later(CallerContext.of(partition.vertx()), Future.succeededFuture(cached));
     }
     long writesBefore = values.writes();

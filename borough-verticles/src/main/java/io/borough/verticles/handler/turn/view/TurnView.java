@@ -31,6 +31,7 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.DecodedEntries;
 import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.spi.TableWalks;
@@ -272,6 +273,7 @@ public final class TurnView extends ReadView
       mutation.accept(queuedWrites);
       batch.refuse(queuedWrites.refusal());
     });
+    Probes.reached("a write of a turn waits for an update");
     place.add(() -> {
       if (!hasEnded() && collect(() -> mutation.accept(batch))) { // a refusal fails the turn at its end
         show.run();

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.command.LeaseKeys;
 import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.probe.Probes;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -124,6 +125,7 @@ public final class ValueCache {
    */
   synchronized void fill(List<Buffer> keys, List<ReadResult> found, long writesBefore) {
     if (writes != writesBefore) {
+      Probes.reached("an actor writes while the store answers its read");
       return;
     }
     for (int i = 0; i < keys.size(); i++) {

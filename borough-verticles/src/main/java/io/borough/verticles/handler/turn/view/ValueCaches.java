@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +30,7 @@ public final class ValueCaches implements MetricSource {
    * @param maxBytes of all caches together
    */
   public ValueCaches(long maxBytes) {
-    this.maxBytes = maxBytes;
+    this.maxBytes = Probes.limit("the bytes of all caches of values", maxBytes, MIN_CACHE_BYTES);
   }
 
   void opened() {
@@ -42,7 +43,8 @@ public final class ValueCaches implements MetricSource {
 
   /** Returns the bytes that one cache may hold now. */
   long shareBytes() {
-    return Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, maxBytes / Math.max(1, caches.get())));
+    int most = Probes.limit("the bytes of a cache of values", MAX_CACHE_BYTES, MIN_CACHE_BYTES);
+    return Math.max(MIN_CACHE_BYTES, Math.min(most, maxBytes / Math.max(1, caches.get())));
   }
 
   /** Reserves more bytes, or returns false. A negative number releases bytes, and always succeeds. */
