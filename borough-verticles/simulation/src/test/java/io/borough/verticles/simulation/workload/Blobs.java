@@ -3,25 +3,35 @@ package io.borough.verticles.simulation.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.BlobStream;
+import io.borough.Entry;
 import io.borough.Partition;
+import io.borough.ScanOptions;
 import io.borough.testing.ListStream;
 import io.borough.verticles.kit.history.History;
 import io.borough.verticles.kit.history.Linearizability;
 import io.borough.verticles.kit.history.Operation.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collector;
 import java.util.stream.IntStream;
 
-/** Blobs of two chunks replace one another. A reader gets a whole blob, and their history is linearizable. */
+/**
+ * Blobs of two chunks replace one another. A reader gets a whole blob, and their history is linearizable. A blob with a
+ * time to live expires with all its parts, and with no other key.
+ */
 final class Blobs implements Workload {
 
   private static final int BYTES = 66_000;
   private static final int USES = 20; // of one blob
   private static final Buffer KEY = Buffer.buffer("blob");
+  private static final Buffer NEXT_KEY = Buffer.buffer("blob\1"); // the first key after the parts
 
   private final History history = new History();
+  private final Set<Long> expiring = new TreeSet<>(); // the acknowledged ones
   private int calls;
 
   @Override
@@ -32,6 +42,13 @@ final class Blobs implements Workload {
           () -> partition.putBlob(KEY, new ListStream<>(List.of(content(id)), null)).map(true)).map(partition.name());
     });
     users.repeat("download", 500, (node, id) -> download(node.partition("blob/" + calls++ / USES)));
+    users.repeat("expiring blob", 1_000, (node, id) -> {
+      Partition partition = node.partition("blob/brief/" + id);
+      Duration ttl = Duration.ofMillis(users.random().nextInt(1, 2_000));
+      return partition.put(NEXT_KEY, KEY)
+          .compose(revision -> partition.putBlob(KEY, new ListStream<>(List.of(KEY), null), ttl))
+          .onSuccess(bytes -> expiring.add(id));
+    });
   }
 
   private static Buffer content(long id) {
@@ -56,6 +73,9 @@ final class Blobs implements Workload {
     IntStream.rangeClosed(0, calls / USES)
         .forEach(number -> users.await(node -> download(node.partition("blob/" + number))));
     Linearizability.require(history.operations());
+    expiring.forEach(id -> users.eventually(() ->
+        assertThat(users.await(node -> node.partition("blob/brief/" + id).list(new ScanOptions())).stream()
+            .map(Entry::key)).as("what is left of expiring blob %d", id).containsExactly(NEXT_KEY)));
     return history.operations().size() + " operations on blobs";
   }
 }
