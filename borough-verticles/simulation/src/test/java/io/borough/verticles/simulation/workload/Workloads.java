@@ -24,6 +24,8 @@ public final class Workloads {
         new LateWrites(),
         new Lifecycles(),
         new Migrations(),
+        new Programs(),
+        new RawWrites(),
         new Repeats(),
         new Sleepers(),
         new Transfers("ledger/"),
