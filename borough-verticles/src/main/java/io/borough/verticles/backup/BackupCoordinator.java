@@ -16,6 +16,7 @@ import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.message.BackupMessages.WantBackup;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -160,9 +161,9 @@ final class BackupCoordinator {
 
   /** Cleans up first, because the attempt may need the space. */
   private Future<Manifest> run(Ring ring, BackupTarget.Survey found) {
-    if (ring.backups().attempts() > BackupSchedule.MAX_ATTEMPTS) {
+    if (ring.backups().attempts() > BackupSchedule.maxAttempts()) {
       return Future.failedFuture(ErrorCode.BACKUP_FAILED.failure("the backup was interrupted "
-          + BackupSchedule.MAX_ATTEMPTS + " times, because the leader of the system shard has changed"));
+          + BackupSchedule.maxAttempts() + " times, because the leader of the system shard has changed"));
     }
     BackupId id = BackupId.of(ring.clusterId(), ring.backups().begun());
     attempt = new NodeUploads(vertx, messenger, nodes, id, false, failures);
@@ -207,6 +208,7 @@ final class BackupCoordinator {
         .onFailure(cause -> logInterruption(backups, Failures.messageOf(cause)))
         .compose(ring -> {
           failures.clear();
+          Probes.reached("a backup fails for good");
           LOG.error("Backup {} has failed: {}", backups.begun(), why);
           return attempt == null || !attempt.hasUploads() ? Future.succeededFuture()
               : cleanUp(discard(attempt.id(), attempt.totalBytes(), failure, ring.backups().ended()));
@@ -214,6 +216,7 @@ final class BackupCoordinator {
   }
 
   private static void logInterruption(RingBackups backups, String why) {
+    Probes.reached("a backup is interrupted");
     LOG.info("Backup {} was interrupted, and begins again: {}", backups.begun(), why);
   }
 

@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingMoments;
@@ -12,12 +13,16 @@ import io.borough.impl.topology.RingShard;
 /** Decides when a backup or a moment is due, and whether a failed attempt is repeated. Pure. */
 final class BackupSchedule {
   /** How many attempts one request gets, with those that other coordinators have begun. */
-  static final int MAX_ATTEMPTS = 8;
+  private static final int MAX_ATTEMPTS = 8;
   static final Backoff AGAIN = new Backoff(250, 8_000);
 
   private static final long RETRY_MS = 300_000; // after a scheduled backup has failed
 
   private BackupSchedule() {}
+
+  static int maxAttempts() {
+    return Probes.limit("the attempts at a backup", MAX_ATTEMPTS, 3);
+  }
 
   /**
    * Returns whether the schedule wants a backup.
@@ -59,7 +64,7 @@ final class BackupSchedule {
 
   /** Returns whether another attempt, perhaps with other replicas, may succeed where one has failed. */
   static boolean mayRepeat(BoroughException failure, int attempts) {
-    return attempts < MAX_ATTEMPTS && failure.code() != ErrorCode.BACKUP_FAILED
+    return attempts < maxAttempts() && failure.code() != ErrorCode.BACKUP_FAILED
         && !(failure instanceof RejectedException);
   }
 }

@@ -53,9 +53,9 @@ final class BackupWorker {
   }
 
   <T> Future<T> inTime(BackupTarget target, Future<T> answer) {
-    return environment.timeout(answer, NodeUploads.STALL_MS).recover(cause ->
+    return environment.timeout(answer, NodeUploads.stallMs()).recover(cause ->
         Future.failedFuture(cause instanceof TimeoutException ? ErrorCode.BACKUP_FAILED.failure(
-            target + " is too slow: it has not answered within " + NodeUploads.STALL_MS / 1_000 + " s") : cause));
+            target + " is too slow: it has not answered within " + NodeUploads.stallMs() / 1_000 + " s") : cause));
   }
 
   /** Runs work that has no result. */

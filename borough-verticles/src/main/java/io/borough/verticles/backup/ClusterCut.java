@@ -9,6 +9,7 @@ import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.MessageHold.Position;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.BackupMessages.MessagesHeld;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -105,14 +106,14 @@ final class ClusterCut {
       return forEachShard(shard -> hold(shard, MessageHold.MAX_MS))
           .compose(renewed -> checkpoints(rest, maker, nextRenewal()));
     }
-    int count = Math.min(CHECKPOINTS_AT_ONCE, rest.size());
+    int count = Math.min(Probes.limit("the checkpoints at once", CHECKPOINTS_AT_ONCE, 1), rest.size());
     return Future.join(rest.stream().limit(count)
             .map(shard -> maker.make(shard, cuts.get(shard.shard()).index())).toList())
         .compose(made -> checkpoints(rest.subList(count, rest.size()), maker, renewal));
   }
 
   private Deadline nextRenewal() {
-    return Deadline.after(ticker, RENEWAL_MS);
+    return Deadline.after(ticker, Probes.limit("the milliseconds until a hold is renewed", RENEWAL_MS, 50));
   }
 
   private Future<?> forEachShard(Function<RingShard, Future<?>> step) {

@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.MessageHold.Position;
 import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -67,7 +68,8 @@ final class MomentAttempt {
 
   private boolean isIdle(Moment.Cut before) {
     Position now = cut.atCut(before.shard());
-    return now.changedIndex() <= before.index() && now.index() - before.index() < MAX_IDLE_ENTRIES;
+    return now.changedIndex() <= before.index()
+        && now.index() - before.index() < Probes.limit("the entries of an idle shard", MAX_IDLE_ENTRIES, 4);
   }
 
   /** Asks one live replica after another, until one has the entries. */
@@ -102,6 +104,7 @@ final class MomentAttempt {
   }
 
   private Moment.Cut repeated(Moment.Cut at) {
+    Probes.reached("a moment spares an idle shard");
     return new Moment.Cut(at.shard(), at.groupId(), at.node(), at.term(), at.index(), at.revision(), at.digest(),
         cut.atCut(at.shard()).timeMs(), null);
   }

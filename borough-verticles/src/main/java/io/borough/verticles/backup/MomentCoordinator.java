@@ -10,6 +10,7 @@ import io.borough.impl.message.BackupMessages.BeginMoment;
 import io.borough.impl.message.BackupMessages.EndMoment;
 import io.borough.impl.message.BackupMessages.MomentMade;
 import io.borough.impl.message.BackupMessages.MomentRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -88,7 +89,7 @@ final class MomentCoordinator {
     if (setup.options().getLogEveryMs() == 0) {
       inbound.fail(ErrorCode.INVALID_OPTION.failure("backup.logEveryMs: node " + setup.nodeId() + " does not back up"
           + " the log; start every data node with this option (--backup-log-every)"));
-    } else if (waiting.size() + served.size() >= MAX_WAITING) {
+    } else if (waiting.size() + served.size() >= Probes.limit("the requests for a moment", MAX_WAITING, 2)) {
       inbound.fail(ErrorCode.OVERLOADED.failure(MAX_WAITING + " requests wait for a backup of the log"));
     } else {
       waiting.add(inbound);
@@ -169,7 +170,7 @@ final class MomentCoordinator {
     busy = true;
     MomentAttempt attempt = begin(cut);
     return complete(ring, timeMs, previous(ring).compose(previous -> attempt.after(previous, true)).recover(cause -> {
-      if (!MomentAttempt.isGap(cause) && ring.backups().attempts() < BackupSchedule.MAX_ATTEMPTS) {
+      if (!MomentAttempt.isGap(cause) && ring.backups().attempts() < BackupSchedule.maxAttempts()) {
         return Future.failedFuture(cause);
       } else if (ring.moments().hasChain()) {
         logGap(Failures.messageOf(cause));
@@ -235,6 +236,7 @@ final class MomentCoordinator {
           if (isGap) {
             logGap(why);
           } else {
+            Probes.reached("a moment fails for good");
             LOG.error("The backup of the log has failed: {}", why);
             served.forEach(request -> request.fail(lasting));
             served.clear();

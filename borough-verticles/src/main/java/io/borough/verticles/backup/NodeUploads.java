@@ -14,6 +14,7 @@ import io.borough.impl.message.BackupMessages.UploadRequest;
 import io.borough.impl.message.BackupMessages.UploadState;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.transport.Messenger;
@@ -33,7 +34,7 @@ import java.util.Set;
 /** Has nodes upload either the checkpoints or the logs of one attempt, and follows them. Thread: the event loop. */
 final class NodeUploads {
   /** How long a target may take no byte, and leave a question unanswered. */
-  static final long STALL_MS = 60_000;
+  private static final long STALL_MS = 60_000;
 
   private static final long QUESTION_MS = 10_000;
   private static final Backoff POLLS = new Backoff(10, 250);
@@ -61,6 +62,10 @@ final class NodeUploads {
     this.id = id;
     this.ofLog = ofLog;
     this.failures = failures;
+  }
+
+  static long stallMs() {
+    return Probes.limit("the milliseconds that a target may stall", STALL_MS, 700);
   }
 
   BackupId id() {
@@ -101,7 +106,7 @@ final class NodeUploads {
 
   private Future<Void> upload(NodeId node) {
     Promise<Void> uploaded = Promise.promise();
-    poll(node, 0, Deadline.after(messenger.ticker(), STALL_MS), uploaded);
+    poll(node, 0, Deadline.after(messenger.ticker(), stallMs()), uploaded);
     return uploaded.future();
   }
 
@@ -114,9 +119,9 @@ final class NodeUploads {
             uploaded.complete();
           } else if (!getsOn && stall.hasPassed()) {
             uploaded.fail(ErrorCode.BACKUP_FAILED.failure("node " + node + ": the target is too slow: it has taken no"
-                + " byte for " + STALL_MS / 1_000 + " s"));
+                + " byte for " + stallMs() / 1_000 + " s"));
           } else {
-            Deadline next = getsOn ? Deadline.after(messenger.ticker(), STALL_MS) : stall;
+            Deadline next = getsOn ? Deadline.after(messenger.ticker(), stallMs()) : stall;
             vertx.setTimer(POLLS.delayMs(polls), timer -> poll(node, polls + 1, next, uploaded));
           }
         });

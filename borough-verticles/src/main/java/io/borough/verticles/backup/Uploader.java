@@ -11,6 +11,7 @@ import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.Checkpointed;
 import io.borough.impl.message.BackupMessages.CutShard;
 import io.borough.impl.message.BackupMessages.UploadRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.backup.store.BackupId;
@@ -98,13 +99,17 @@ final class Uploader {
       begin(id);
     }
     Attempt attempt = current;
-    attempt.silence = Deadline.after(messenger.ticker(), SILENCE_MS);
+    attempt.silence = nextSilence();
     CheckpointRequest request = new CheckpointRequest(cut, attempt.folder.resolve(cut.shard().toString()).toString());
     Future<Checkpointed> made = attempt.created
         .compose(folder -> messenger.request(messenger.busId(), request, Math.max(1, inbound.remainingMs())));
     attempt.checkpoints = Future.join(attempt.checkpoints, made);
     made.onSuccess(applied -> attempt.cuts.add(cut)).onSuccess(inbound::reply)
         .onFailure(cause -> inbound.fail(failureOf(cause)));
+  }
+
+  private Deadline nextSilence() {
+    return Deadline.after(messenger.ticker(), Probes.limit("the milliseconds of a silent backup", SILENCE_MS, 2_000));
   }
 
   private void begin(BackupId id) {
@@ -121,7 +126,7 @@ final class Uploader {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("the node has no checkpoints of the backup any more"));
       return;
     }
-    attempt.silence = Deadline.after(messenger.ticker(), SILENCE_MS);
+    attempt.silence = nextSilence();
     if (attempt.files == null) {
       LogUpload logs = new LogUpload(attempt.folder, List.copyOf(attempt.cuts), setup.logs(), attempt.upload);
       attempt.files = uploads.call(() -> ofLog ? logs.run() : attempt.upload.run(hashes))

@@ -1,5 +1,6 @@
 package io.borough.verticles.backup.store;
 
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.PrivateFiles;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class FolderStore implements BackupStore {
         out.write(rest);
       }
       unsynced += count;
-      if (unsynced >= SYNC_BYTES) {
+      if (unsynced >= Probes.limit("the bytes between two syncs of a backup", SYNC_BYTES, 4_096)) {
         DurableFiles.sync(path);
         unsynced = 0;
       }
