@@ -56,6 +56,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final List<Function<SimulatedNode, Future<?>>> deployments = new ArrayList<>();
   private final Network network;
   private final SimulatedLogs logs;
+  private final SimulatedTarget target;
   private Ring ring;
   private int joined;
   private SimulatedCluster successor; // null for none
@@ -69,6 +70,7 @@ public final class SimulatedCluster implements AutoCloseable {
     this.world = world;
     this.folder = folder;
     this.prefix = prefix;
+    this.target = new SimulatedTarget(world);
     this.network = new Network(world, machines);
     this.logs = new SimulatedLogs(world, (from, to, arrival) -> network.send(node(from), node(to), arrival));
   }
@@ -277,6 +279,10 @@ public final class SimulatedCluster implements AutoCloseable {
 
   public Network network() {
     return network;
+  }
+
+  public SimulatedTarget target() {
+    return target;
   }
 
   public SimulatedLogs logs() {

@@ -42,15 +42,17 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
   private final BoroughOptions options;
   private final Carrier carrier;
   private final SimulatedLogs logs;
+  private final SimulatedTarget target;
   private final Deque<Runnable> unreleased = new ArrayDeque<>();
   private RocksStores stores;
   private ShardHost host;
 
-  SimulatedMachine(Life life, BoroughOptions options, Carrier carrier, SimulatedLogs logs) {
+  SimulatedMachine(Life life, BoroughOptions options, Carrier carrier, SimulatedLogs logs, SimulatedTarget target) {
     this.life = life;
     this.options = options;
     this.carrier = carrier;
     this.logs = logs;
+    this.target = target;
   }
 
   RocksStores stores() {
@@ -104,7 +106,7 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
     String to = options.getBackup().getTo();
     return new NodeHome(folder, new HostAddress(address, address, options.getHost()), null,
         TransportChoice.of(life.vertx(), options, resources),
-        to.isEmpty() ? null : new BackupTarget(BackupStores.open("backup.to", to)));
+        to.isEmpty() ? null : new BackupTarget(target.wrap(BackupStores.open("backup.to", to))));
   }
 
   @Override

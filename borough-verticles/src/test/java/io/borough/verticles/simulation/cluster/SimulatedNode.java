@@ -44,6 +44,7 @@ public final class SimulatedNode {
   private NodeId nodeId;
   private int lives;
   private long skewMs;
+  private boolean wasSkewed;
   private boolean stopping;
   private boolean hasPower;
   private boolean hasLeft;
@@ -70,7 +71,7 @@ public final class SimulatedNode {
     application = CallerContext.ofNode(vertx());
     BoroughOptions options = cluster.optionsOf(this);
     machine = new SimulatedMachine(life, options, new MemoryCarrier(cluster.network(), world.trace(), this),
-        cluster.logs());
+        cluster.logs(), cluster.target());
     borough = isClient() ? new ClientNode(machine, options.validate(), life.ticker(), life.clock())
         : NodeProvider.dataNode(vertx(), options, machine, life.ticker(), life.clock());
     borough.exceptionHandler(world::fail).leftHandler(left -> {
@@ -123,6 +124,7 @@ public final class SimulatedNode {
   /** Sets how far the wall clock is ahead, in this life and in later ones. */
   public void skew(long ms) {
     skewMs = ms;
+    wasSkewed |= ms != 0;
     life.skew(ms);
   }
 
@@ -240,6 +242,11 @@ public final class SimulatedNode {
 
   public boolean isPaused() {
     return isAlive() && life.isPaused();
+  }
+
+  /** Returns whether the wall clock was ever wrong. */
+  public boolean wasSkewed() {
+    return wasSkewed;
   }
 
   public boolean hasLeft() {

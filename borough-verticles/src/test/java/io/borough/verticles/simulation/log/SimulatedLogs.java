@@ -35,6 +35,7 @@ public final class SimulatedLogs {
   private final Map<NodeId, Long> freeBytes = new HashMap<>();
   private final Map<NodeId, Long> directBytes = new HashMap<>();
   private double refusals;
+  boolean hasLackedEntries;
 
   /** Carries Raft's messages. */
   @FunctionalInterface
@@ -80,6 +81,11 @@ public final class SimulatedLogs {
   /** Returns the time of the world at which an entry of a shard was committed, or the present time if it is not. */
   public long commitMs(ShardId shard, long index) {
     return newest.get(shard).commitMs(index);
+  }
+
+  /** Returns whether a replica has lacked entries that the backup of the log wanted, which may make a gap. */
+  public boolean hasLackedEntries() {
+    return hasLackedEntries;
   }
 
   /** Has a node apply each entry so long after its commit, until the delay is set to zero. */

@@ -6,6 +6,7 @@ import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
@@ -23,9 +24,11 @@ public final class Life {
   private final RandomGenerator delays;
   private final long originNanos; // the tickers of two processes cannot be compared
   private final List<World.Task> held = new ArrayList<>();
-  private final Executor workers = new VirtualWorkers(this, false, Integer.MAX_VALUE);
+  private final Executor workers = new VirtualWorkers(this, "workers", false, Integer.MAX_VALUE);
   private final Ticker ticker;
   private final Vertx vertx;
+  private final List<Runnable> blockedWork = new ArrayList<>();
+  private Set<String> blockedPools = Set.of();
   private long skewMs;
   private boolean paused;
   private boolean alive = true;
@@ -92,6 +95,22 @@ public final class Life {
     paused = false;
     world.release(held);
     held.clear();
+  }
+
+  /** Keeps the pools of some names from running their tasks, and lets all others continue. */
+  public void block(Set<String> pools) {
+    blockedPools = pools;
+    blockedWork.forEach(this::execute);
+    blockedWork.clear();
+  }
+
+  /** Runs a task of a pool now, or once that pool is not blocked. */
+  void runIn(String pool, Runnable work) {
+    if (blockedPools.contains(pool)) {
+      blockedWork.add(() -> runIn(pool, work));
+    } else {
+      work.run();
+    }
   }
 
   public boolean isPaused() {

@@ -74,7 +74,7 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
 
   @Override
   public ExecutorService newPool(String name, int threads, int maxWaiting) {
-    return new VirtualWorkers(life, threads == 1, maxWaiting);
+    return new VirtualWorkers(life, name, threads == 1, maxWaiting);
   }
 
   @Override

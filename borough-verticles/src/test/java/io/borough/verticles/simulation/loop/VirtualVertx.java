@@ -40,7 +40,8 @@ final class VirtualVertx extends NioTransport implements VertxThreadFactory {
             new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)))
         .serviceProviders(List.of()).verticleFactories(List.of())
         .transport(threads).threadFactory(threads)
-        .executorServiceFactory((factory, size, maxSize) -> new VirtualWorkers(life, maxSize == 1, Integer.MAX_VALUE))
+        .executorServiceFactory((factory, size, maxSize) ->
+            new VirtualWorkers(life, "vertx", maxSize == 1, Integer.MAX_VALUE))
         .init().vertx();
     ((VertxInternal) vertx).blockedThreadChecker().close(); // a real thread, which has nothing to watch
     return vertx;

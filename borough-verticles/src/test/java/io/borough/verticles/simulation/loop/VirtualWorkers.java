@@ -11,6 +11,7 @@ final class VirtualWorkers extends AbstractExecutorService {
   private static final long WORK_NANOS = 300_000;
 
   private final Life life;
+  private final String name;
   private final boolean ordered;
   private final int maxWaiting;
   private final List<Runnable> waiting = new ArrayList<>();
@@ -18,8 +19,9 @@ final class VirtualWorkers extends AbstractExecutorService {
   private boolean shutDown;
 
   /** Creates a pool; an ordered one stands for a single thread. */
-  VirtualWorkers(Life life, boolean ordered, int maxWaiting) {
+  VirtualWorkers(Life life, String name, boolean ordered, int maxWaiting) {
     this.life = life;
+    this.name = name;
     this.ordered = ordered;
     this.maxWaiting = maxWaiting;
   }
@@ -31,11 +33,12 @@ final class VirtualWorkers extends AbstractExecutorService {
     }
     waiting.add(work);
     lastDueNanos = Math.max(life.world().nanos(), ordered ? lastDueNanos : 0) + life.delay(WORK_NANOS);
-    life.world().schedule(lastDueNanos, life, null, () -> {
-      if (waiting.remove(work)) {
-        work.run();
+    life.world().schedule(lastDueNanos, life, null, () -> life.runIn(name, () -> {
+      Runnable next = ordered && !waiting.isEmpty() ? waiting.get(0) : work; // a blocked task may be overtaken
+      if (waiting.remove(next)) {
+        next.run();
       }
-    });
+    }));
     life.world().handedOver(null);
   }
 

@@ -14,6 +14,8 @@ public enum Fault {
   SLOW_APPLY(3, LogFaults::slowApply),
   SLOW_SUBMIT(3, LogFaults::slowSubmit),
   REFUSALS(2, LogFaults::refuse),
+  FAILING_TARGET(6, TargetFaults::fail),
+  HANGING_TARGET(4, TargetFaults::hang),
   PAUSE(4, NodeFaults::pause),
   SKEW(2, NodeFaults::skew),
   CRASH(4, NodeFaults::crash),

@@ -1,6 +1,5 @@
 package io.borough.verticles.simulation.workload;
 
-import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -20,13 +19,14 @@ public final class Applications {
 
   private final SimulatedCluster cluster;
   private final Map<Workload, Users> users = new LinkedHashMap<>();
+  private boolean hasLog;
   private boolean isRestored;
 
   /** Gives the workloads' options and code to a cluster that has not started. */
   public Applications(SimulatedCluster cluster, List<Workload> workloads) {
     this.cluster = cluster;
     if (workloads.stream().anyMatch(Workload::needsBackups) || cluster.world().choices().isOn("backups", 0.3)) {
-      cluster.options(this::backUp);
+      backUp(workloads.stream().anyMatch(each -> each.needsBackups() && !(each instanceof Backups)));
     }
     for (Workload workload : workloads) {
       users.put(workload, new Users(cluster, workload.name()));
@@ -36,10 +36,20 @@ public final class Applications {
     }
   }
 
-  private void backUp(BoroughOptions options) {
-    if (options.getRole() != Role.CLIENT) {
-      options.getBackup().setTo(cluster.folder().resolve(Users.BACKUPS).toString()).setKeep(3).setLogEveryMs(3_000);
-    }
+  /** Chooses the options of backups. Workloads that read the past get a log, and several backups. */
+  private void backUp(boolean needsPast) {
+    Choices choices = cluster.world().choices();
+    int keep = choices.oneOf("option backup.keep", needsPast ? List.of(3, 7) : List.of(1, 2, 2, 3));
+    int logEveryMs = choices.oneOf("option backup.logEveryMs", List.of(needsPast ? 3_000 : 0, 1_000, 2_000, 3_000));
+    int everyMs = choices.oneOf("option backup.everyMs", List.of(0, 0, needsPast ? 0 : 5_000));
+    cluster.world().trace().add("option", "keep = " + keep + ", logEveryMs = " + logEveryMs + ", everyMs = " + everyMs);
+    hasLog = logEveryMs > 0;
+    cluster.options(options -> {
+      if (options.getRole() != Role.CLIENT) {
+        options.getBackup().setTo(cluster.folder().resolve(Users.BACKUPS).toString()).setKeep(keep)
+            .setLogEveryMs(logEveryMs).setEveryMs(everyMs);
+      }
+    });
   }
 
   /** Adds clients to the cluster, which has started, and begins the calls. */
@@ -53,6 +63,10 @@ public final class Applications {
   public void verify() {
     users.values().forEach(Users::calm);
     users.values().forEach(Users::finish);
+    if (hasLog) {
+      cluster.runUntil("the backup of the log", () -> cluster.ring().moments().hasBase(cluster.ring().backups())
+          && !cluster.ring().moments().ended().hasFailed());
+    }
     users.forEach((workload, its) -> cluster.world().trace().add("run", workload.name() + " holds: "
         + workload.verify(its)));
   }
