@@ -36,6 +36,7 @@ import io.borough.verticles.handler.ScheduleRegistry;
 import io.borough.verticles.handler.TaskCaller;
 import io.borough.verticles.handler.TaskRegistry;
 import io.borough.verticles.metrics.ApplicationRegistry;
+import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.net.FreePorts;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.net.SeedAddresses;
@@ -450,6 +451,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   @Override
   public Future<Void> stop() {
     return retire().transform(retired -> resources.closeAll());
+  }
+
+  /** Returns the metrics of backups, once the node has started. */
+  public MetricSource backupMetrics() {
+    return member.front().data().backups();
   }
 
   private Future<Void> retire() {

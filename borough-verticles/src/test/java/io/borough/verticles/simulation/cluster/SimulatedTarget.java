@@ -5,9 +5,12 @@ import io.borough.verticles.simulation.loop.World;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +20,7 @@ import java.util.function.Predicate;
 public final class SimulatedTarget {
   private final World world;
   private final Random random;
+  private final Map<String, byte[]> deleted = new ConcurrentHashMap<>();
   private Health health = Health.WELL;
   private Runnable observer = () -> { };
   private boolean isObserverDue;
@@ -50,6 +54,11 @@ public final class SimulatedTarget {
     observer = next;
   }
 
+  /** Returns the objects that the nodes have deleted, as a bucket with versions keeps them. */
+  public Map<String, byte[]> deleted() {
+    return deleted;
+  }
+
   BackupStore wrap(BackupStore store) {
     return new Store(store);
   }
@@ -57,7 +66,7 @@ public final class SimulatedTarget {
   private void changed() {
     if (world.current() != null && !isObserverDue) { // a thread that deletes has a task which waits for it
       isObserverDue = true;
-      world.betweenTasks(() -> {
+      world.after(0, () -> {
         isObserverDue = false;
         observer.run();
       });
@@ -123,6 +132,11 @@ public final class SimulatedTarget {
     public void delete(String name) throws IOException {
       failIf(health == Health.AWAY || health == Health.APPEND_ONLY, "the deletion is refused");
       changed();
+      try (InputStream in = real.get(name)) {
+        deleted.put(name, in.readAllBytes());
+      } catch (NoSuchFileException e) {
+        return;
+      }
       real.delete(name);
     }
 

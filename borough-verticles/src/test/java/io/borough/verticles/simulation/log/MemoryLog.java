@@ -215,7 +215,7 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   @Override
   public boolean linkEntries(long first, long last, Path folder) throws IOException {
-    boolean hasAll = files.writeEntries((int) first, (int) last, folder);
+    boolean hasAll = files.writeEntries((int) first, (int) last, folder, host.logs.keepsPurged);
     host.logs.hasLackedEntries |= !hasAll;
     return hasAll;
   }

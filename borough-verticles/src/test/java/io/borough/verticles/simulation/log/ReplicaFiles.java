@@ -93,9 +93,9 @@ final class ReplicaFiles {
     }
   }
 
-  /** Writes entries into a new folder. A replica keeps all for its backup, except those that it has never had. */
-  boolean writeEntries(int first, int last, Path folder) throws IOException {
-    if (first <= disk.installedIndex && first <= last) {
+  /** Writes entries into a new folder. Returns false if the replica has never had some, or has not kept them. */
+  boolean writeEntries(int first, int last, Path folder, boolean keepsPurged) throws IOException {
+    if (first < (keepsPurged ? disk.installedIndex + 1 : disk.firstIndex) && first <= last) {
       return false;
     }
     Buffer file = Buffer.buffer();

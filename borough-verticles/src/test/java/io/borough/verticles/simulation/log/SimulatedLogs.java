@@ -36,6 +36,7 @@ public final class SimulatedLogs {
   private final Map<NodeId, Long> directBytes = new HashMap<>();
   private double refusals;
   boolean hasLackedEntries;
+  boolean keepsPurged = true;
 
   /** Carries Raft's messages. */
   @FunctionalInterface
@@ -81,6 +82,11 @@ public final class SimulatedLogs {
   /** Returns the time of the world at which an entry of a shard was committed, or the present time if it is not. */
   public long commitMs(ShardId shard, long index) {
     return newest.get(shard).commitMs(index);
+  }
+
+  /** Sets whether replicas keep the entries that they purge for the backup of the log, as within its limit of bytes. */
+  public void setKeepsPurged(boolean keeps) {
+    keepsPurged = keeps;
   }
 
   /** Returns whether a replica has lacked entries that the backup of the log wanted, which may make a gap. */

@@ -44,6 +44,7 @@ public final class Applications {
     int everyMs = choices.oneOf("option backup.everyMs", List.of(0, 0, needsPast ? 0 : 5_000));
     cluster.world().trace().add("option", "keep = " + keep + ", logEveryMs = " + logEveryMs + ", everyMs = " + everyMs);
     hasLog = logEveryMs > 0;
+    cluster.logs().setKeepsPurged(needsPast || choices.isOn("purged entries are kept", 0.6));
     cluster.options(options -> {
       if (options.getRole() != Role.CLIENT) {
         options.getBackup().setTo(cluster.folder().resolve(Users.BACKUPS).toString()).setKeep(keep)
@@ -61,6 +62,7 @@ public final class Applications {
 
   /** Ends the calls, once the faults have ended, and checks each workload's invariants. */
   public void verify() {
+    cluster.logs().setKeepsPurged(true);
     users.values().forEach(Users::calm);
     users.values().forEach(Users::finish);
     if (hasLog) {

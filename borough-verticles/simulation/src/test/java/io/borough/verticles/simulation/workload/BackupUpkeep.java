@@ -9,13 +9,12 @@ import io.borough.impl.topology.RingMoments;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupStatus;
 import io.borough.options.BackupOptions;
-import io.borough.verticles.backup.BackupVerticle;
+import io.borough.verticles.NodeBackups;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.statemachine.ShardStores;
-import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -63,10 +62,7 @@ record BackupUpkeep(Users users, BackupHistory history, BackupOptions options) {
   /** Checks that a node's metrics say what its ring does. This also holds while faults last. */
   static void checkMetrics(SimulatedNode node, boolean rests) {
     Map<String, Long> metrics = new TreeMap<>();
-    ((VertxInternal) node.vertx()).deploymentManager().deployments().stream()
-        .flatMap(each -> each.deployment().instances().stream()).filter(BackupVerticle.class::isInstance)
-        .forEach(verticle -> ((BackupVerticle) verticle)
-            .registerMetrics((name, description, value) -> metrics.put(name, value.getAsLong())));
+    NodeBackups.metricsOf(node.borough()).registerMetrics((name, text, value) -> metrics.put(name, value.getAsLong()));
     RingBackups backups = node.routes().ring().backups();
     RingMoments moments = node.routes().ring().moments();
     long nowMs = node.life().clock().wallMs();

@@ -66,7 +66,8 @@ final class Backups implements Workload {
     history.update();
     payers = users.repeat("payment", choices.oneOf("the pause between saved payments", List.of(100, 100, 900)),
         (node, id) -> bank.pay(users, node, id));
-    users.await(this::backUp); // under dense faults few backups complete while messages flow
+    // Under dense faults few backups complete while messages flow.
+    users.await(node -> backUp(node).compose(first -> backUp(node)));
     users.repeat("backup", choices.oneOf("the pause between backups", List.of(2_000, 4_000)),
         (node, id) -> backUp(node), ErrorCode.BACKUP_FAILED);
     users.repeat("status", 700, (node, id) -> node.admin().backupStatus().map(this::check));
@@ -77,7 +78,7 @@ final class Backups implements Workload {
   }
 
   private Future<String> backUp(Borough node) {
-    payers.surge(20, 300); // so that messages cross between the shards' checkpoints
+    payers.surge(25, 500); // so that messages cross between the shards' checkpoints
     long askedMs = users.nowMs();
     return node.admin().backup().map(backup -> {
       assertThat(payments).as("the backups in the target").containsKey(backup.number());

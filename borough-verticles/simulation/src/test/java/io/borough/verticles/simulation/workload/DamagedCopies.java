@@ -7,7 +7,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.stream.Digests;
-import io.borough.verticles.backup.store.BackupStore;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
@@ -25,16 +24,14 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -67,6 +64,8 @@ final class DamagedCopies {
     assertThat(found.moments()).isEqualTo(history.moments.tailMap(history.backups.firstKey(), true).size());
     assertThat(found.bytes()).as("the bytes of the log")
         .isEqualTo(later.stream().flatMap(moment -> moment.files().stream()).mapToLong(BackupFile::bytes).sum());
+    assertThat(new ChainVerifier(history.target, line -> { }).verify(newest.id(), false).moments())
+        .isEqualTo(history.moments.tailMap(newest.number(), true).size());
     if (!later.isEmpty()) {
       checkMoment(oneOf(later));
       checkLogFile(oneOf(later.stream().flatMap(moment -> moment.files().stream()).toList()).object());
@@ -99,7 +98,8 @@ final class DamagedCopies {
     assertThat(verifyBackup(damaged)).isNotEmpty().allMatch(problem -> problem.contains(object));
     assertFails(() -> restore(damaged, Chain.Route.of(newest)), ErrorCode.CORRUPT_DATA, object);
     String name = newest.id().manifest();
-    BackupTarget pruned = new BackupTarget(new View(new View(history.store, name, null), object, null));
+    BackupTarget pruned = new BackupTarget(new ChangedStore(
+        new ChangedStore(history.store, Collections.singletonMap(name, null)), Collections.singletonMap(object, null)));
     assertFails(() -> verifyBackup(pruned), ErrorCode.NOT_FOUND, "was deleted");
     assertFails(() -> with(name, null).manifest(newest.id()), ErrorCode.NOT_FOUND, "has no backup");
     assertFails(() -> edited(name, json -> json.put("format", 2)).intactManifest(newest.id()),
@@ -127,6 +127,8 @@ final class DamagedCopies {
     if (history.moments.containsKey(moment.previous())) {
       wrong.add(edited(name, json -> first(json, "shards").put("group", new UUID(0, 0).toString())));
       wrong.add(edited(name, json -> first(json, "shards").putNull("log").put("index", Integer.MAX_VALUE)));
+      BackupTarget longer = edited(name, json -> first(json, "shards").put("index", moment.cuts().get(0).index() + 1));
+      assertThat(verifyLog(longer).problems()).as("the problems of a cut behind its entries").isNotEmpty();
       checkLoss(history.moments.get(moment.previous()).id());
     }
     for (BackupTarget each : wrong) {
@@ -218,42 +220,6 @@ final class DamagedCopies {
   }
 
   private BackupTarget with(String object, byte[] bytes) {
-    return new BackupTarget(new View(history.store, object, bytes));
-  }
-
-  /** A store that can only be read, in which one object has other bytes, or is missing if they are null. */
-  private record View(BackupStore real, String object, byte[] bytes) implements BackupStore {
-    @Override
-    public InputStream get(String name) throws IOException {
-      if (name.equals(object) && bytes == null) {
-        throw new NoSuchFileException(name);
-      }
-      return name.equals(object) ? new ByteArrayInputStream(bytes) : real.get(name);
-    }
-
-    @Override
-    public SortedMap<String, Long> list(String prefix) throws IOException {
-      SortedMap<String, Long> sizes = new TreeMap<>(real.list(prefix));
-      sizes.computeIfPresent(object, (name, size) -> bytes == null ? null : Long.valueOf(bytes.length));
-      return sizes;
-    }
-
-    @Override
-    public void put(String name, long size, Content content) {
-      throw new AssertionError("a reader writes " + name);
-    }
-
-    @Override
-    public void delete(String name) {
-      throw new AssertionError("a reader deletes " + name);
-    }
-
-    @Override
-    public void close() {}
-
-    @Override
-    public String toString() {
-      return "the copy";
-    }
+    return new BackupTarget(new ChangedStore(history.store, Collections.singletonMap(object, bytes)));
   }
 }

@@ -13,10 +13,12 @@ import io.borough.verticles.simulation.loop.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * The times of the world between which the shards of a restore were cut; see {@link Restored}. They come from the
@@ -26,7 +28,9 @@ record RestorePoint(long fromMs, long toMs) {
   /** Restores a state that the seed chooses, as {@code borough restore} does. Returns null without a backup. */
   static RestorePoint restore(SimulatedCluster cluster, Path from, Path data) {
     World world = cluster.world();
-    try (BackupTarget target = new BackupTarget(BackupStores.open("--from", from.toString()))) {
+    // The cleanup has mostly deleted the backups of the faulty time, whose states are the richer ones.
+    Map<String, byte[]> kept = world.choices().isOn("undeleted backups", 0.8) ? cluster.target().deleted() : Map.of();
+    try (BackupTarget target = new BackupTarget(new ChangedStore(BackupStores.open("--from", from.toString()), kept))) {
       if (target.ids().isEmpty()) {
         return null;
       }
@@ -54,8 +58,10 @@ record RestorePoint(long fromMs, long toMs) {
     } else if (kind == 1 || spans.isEmpty()) {
       return Chain.Route.of(target.manifest(backup));
     }
-    BackupSpan span = spans.get(random.nextInt(spans.size()));
-    return chain.toMoment(random.nextLong(span.from().toEpochMilli(), span.to().toEpochMilli() + 1));
+    return Stream.generate(() -> spans.get(random.nextInt(spans.size()))).limit(3)
+        .map(span -> chain.toMoment(random.nextLong(span.fromMs(), span.toMs() + 1)))
+        .min(Comparator.comparing((Chain.Route route) -> route.moments().isEmpty()) // early times have more under way
+            .thenComparingLong(Chain.Route::timeMs)).orElseThrow();
   }
 
   /** Returns the point at which a route ends. */
