@@ -176,6 +176,9 @@ final class BackupHistory {
     Set<String> needed = neededFiles().map(BackupFile::object).collect(Collectors.toSet());
     backups.values().forEach(each -> needed.add(each.id().manifest()));
     moments.tailMap(oldest, true).values().forEach(each -> needed.add(each.id().manifest()));
+    // The last attempt at a backup begins the log anew if its upload fails, and then those files stay with its moment.
+    moments.tailMap(oldest, false).values().stream().filter(each -> each.previous() == 0)
+        .forEach(each -> needed.addAll(list(each.id().attempt().logFile("")).keySet()));
     Pattern owner = Pattern.compile("\\w+/" + any.cluster() + "[-/](\\d+).*");
     assertThat(Stream.of("backups/", "files/", "moments/", "logs/").flatMap(prefix -> list(prefix).keySet().stream())
         .filter(name -> !needed.contains(name) && Long.parseLong(owner.matcher(name).replaceFirst("$1")) < backup))

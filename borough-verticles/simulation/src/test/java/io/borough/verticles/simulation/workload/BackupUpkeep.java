@@ -138,6 +138,8 @@ record BackupUpkeep(Users users, BackupHistory history, BackupOptions options) {
     List<BackupId> others = history.target.ids().stream().filter(id -> !id.cluster().equals(history.any.cluster()))
         .toList();
     BackupId first = BackupId.parse(users.await(node -> node.admin().backup()).id());
+    users.cluster().runUntil("the end of a moment",
+        () -> options.getLogEveryMs() == 0 || ring().moments().ended().number() == ring().lastAttempt());
     Manifest damaged = history.target.manifest(first);
     delete(damaged.files().stream().filter(file -> file.name().endsWith(".sst")).findFirst()
         .orElse(damaged.files().get(0)).object());
