@@ -48,8 +48,8 @@ final class Circles implements Workload {
   private Users users;
   private WatchedActors actors;
 
-  /** How a turn calls. A read waits for no turn, unless it replies with a stream. */
-  private enum Way { REQUEST, WRITE, READ, STREAMED_READ }
+  /** How a turn calls. A read waits for no turn, unless it replies with a stream or its second actor fails. */
+  private enum Way { REQUEST, WRITE, READ, STREAMED_READ, FAILED_READ }
 
   /**
    * A call that writes.
@@ -174,6 +174,7 @@ final class Circles implements Workload {
   private void circle(Drill drill, Way way, int length, boolean withRead) {
     List<Drill> all = IntStream.range(0, length).mapToObj(drill::beside).toList();
     Held start = new Held(GET);
+    actors.setActivation(Future::succeededFuture);
     List<Future<String>> outcomes = new ArrayList<>();
     for (Drill each : all) {
       String next = all.get((outcomes.size() + 1) % length).partition();
@@ -182,8 +183,15 @@ final class Circles implements Workload {
       drill.within(Drill.PROMPT_MS, "the turn begins", () -> start.calls() == outcomes.size());
       drill.pass(5);
     }
+    if (way == Way.READ) { // the second actors' activations outlast the first search for a circle
+      actors.setActivation(() -> Vertx.currentContext().owner().timer(250));
+    } else if (way == Way.FAILED_READ) {
+      long untilMs = users.nowMs() + 2 * ActorOptions.DEFAULT_READ_WAIT_MS;
+      actors.setActivation(() -> users.nowMs() < untilMs ? Future.failedFuture("failed") : Future.succeededFuture());
+    }
     start.release();
     drill.within(1_000, "the circle is broken", () -> outcomes.stream().allMatch(Future::isComplete));
+    actors.setActivation(Future::succeededFuture);
     List<String> results = outcomes.stream().map(Future::result).toList();
     assertThat(results).filteredOn(result -> !result.equals("called")).as("the victims")
         .isEqualTo(way == Way.READ ? List.of() : List.of(DEADLOCK));

@@ -1,5 +1,6 @@
 package io.borough.verticles.simulation.workload;
 
+import static io.borough.Deactivation.FAILED;
 import static io.borough.verticles.simulation.workload.WatchedActors.GET;
 import static io.borough.verticles.simulation.workload.WatchedActors.NONE;
 import static io.borough.verticles.simulation.workload.WatchedActors.set;
@@ -8,10 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Deactivation;
+import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.probe.Probes;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -36,6 +41,7 @@ final class Crowds implements Workload {
   private static final int MAX_QUEUED = 12;
   private static final int PARTITIONS = 7;
   private static final int MAX_FILLED_SLOTS = 100; // more take too long to fill
+  private static final int EXPECTED_BYTES = 5_000;
   private static final String OVERLOADED = ErrorCode.OVERLOADED.name();
 
   private final Outcomes outcomes = new Outcomes();
@@ -45,7 +51,7 @@ final class Crowds implements Workload {
 
   @Override
   public void prepare(Users users) {
-    actors = new WatchedActors(users, "crowd/", new ActorOptions().setMaxQueued(MAX_QUEUED).setTurnTimeoutMs(2_000));
+    actors = new WatchedActors(users, "crowd/", new ActorOptions().setMaxQueued(MAX_QUEUED).setTurnTimeoutMs(3_000));
   }
 
   @Override
@@ -87,6 +93,8 @@ final class Crowds implements Workload {
   public String verify(Users users) {
     Drill.run(users, actors, "queue", this::aQueueKeepsItsOrderAndDropsExpiredRequestsFirst);
     Drill.run(users, actors, "fair", this::readsAndDirectWritesPassABusyPartition);
+    Drill.run(users, actors, "bytes", this::aQueueHoldsOnlySoManyBytes);
+    Drill.run(users, actors, "memory", this::aReplyWithoutMemoryLimitsTheNextTurns);
     if (slots <= MAX_FILLED_SLOTS) {
       Drill.run(users, actors, "slots", this::aRequestTakesTheLastSlotOfTheLongestQueue);
       Drill.run(users, actors, "reads", this::readsTakeAQuarterOfTheSlots);
@@ -152,6 +160,48 @@ final class Crowds implements Workload {
     drill.within(250 + Drill.PROMPT_MS, "a direct write passes the turns", put::isComplete);
     drill.within(1_000, "the turns end", turns.get(turns.size() - 1)::isComplete);
     assertThat(turns).map(Future::result).contains("direct");
+  }
+
+  private void aQueueHoldsOnlySoManyBytes(Drill drill) {
+    long maxBytes = Probes.limit("the bytes that wait for an actor", Integer.MAX_VALUE, 32 << 10);
+    if (maxBytes < Integer.MAX_VALUE) {
+      Function<Double, Future<String>> send =
+          share -> drill.ask(() -> Payload.of("x".repeat((int) (share * maxBytes))), new RequestOptions(), GET);
+      drill.expect(send.apply(1.1), NONE); // an empty queue takes any request
+      Held turn = new Held(GET);
+      drill.open(turn);
+      Future<String> first = send.apply(0.6);
+      drill.expect(send.apply(0.6), OVERLOADED);
+      Future<String> second = send.apply(0.3);
+      drill.expectOpen(second, 20);
+      turn.release();
+      Stream.of(first, second).forEach(call -> drill.expect(call, NONE));
+    }
+  }
+
+  /** The node expects an eighth of the dropped reply for each open turn, until two seconds have passed. */
+  private void aReplyWithoutMemoryLimitsTheNextTurns(Drill drill) {
+    ByteBudget.Account others = drill.leader().messenger().budget().account(1);
+    drill.expect(drill.turn((actor, turn) -> {
+      others.reserve(2 * others.budgetBytes());
+      Vertx.currentContext().owner().setTimer(5, over -> others.release(2 * others.budgetBytes()));
+      actor.write(turn, "dropped");
+      return Future.succeededFuture(Payload.of("x".repeat(8 * EXPECTED_BYTES)));
+    }), OVERLOADED);
+    drill.expectEnds(FAILED);
+    drill.pass(10);
+    long maxBytes = Probes.limit("the bytes of expected replies", Integer.MAX_VALUE, 4_096);
+    Held held = new Held(GET);
+    List<Future<String>> open = drill.neighbours((int) Math.min(6, maxBytes / EXPECTED_BYTES + 1)).stream()
+        .map(each -> each.turn(held)).toList();
+    drill.within(Drill.PROMPT_MS, "the turns begin", () -> held.calls() == open.size());
+    if (maxBytes < Integer.MAX_VALUE) {
+      drill.expect(drill.turn(GET), OVERLOADED);
+      drill.pass(2_000);
+    }
+    drill.expect(drill.turn(GET), NONE);
+    held.release();
+    open.forEach(call -> drill.expect(call, NONE));
   }
 
   private void aRequestTakesTheLastSlotOfTheLongestQueue(Drill drill) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -61,8 +62,8 @@ final class Drill {
       } else if (attempt == ATTEMPTS) {
         throw new AssertionError("the drill in " + drill.partition + ": " + failure.getMessage(), failure);
       }
-      cluster.world().trace().add("run", "the drill in " + drill.partition + " is repeated");
-      cluster.runFor(Duration.ofSeconds(5L * attempt));
+      cluster.world().trace().note("run", "the drill in " + drill.partition + " is repeated: " + failure.getMessage());
+      cluster.runFor(Duration.ofSeconds(10)); // until the calls that it has left open have ended
       cluster.awaitSettled();
     }
   }
@@ -134,7 +135,12 @@ final class Drill {
   }
 
   Future<String> ask(RequestOptions options, Script script) {
-    return call(node -> actors.ask(node, partition, options, script).map(WatchedActors::bodyOf));
+    return ask(() -> Payload.of(null), options, script);
+  }
+
+  Future<String> ask(Supplier<Payload> payload, RequestOptions options, Script script) {
+    return call(node ->
+        node.request(partition, actors.scripted(payload.get(), options, script), options).map(WatchedActors::bodyOf));
   }
 
   Future<String> turn(Script script) {

@@ -12,6 +12,7 @@ import static io.borough.verticles.simulation.workload.WatchedActors.slow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Deactivation;
+import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ReadTurn;
 import io.borough.error.ErrorCode;
@@ -63,6 +64,7 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     run("overwritten", this::aDirectWriteRepeatsAnOpenRead);
     run("impatient", this::anImpatientCallerEndsNoActor);
     run("undeploy", this::undeployingEndsAnOpenTurn);
+    run("taken-over", this::aLongerPatternTakesTheQueuedRequests);
     if (intercepted != null) {
       run("intercepted", this::anInterceptorsFailureSparesTheActor);
     }
@@ -153,15 +155,19 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     drill.expectOpen(read, Lifecycles.READ_WAIT_MS - 1);
     drill.expect(read, NONE);
     Future<String> withStream = drill.read(SUBSCRIBE);
+    Future<String> withUpload = drill.ask(() -> Payload.of(null).stream(WatchedActors.STREAM, new Upload("unread")),
+        new RequestOptions().setRead(true), GET);
     Held outlasting = new Held(GET);
     Future<String> late = drill.read(outlasting);
     drill.expect(drill.read(GET), NONE);
     drill.expectOpen(withStream, 20);
-    assertThat(NodeTurns.metricsOf(drill.leader().borough()).oldest(Lifecycles.READ_WAIT_MS, 100))
-        .as("the open turns").anyMatch(open -> open.partition().equals(drill.partition()));
+    assertThat(Stream.of(Lifecycles.READ_WAIT_MS, TurnEnding.TIMEOUT_MS)).as("the ages of the open turn")
+        .filteredOn(ms -> NodeTurns.metricsOf(drill.leader().borough()).oldest(ms, 100).stream()
+            .anyMatch(open -> open.partition().equals(drill.partition()))).containsExactly(Lifecycles.READ_WAIT_MS);
     turn.release();
     drill.expect(written, NONE);
     drill.expect(withStream, "new");
+    drill.expect(withUpload, "new");
     drill.expectEnds(null, null);
     outlasting.release();
     drill.expect(late, "new");
@@ -203,6 +209,7 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     };
     RequestOptions options = new RequestOptions().setTimeoutMs(150).setPrincipal(Principal.of("ann"));
     drill.expect(drill.ask(new RequestOptions(options).setRequestId("patient"), watching.apply(GET)), NONE);
+    assertThat(calls.get(0).cancelled()).isSameAs(cancelled.get(0));
     Instant deadline = Life.EPOCH.plusMillis(users.nowMs() + 150);
     Future<String> turn = drill.ask(options, watching.apply(slow(300, set("new"))));
     drill.expectOpen(turn, 140);
@@ -239,9 +246,24 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     assertThat(turn.calls()).as("the runs of the turn").isEqualTo(2);
   }
 
+  private void aLongerPatternTakesTheQueuedRequests(Drill drill) {
+    Held turn = new Held(set("new"));
+    Future<String> open = drill.open(turn);
+    Future<String> queued = drill.turn(GET);
+    drill.pass(10);
+    users.cluster().running().forEach(node -> node.call(each -> actors.deploy(each, node.vertx(), drill.partition())));
+    drill.pass(Drill.PROMPT_MS);
+    turn.release();
+    drill.expect(open, NONE);
+    drill.within(1_000, "the queued request is sent again", queued::isComplete);
+    drill.expect(queued, "new");
+    drill.expect(drill.turn(GET), "new");
+    drill.expectEnds(UNDEPLOYED, null);
+  }
+
   private void anInterceptorsFailureSparesTheActor(Drill drill) {
     Function<String, RequestOptions> failing =
-        id -> new RequestOptions().setRequestId(id).addHeader(Lifecycles.INTERCEPT, "true");
+        id -> new RequestOptions().setRequestId(id).addHeader(Lifecycles.INTERCEPT, "before");
     drill.expect(drill.ask(new RequestOptions().setRequestId("a"), set("new")), NONE);
     drill.expect(drill.ask(failing.apply("b"), set("never")), TURN_FAILED);
     drill.expect(drill.ask(failing.apply("a"), set("never")), ErrorCode.INTERNAL.name());
@@ -252,5 +274,7 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     assertThat(intercepted).filteredOn(line -> line.startsWith(drill.partition() + " "))
         .map(line -> line.substring(drill.partition().length() + 1))
         .containsExactly("REQUEST ok", "REQUEST TURN_FAILED", "REQUEST again INTERNAL", "REQUEST again ok", "READ ok");
+    drill.expect(drill.ask(new RequestOptions().addHeader(Lifecycles.INTERCEPT, "after"), SUBSCRIBE), TURN_FAILED);
+    drill.expectEnds(FAILED);
   }
 }

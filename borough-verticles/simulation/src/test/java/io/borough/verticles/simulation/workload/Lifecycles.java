@@ -40,7 +40,7 @@ final class Lifecycles implements Workload {
   static final long IDLE_MS = 400;
   static final int MAX_ACTIVE = 3;
   static final long READ_WAIT_MS = 60;
-  /** The header by which a request has the interceptor refuse it. */
+  /** The header by which a request has the interceptor fail, "before" or "after" the actor. */
   static final String INTERCEPT = "intercept";
 
   private static final int PARTITIONS = 6;
@@ -75,8 +75,10 @@ final class Lifecycles implements Workload {
   private Future<?> intercept(Invocation.Incoming call, Interceptor.Next next) {
     call.outcome().onComplete(ended -> intercepted.add(call.partition() + " " + call.kind()
         + (call.isReplay() ? " again " : " ") + (ended.failed() ? Failures.of(ended.cause()).code() : "ok")));
-    return call.headers().contains(INTERCEPT) ? Future.failedFuture(new VertxException("intercepted", true))
+    String fails = call.headers().get(INTERCEPT);
+    Future<Payload> reply = "before".equals(fails) ? Future.succeededFuture()
         : users.perhapsLater(Future.succeededFuture()).compose(now -> next.proceed());
+    return fails == null ? reply : reply.compose(any -> Future.failedFuture(new VertxException("intercepted", true)));
   }
 
   @Override

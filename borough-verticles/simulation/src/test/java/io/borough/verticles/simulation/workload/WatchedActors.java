@@ -16,7 +16,6 @@ import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
@@ -37,6 +36,7 @@ import java.util.stream.Collectors;
  *   <li>calls lie between the activation and the one deactivation, and none follows a turn that has failed;
  *   <li>a turn overlaps no other call of its actor, and no other actor that has taken turns of its partition is left;
  *   <li>an actor is evicted as idle only after its time, or as one of too many;
+ *   <li>a call is cancelled only at its deadline, or when its caller's node is lost;
  *   <li>each value is committed at most once, and commit handlers run in the order of the log.
  * </ul>
  */
@@ -57,7 +57,7 @@ final class WatchedActors {
   private final String prefix;
   private final ActorOptions options;
   private final List<Sent> sent = new ArrayList<>();
-  private final Map<Borough, Deployment> deployments = new IdentityHashMap<>();
+  private final Map<Borough, Supplier<Future<Void>>> undeploy = new IdentityHashMap<>();
   private final List<Actor> activated = new ArrayList<>();
   private final Map<String, Long> revisions = new HashMap<>(); // by partition and value
   private Supplier<Future<Void>> activation = Future::succeededFuture;
@@ -67,11 +67,10 @@ final class WatchedActors {
     Future<Payload> run(Actor actor, ReadTurn call);
   }
 
-  /** A script, and a time before which no node ends a read of it. */
-  private record Sent(Script script, long readMs) {}
+  /** A script, with the earliest times at which a node may find its caller gone, and may end its read. */
+  private record Sent(Script script, long deadlineMs, long readMs) {}
 
-  private record Deployment(Borough node, Vertx vertx, Promise<String> id, List<Actor> live,
-      Map<String, Long> lastRevisions) {}
+  private record Deployment(Borough node, Vertx vertx, List<Actor> live, Map<String, Long> lastRevisions) {}
 
   WatchedActors(Users users, String prefix, ActorOptions options) {
     this.users = users;
@@ -108,30 +107,31 @@ final class WatchedActors {
   }
 
   Future<String> deploy(Borough node, Vertx vertx) {
-    Deployment deployment = new Deployment(node, vertx, Promise.promise(), new ArrayList<>(), new HashMap<>());
-    return node.deployActor(prefix + "*", () -> new Actor(deployment), options).onSuccess(id -> {
-      deployment.id.complete(id);
-      deployments.put(node, deployment);
-    });
+    return deploy(node, vertx, prefix + "*").onSuccess(id -> undeploy.put(node, () -> vertx.undeploy(id)));
+  }
+
+  Future<String> deploy(Borough node, Vertx vertx, String pattern) {
+    Deployment deployment = new Deployment(node, vertx, new ArrayList<>(), new HashMap<>());
+    return node.deployActor(pattern, () -> new Actor(deployment), options);
   }
 
   /** Undeploys a node's actors, if it has any, and deploys them again after a pause. */
   Future<?> redeploy(Borough node, long pauseMs) {
-    Deployment former = deployments.remove(node);
-    return former == null ? Future.succeededFuture()
-        : former.vertx.undeploy(former.id.future().result()).transform(any -> deployLater(former, pauseMs));
+    Supplier<Future<Void>> former = undeploy.remove(node);
+    Vertx vertx = Vertx.currentContext().owner();
+    return former == null ? Future.succeededFuture() : former.get().transform(any -> deployLater(node, vertx, pauseMs));
   }
 
-  private Future<String> deployLater(Deployment former, long pauseMs) {
-    return former.vertx.timer(pauseMs)
-        .compose(over -> deploy(former.node, former.vertx).recover(stopping -> deployLater(former, 500)));
+  private Future<String> deployLater(Borough node, Vertx vertx, long pauseMs) {
+    return vertx.timer(pauseMs).compose(over -> deploy(node, vertx).recover(stopping -> deployLater(node, vertx, 500)));
   }
 
   /** Returns a payload that names a script in a header, which is no part of a request's identity. */
   Payload scripted(Payload payload, RequestOptions request, Script script) {
     payload.headers().set(SCRIPT, Integer.toString(sent.size()));
-    long ms = Math.min(request.getTimeoutMs(), options.getTurnTimeoutMs());
-    sent.add(new Sent(script, users.nowMs() + ms - ROUNDING_MS));
+    long fromMs = users.nowMs() - ROUNDING_MS;
+    sent.add(new Sent(script, fromMs + request.getTimeoutMs(),
+        fromMs + Math.min(request.getTimeoutMs(), options.getTurnTimeoutMs())));
     return payload;
   }
 
@@ -255,7 +255,12 @@ final class WatchedActors {
       require(!inTurn, "is called during a turn");
       require(call.partition().equals(partition), "is called for another partition");
       calledMs = users.nowMs();
-      return sent.get(Integer.parseInt(call.payload().headers().get(SCRIPT)));
+      Sent request = sent.get(Integer.parseInt(call.payload().headers().get(SCRIPT)));
+      if (users.random().nextBoolean()) {
+        call.cancelled().onSuccess(gone ->
+            require(users.nowMs() >= request.deadlineMs || call.caller() == null, "misses a caller that waits"));
+      }
+      return request;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.probe.Probes;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -66,6 +67,7 @@ public final class ReplyForecast {
       expectedBytes.compareAndSet(expected, 0);
       return true;
     }
-    return expected == 0 || open.getAsInt() * expected < MemoryPlan.expectedReplyBytes(budget.maxBytes());
+    return expected == 0 || open.getAsInt() * expected
+        < Probes.limit("the bytes of expected replies", MemoryPlan.expectedReplyBytes(budget.maxBytes()), 4_096);
   }
 }
