@@ -6,6 +6,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
+import io.borough.verticles.NodeTurns;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.shard.replica.Replica;
@@ -80,6 +81,9 @@ public final class CalmPhase {
       require.accept(bytes == 0, () -> node + " has reserved " + bytes + " bytes of its memory budget");
     });
     for (SimulatedNode node : cluster.nodes()) {
+      NodeTurns.metricsOf(node.borough()).registerMetrics((name, description, value) -> require.accept(
+          !name.equals("borough.turns.waiting") || value.getAsLong() == 0, () -> node + " has queued requests"));
+      require.accept(NodeTurns.metricsOf(node.borough()).oldest(0, 1).isEmpty(), () -> node + " has an open turn");
       require.accept(ring.isUp(node.nodeId()), () -> node + " is not UP in the ring");
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),
@@ -112,6 +116,7 @@ public final class CalmPhase {
       Map<String, String> content = contentOf(copy);
       if (first == null) {
         first = content;
+        KeptReplies.verify(content);
         List<FileProblem> problems = new ArrayList<>();
         new StoreVerifier(problems::add, file -> true).verify(copy);
         assertThat(problems).as("the problems of shard %s on %s", row.shard(), node).isEmpty();

@@ -1,0 +1,44 @@
+package io.borough.verticles.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.ReplyRecord;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** A store keeps no record of a session's replies that has expired, or that the session's caller has released. */
+final class KeptReplies {
+  private static final HexFormat HEX = HexFormat.of();
+
+  private KeptReplies() {}
+
+  /** Checks the content of a store, whose keys are in their order. Keys and values are hexadecimal. */
+  static void verify(Map<String, String> content) {
+    Map<UUID, List<ReplyRecord>> sessions = new LinkedHashMap<>(); // the oldest record first
+    String prefix = HEX.formatHex(KeySpace.SESSION_REPLY.prefix());
+    content.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        sessions.computeIfAbsent(KeyLayout.session(HEX.parseHex(key)), first -> new ArrayList<>())
+            .add(ReplyRecord.read(HEX.parseHex(value)));
+      }
+    });
+    sessions.forEach((id, records) -> {
+      long timeMs = AppliedState.read(HEX.parseHex(content.get(HEX.formatHex(KeyLayout.APPLIED_KEY)))).timeMs();
+      assertThat(records).map(ReplyRecord::expiresMs).as("the expiries of session %s at %d", id, timeMs).isSorted()
+          .allMatch(expiresMs -> expiresMs > timeMs);
+      assertThat(records).map(ReplyRecord::firstOpen).as("the first open numbers of session %s", id).isSorted();
+      long firstOpen = records.get(records.size() - 1).firstOpen();
+      if (records.size() > 1) {
+        assertThat(records.get(0).replies()).map(ReplyRecord.Reply::sequence)
+            .as("the oldest replies of session %s, open from %d", id, firstOpen).anyMatch(each -> each >= firstOpen);
+      }
+    });
+  }
+}
