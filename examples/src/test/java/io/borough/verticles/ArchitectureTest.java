@@ -143,7 +143,7 @@ class ArchitectureTest {
         "Ticker", "NodeClock", // their SYSTEM constants
         "EventLoopWatchdog", "LogLimiter", // a thread blocks, and a disk fills, in real time
         "ReplicaHealth", "SerializedRequests", "VoterElection", // they wait for Ratis, which runs in real time
-        "LockLoop", // a lease's holder has only the public API
+        "ClockAndIds", // a lease's holder has only the public API
         "PartialSnapshots", "WebTokens"); // they compare the times of files and of tokens, which others have set
     noClasses().that().resideOutsideOfPackages(TOOLS).and().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().accessTargetWhere(describe("the system's time", access ->

@@ -1,6 +1,7 @@
 package io.borough.cluster;
 
 import io.borough.Borough;
+import io.borough.cluster.impl.ClockAndIds;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -44,7 +45,7 @@ public interface BoroughSharedData extends SharedData {
    * @return shared data, to be closed before {@code borough} stops
    */
   static BoroughSharedData create(Vertx vertx, Borough borough, SharedDataOptions options) {
-    return new PartitionSharedData(vertx, borough, options);
+    return new PartitionSharedData(vertx, borough, options, ClockAndIds.SYSTEM);
   }
 
   /**

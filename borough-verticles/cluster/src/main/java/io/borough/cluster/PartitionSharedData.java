@@ -1,6 +1,7 @@
 package io.borough.cluster;
 
 import io.borough.Borough;
+import io.borough.cluster.impl.ClockAndIds;
 import io.borough.cluster.impl.PartitionNames;
 import io.borough.cluster.impl.data.SharedValues;
 import io.borough.cluster.impl.lock.Locks;
@@ -33,7 +34,7 @@ final class PartitionSharedData implements BoroughSharedData {
   private final Locks locks;
   private final Singletons singletons;
 
-  PartitionSharedData(Vertx vertx, Borough borough, SharedDataOptions options) {
+  PartitionSharedData(Vertx vertx, Borough borough, SharedDataOptions options, ClockAndIds given) {
     if (vertx == null || borough == null || options == null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("shared data needs a Vert.x, a Borough and options, but one is null");
     }
@@ -42,8 +43,8 @@ final class PartitionSharedData implements BoroughSharedData {
     this.options = new SharedDataOptions(options);
     this.names = new PartitionNames(options.getNamespace());
     this.values = new SharedValues(vertx, borough, names,
-        new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages()));
-    this.locks = new Locks(vertx, borough, names, options.getLease());
+        new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages()), given.ids());
+    this.locks = new Locks(vertx, borough, names, options.getLease(), given);
     this.singletons = new Singletons(vertx, locks, options.getStopTimeout());
   }
 

@@ -32,8 +32,8 @@ record CounterState(long value, long revision, List<Buffer> tickets) {
     return Buffer.buffer("value");
   }
 
-  static Buffer newTicketKey() {
-    return Buffer.buffer(TICKET_PREFIX + UUID.randomUUID());
+  static Buffer ticketKey(UUID id) {
+    return Buffer.buffer(TICKET_PREFIX + id);
   }
 
   static Buffer ticketValue() {

@@ -12,7 +12,9 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Writes one node's changes of one counter, and lives while there are some. A round reads the counter, applies all
@@ -33,6 +35,7 @@ final class CounterWriter {
 
   private final Vertx vertx;
   private final Partition partition;
+  private final Supplier<UUID> ids;
   private final Runnable onIdle;
   private final Promise<Void> ended = Promise.promise();
   private final List<Change> waiting = new ArrayList<>();
@@ -42,9 +45,10 @@ final class CounterWriter {
 
   private record Change(LongUnaryOperator function, Promise<Long> before) {}
 
-  CounterWriter(Vertx vertx, Partition partition, Runnable onIdle) {
+  CounterWriter(Vertx vertx, Partition partition, Supplier<UUID> ids, Runnable onIdle) {
     this.vertx = vertx;
     this.partition = partition;
+    this.ids = ids;
     this.onIdle = onIdle;
   }
 
@@ -123,7 +127,7 @@ final class CounterWriter {
     if (ticket != null && state.tickets().contains(ticket)) {
       return Future.succeededFuture(false);
     }
-    ticket = ticket != null ? ticket : CounterState.newTicketKey();
+    ticket = ticket != null ? ticket : CounterState.ticketKey(ids.get());
     // Whatever has become of the ticket, the counter is unchanged: the callers' outcome is known.
     return partition.put(ticket, CounterState.ticketValue(), TICKET_TTL).map(false).recover(failure ->
         Future.failedFuture(ErrorCode.UNAVAILABLE.failure(

@@ -17,6 +17,7 @@ import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -29,6 +30,7 @@ public final class SharedValues {
   private final Borough borough;
   private final PartitionNames names;
   private final EntryFormat format;
+  private final Supplier<UUID> ids;
   private final Context context;
   private final RecentKeys recentKeys = new RecentKeys();
   private final RefusalLog refusals = new RefusalLog();
@@ -36,11 +38,12 @@ public final class SharedValues {
   private volatile boolean closed;
 
   /** Does no I/O. */
-  public SharedValues(Vertx vertx, Borough borough, PartitionNames names, AllowedClasses allowed) {
+  public SharedValues(Vertx vertx, Borough borough, PartitionNames names, AllowedClasses allowed, Supplier<UUID> ids) {
     this.vertx = vertx;
     this.borough = borough;
     this.names = names;
     this.format = new EntryFormat(allowed);
+    this.ids = ids;
     this.context = Contexts.detached(vertx);
   }
 
@@ -93,8 +96,8 @@ public final class SharedValues {
       if (closed) {
         before.handle(refuseAsClosed());
       } else {
-        writers.computeIfAbsent(counter.name(), name -> new CounterWriter(vertx, counter, () -> writers.remove(name)))
-            .add(function, before);
+        writers.computeIfAbsent(counter.name(),
+            name -> new CounterWriter(vertx, counter, ids, () -> writers.remove(name))).add(function, before);
       }
     })));
   }

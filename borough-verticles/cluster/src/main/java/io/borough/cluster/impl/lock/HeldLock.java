@@ -51,7 +51,7 @@ final class HeldLock implements FencedLock {
     synchronized (this) {
       validUntilMs = sentMs + validMs(leaseMs);
     }
-    long passedMs = LockLoop.nowMs() - sentMs;
+    long passedMs = loop.nowMs() - sentMs;
     loop.cancel(expiry);
     expiry = loop.after(validMs(leaseMs) - passedMs, this::lose);
     renewal = loop.after(validMs(leaseMs) / 3 - passedMs, this::renew);
@@ -61,7 +61,7 @@ final class HeldLock implements FencedLock {
     if (!isHeld()) {
       return;
     }
-    long sentMs = LockLoop.nowMs();
+    long sentMs = loop.nowMs();
     claim.write().onComplete(written -> {
       if (!isHeld()) {
         return; // released, or the expiry's timer is due
@@ -131,7 +131,7 @@ final class HeldLock implements FencedLock {
 
   @Override
   public synchronized boolean isHeld() {
-    over |= LockLoop.nowMs() >= validUntilMs;
+    over |= loop.nowMs() >= validUntilMs;
     return !over;
   }
 

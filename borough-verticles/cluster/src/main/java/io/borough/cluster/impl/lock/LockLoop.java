@@ -1,11 +1,13 @@
 package io.borough.cluster.impl.lock;
 
+import io.borough.cluster.impl.ClockAndIds;
 import io.borough.cluster.impl.Contexts;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
@@ -13,10 +15,12 @@ import java.util.function.Supplier;
 final class LockLoop {
   private final Vertx vertx;
   private final Context context;
+  private final ClockAndIds given;
 
-  LockLoop(Vertx vertx) {
+  LockLoop(Vertx vertx, ClockAndIds given) {
     this.vertx = vertx;
     this.context = Contexts.detached(vertx);
+    this.given = given;
   }
 
   /** Calls work on the loop, and returns its result on the caller's context; {@code STOPPED} if Vert.x is closed. */
@@ -58,7 +62,11 @@ final class LockLoop {
   }
 
   /** Returns the time of the machine's monotonic clock, which no change of the time of day moves. */
-  static long nowMs() {
-    return Math.floorDiv(System.nanoTime(), 1_000_000);
+  long nowMs() {
+    return Math.floorDiv(given.nanos().getAsLong(), 1_000_000);
+  }
+
+  UUID newId() {
+    return given.ids().get();
   }
 }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -162,8 +161,8 @@ final class LockQueue {
     maybeFree = false;
     takenRevision = Math.max(takenRevision, freedRevision);
     List<Waiter> last = List.copyOf(overdue);
-    Claim claim = new Claim(partition, lease, UUID.randomUUID());
-    long sentMs = LockLoop.nowMs();
+    Claim claim = new Claim(partition, lease, loop.newId());
+    long sentMs = loop.nowMs();
     return claim.write().compose(token -> grant(claim, token, sentMs), cause -> {
       if (Claim.has(cause, ErrorCode.REVISION_MISMATCH)) {
         takenRevision = Math.max(takenRevision, ((RejectedException) cause).currentRevision().orElse(0));
@@ -179,7 +178,7 @@ final class LockQueue {
   private Future<Void> grant(Claim claim, long token, long sentMs) {
     takenRevision = token;
     dropAbandoned();
-    long tookMs = LockLoop.nowMs() - sentMs;
+    long tookMs = loop.nowMs() - sentMs;
     if (waiters.isEmpty() || tookMs >= HeldLock.validMs(lease.toMillis())) {
       fail(List.copyOf(overdue),
           ErrorCode.UNAVAILABLE.failure("taking " + description + " took " + tookMs + " ms, and used up its lease"));

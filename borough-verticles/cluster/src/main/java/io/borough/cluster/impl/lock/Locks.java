@@ -2,6 +2,7 @@ package io.borough.cluster.impl.lock;
 
 import io.borough.Borough;
 import io.borough.cluster.FencedLock;
+import io.borough.cluster.impl.ClockAndIds;
 import io.borough.cluster.impl.PartitionNames;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -35,8 +36,8 @@ public final class Locks {
   private boolean closed;
 
   /** Creates the locks of a namespace; does no I/O. */
-  public Locks(Vertx vertx, Borough borough, PartitionNames names, Duration lease) {
-    this.loop = new LockLoop(vertx);
+  public Locks(Vertx vertx, Borough borough, PartitionNames names, Duration lease, ClockAndIds given) {
+    this.loop = new LockLoop(vertx, given);
     this.borough = borough;
     this.names = names;
     this.lease = lease;
@@ -66,7 +67,7 @@ public final class Locks {
 
   /** A caller whose turn passes while it does not listen queues again when it does, for the rest of its wait. */
   private <T extends Lock> void queue(LockWait<T> result, Class<T> type, String name, long waitMs, Future<?> giveUp) {
-    long sinceMs = LockLoop.nowMs();
+    long sinceMs = loop.nowMs();
     acquire("lock", name, waitMs, result.whileOpen(giveUp), result::isAbandoned).compose(lock -> {
       if (lock != null && !giveUp.isComplete() && result.offer(type.cast(lock))) {
         return Future.succeededFuture();
@@ -76,7 +77,7 @@ public final class Locks {
       if (giveUp.isComplete()) {
         return Future.failedFuture(LockQueue.cancelled("the lock " + Json.encode(name)));
       }
-      result.whenWanted(() -> queue(result, type, name, Math.max(0, waitMs - (LockLoop.nowMs() - sinceMs)), giveUp));
+      result.whenWanted(() -> queue(result, type, name, Math.max(0, waitMs - (loop.nowMs() - sinceMs)), giveUp));
       return Future.succeededFuture();
     }).onFailure(cause -> result.tryFail(Failures.metIn("the lock " + Json.encode(name), Failures.of(cause))));
   }
