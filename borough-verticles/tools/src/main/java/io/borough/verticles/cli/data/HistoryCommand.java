@@ -62,7 +62,7 @@ public final class HistoryCommand extends PartitionCommand {
 
   @Override
   protected long defaultTimeoutMs() {
-    return ServingCluster.TIMEOUT_MS;
+    return HttpPartitionGateway.TIMEOUT_MS;
   }
 
   @Override
@@ -77,17 +77,18 @@ public final class HistoryCommand extends PartitionCommand {
 
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
-    list(new ServingCluster(this, gateway));
+    list(new HttpPartitionGateway(this, gateway));
     return ExitCodes.DONE;
   }
 
-  /** Lists the writes; the cluster may be null. */
-  private void list(ServingCluster cluster) throws IOException, CommandException {
+  /** Lists the writes; the gateway may be null. */
+  private void list(PartitionGateway gateway) throws IOException, CommandException {
+    ServingCluster cluster = gateway == null ? null : new ServingCluster(gateway, console());
     BackupChoice choice = new BackupChoice(from, backup, ofCluster);
     try (BackupTarget target = choice.open()) {
       BackupId any = cluster == null ? choice.in(target) : cluster.backupIn(target, choice);
       boolean hasMoment = cluster != null && cluster.makeMoment(NAME);
-      long erasedAt = cluster == null ? 0 : cluster.erasedAt();
+      long erasedAt = gateway == null ? 0 : gateway.erasedAt();
       Chain chain = target.log().chain(any);
       long startMs = start(chain);
       requireUnbrokenFrom(startMs, chain);

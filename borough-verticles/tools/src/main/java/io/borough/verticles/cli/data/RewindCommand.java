@@ -1,14 +1,12 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.impl.text.Escapes;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.cli.http.GatewayClient;
-import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.offline.BackupChoice;
 import io.borough.verticles.cli.shell.CommandException;
@@ -83,12 +81,13 @@ public final class RewindCommand extends PartitionCommand {
   @Mixin
   private ScratchFlag scratch;
 
+  private PartitionGateway gateway;
   private ServingCluster cluster;
   private String unread; // why the log was not read up to the present; null while it was
 
   @Override
   protected long defaultTimeoutMs() {
-    return ServingCluster.TIMEOUT_MS;
+    return HttpPartitionGateway.TIMEOUT_MS;
   }
 
   @Override
@@ -108,13 +107,19 @@ public final class RewindCommand extends PartitionCommand {
   }
 
   @Override
-  protected int run(GatewayClient gateway) throws IOException, CommandException {
-    cluster = new ServingCluster(this, gateway);
+  protected int run(GatewayClient client) throws IOException, CommandException {
+    rewindThrough(new HttpPartitionGateway(this, client));
+    return ExitCodes.DONE;
+  }
+
+  /** Does the command's work, once its flags are parsed and checked. */
+  public void rewindThrough(PartitionGateway node) throws IOException, CommandException {
+    gateway = node;
+    cluster = new ServingCluster(node, console());
     BackupChoice choice = new BackupChoice(from, backup, null);
     try (BackupTarget target = choice.open(); ScratchFolder folder = scratchFolder();
         Replay replay = open(target, cluster.backupIn(target, choice))) {
       rewind(target, replay, folder.path());
-      return ExitCodes.DONE;
     } catch (BoroughException e) {
       throw CommandException.of(e);
     }
@@ -204,7 +209,7 @@ public final class RewindCommand extends PartitionCommand {
   }
 
   private void requireNotErased(long revision) throws IOException, CommandException {
-    if (cluster.erasedAt() > revision) {
+    if (gateway.erasedAt() > revision) {
       throw failure("partition " + partitionName() + " was erased after that time, so it cannot be rewound");
     }
   }
@@ -241,17 +246,15 @@ public final class RewindCommand extends PartitionCommand {
   }
 
   private void replace(String sha256, Path selected) throws IOException, CommandException {
-    int status = 0;
+    boolean replaced;
     try {
-      GatewayResponse response = cluster.replace(sha256, selected);
-      status = response.status();
-      response.orFail().object();
+      replaced = gateway.replace(sha256, selected);
     } catch (CommandException | IOException e) {
-      if (status == ErrorCode.REVISION_MISMATCH.httpStatus()) {
-        throw failure("partition " + partitionName() + " was written meanwhile, so it was not rewound. Stop its"
-            + " requests, and run the command again with another --undo than " + undo);
-      }
       throw failure(e.getMessage() + ". " + undo + " has the former state; a repeated rewind needs another --undo");
+    }
+    if (!replaced) {
+      throw failure("partition " + partitionName() + " was written meanwhile, so it was not rewound. Stop its"
+          + " requests, and run the command again with another --undo than " + undo);
     }
   }
 

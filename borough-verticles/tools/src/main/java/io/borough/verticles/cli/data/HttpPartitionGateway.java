@@ -1,0 +1,86 @@
+package io.borough.verticles.cli.data;
+
+import io.borough.error.ErrorCode;
+import io.borough.impl.topology.Feature;
+import io.borough.verticles.cli.http.GatewayClient;
+import io.borough.verticles.cli.http.GatewayRequest;
+import io.borough.verticles.cli.http.GatewayResponse;
+import io.borough.verticles.cli.http.PartitionCommand;
+import io.borough.verticles.cli.http.RequestUri;
+import io.borough.verticles.cli.shell.CommandException;
+import io.borough.verticles.cli.shell.TextTable;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Asks the node of {@code --url} about a command's partition. */
+final class HttpPartitionGateway implements PartitionGateway {
+  /** The default deadline of the commands, and the least that a node waits for a moment. */
+  static final long TIMEOUT_MS = 60_000;
+
+  private final PartitionCommand command;
+  private final GatewayClient gateway;
+  private final JsonObject ring;
+
+  HttpPartitionGateway(PartitionCommand command, GatewayClient gateway) throws IOException, CommandException {
+    this.command = command;
+    this.gateway = gateway;
+    ring = command.send(gateway, GatewayRequest.get(RequestUri.of("/ring"))).orFail().object();
+  }
+
+  @Override
+  public String clusterId() {
+    return ring.getString("clusterId");
+  }
+
+  @Override
+  public long wallMs() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public long backUpLog() throws IOException, CommandException {
+    long timeoutMs = Math.max(TIMEOUT_MS, command.timeoutMs());
+    GatewayRequest request = GatewayRequest.post(RequestUri.of("/backups/log").parameter("timeoutMs", timeoutMs));
+    return gateway.send(request, timeoutMs).orFail().object().getInstant("time").toEpochMilli();
+  }
+
+  @Override
+  public long erasedAt() throws IOException, CommandException {
+    if (!Feature.ERASURES.isAvailable(ring.getInteger("featureLevel", 0))) {
+      return 0;
+    }
+    JsonArray erasures = command.send(gateway, GatewayRequest.get(route("erasures"))).orFail().array();
+    return TextTable.objects(erasures).stream().mapToLong(each -> each.getLong("revision")).max().orElse(0);
+  }
+
+  @Override
+  public InputStream export() throws IOException, CommandException {
+    return command.send(gateway, GatewayRequest.get(route("export"))).orFail().body()
+        .setMaxSilenceMs(2 * command.timeoutMs());
+  }
+
+  @Override
+  public boolean replace(String sha256, Path file) throws IOException, CommandException {
+    GatewayResponse response;
+    try (InputStream in = Files.newInputStream(file)) {
+      response = command.send(gateway, GatewayRequest.post(route("import").parameter("replaces", sha256))
+          .header(HttpHeaders.CONTENT_TYPE, "application/x-ndjson").body(in));
+    }
+    if (response.status() == ErrorCode.REVISION_MISMATCH.httpStatus()) {
+      return false;
+    }
+    response.orFail().object();
+    return true;
+  }
+
+  private RequestUri route(String name) {
+    return command.partition().segment(name.getBytes(StandardCharsets.US_ASCII))
+        .parameter("timeoutMs", command.timeoutMs());
+  }
+}
