@@ -12,6 +12,7 @@ import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
@@ -96,7 +97,9 @@ public final class CalmPhase {
         require.accept(replica.batcher().isIdle(), () -> has + "writes or turns");
         require.accept(store.outboxTotals().equals(OutboxTotals.NONE), () -> has + store.outboxTotals());
         require.accept(store.taskTotals().isEmpty(), () -> has + store.taskTotals());
-        require.accept(store.nextTimerMs() == ShardStore.NEVER, () -> has + "a timer");
+        // A drop leaves its timers in the index until they are due, so a workload sets such timers a day ahead.
+        require.accept(store.nextTimerMs() > Life.EPOCH.plus(Duration.ofDays(1)).toEpochMilli(),
+            () -> has + "a timer");
         require.accept(store.untrimmed() == null, () -> has + store.untrimmed());
         Arc arc = ring.arcOf(replica.shard());
         require.accept(store.arc() != null && store.arc().spans(arc.first(), arc.last()),

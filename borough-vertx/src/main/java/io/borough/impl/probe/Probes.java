@@ -48,6 +48,11 @@ public final class Probes {
     return (int) limit(name, (long) usual, least);
   }
 
+  /** Returns the observer of the calling thread, or null. */
+  public static Observer observer() {
+    return OBSERVER.get();
+  }
+
   /** Sets the observer of the calling thread, or none for null. */
   public static void observe(Observer observer) {
     if (!ENABLED) {
