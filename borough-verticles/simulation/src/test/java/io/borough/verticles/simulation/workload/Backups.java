@@ -150,6 +150,9 @@ final class Backups implements Workload {
   public String verify(Users users) {
     Random random = users.cluster().world().choices().of("the checks of backups");
     checkChain(random); // before the next cleanup takes the moments of the faulty time
+    if (random.nextBoolean()) {
+      new TargetDrills(users, history, options).run(random);
+    }
     BackupUpkeep upkeep = new BackupUpkeep(users, history, options);
     upkeep.checkBackup();
     upkeep.checkSchedules();
