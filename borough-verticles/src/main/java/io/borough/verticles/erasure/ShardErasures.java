@@ -6,6 +6,7 @@ import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;
 import io.vertx.core.Future;
@@ -102,6 +103,7 @@ final class ShardErasures {
     return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits(shard)
         .onComplete(left -> {
           inOtherHalves = left.failed() ? List.of() : left.result();
+          Probes.reached("an erasure waits for the purge of a split", !inOtherHalves.isEmpty());
           boolean waits = left.failed() || !inOtherHalves.isEmpty();
           nextWalk = Deadline.after(host.messenger().ticker(), waits ? WALK_PAUSE_MS : 0);
         })

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.wire.WireWriter;
@@ -82,6 +83,7 @@ final class ArcApplier {
       return false;
     }
     byte[] rest = records.remove(next, isSame ? state.next().getBytes() : new byte[0], entry.limit());
+    Probes.reached("a trim takes several entries", rest != null);
     note(batch, state.trimmedUpTo(rest == null ? new byte[0] : rest));
     hold(batch, next);
     if (rest == null) {

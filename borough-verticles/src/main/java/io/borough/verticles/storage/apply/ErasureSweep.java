@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace.Effect;
@@ -35,6 +36,7 @@ final class ErasureSweep {
   private final RawWriteBatch batch;
   private final ExpiryIndex.All indexes;
   private final Map<String, Long> revisions = new HashMap<>(); // of each partition's last erasure
+  private final int maxWork = Probes.limit("the work of a sweep's step", MAX_WORK, 8);
   private long work;
   private boolean changed;
 
@@ -72,7 +74,7 @@ final class ErasureSweep {
       RocksIterator pointers = range.first();
       for (; pointers.isValid(); pointers.next()) {
         byte[] pointer = pointers.key();
-        if (work++ >= MAX_WORK) {
+        if (work++ >= maxWork) {
           byte[] group = Arrays.copyOf(pointer, GROUP_BYTES);
           if (changed || !Arrays.equals(group, begunAt)) { // or the next step would repeat this one
             return group;
@@ -98,6 +100,7 @@ final class ErasureSweep {
       changed = true;
     } else if (kind.records().onErasure() == Effect.EMPTIED && length > header.length
         && KeyLayout.revision(header) < erasedAt) {
+      Probes.reached("a sweep empties a stored reply");
       batch.put(key, header);
       changed = true;
     }

@@ -3,6 +3,7 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.storage.format.ErasureLayout;
@@ -30,7 +31,7 @@ public final class ErasureTable {
   private final Map<Long, OpenErasure> byRevision = new TreeMap<>();
   private final NavigableSet<Long> complete = new TreeSet<>(); // revisions
   private volatile List<OpenErasure> open; // as far as it is written
-  private int maxOpen = OpenErasure.MAX_OPEN;
+  private boolean bounded = true;
   private boolean changed;
   private ErasureLayout.Sweep sweep; // null while none runs
   private long index; // of the entry that is being applied
@@ -59,6 +60,16 @@ public final class ErasureTable {
     RangeIterator.forEach(db, space.prefix(), each -> reader.accept(ErasureLayout.read(type, each.value())));
   }
 
+  /** Returns how many erasures of a kind may be open. One that drops needs a purge of each view at the same time. */
+  public static int maxOpen(boolean drops) {
+    return drops ? Probes.limit("the open erasures of a shard", OpenErasure.MAX_OPEN, 2) : OpenErasure.MAX_OPEN;
+  }
+
+  /** Returns how many complete erasures a shard remembers. */
+  public static int maxKept() {
+    return Probes.limit("the complete erasures of a shard", CompleteErasure.MAX_KEPT, 2);
+  }
+
   /** Returns the open erasures by ascending revision. */
   public List<OpenErasure> open() {
     return open;
@@ -84,12 +95,12 @@ public final class ErasureTable {
 
   /** Returns whether another erasure may begin. Each kind has its own bound, since one waits for the other. */
   boolean hasRoom(boolean drops) {
-    return byRevision.values().stream().filter(each -> each.drops() == drops).count() < maxOpen;
+    return !bounded || byRevision.values().stream().filter(each -> each.drops() == drops).count() < maxOpen(drops);
   }
 
   /** Admits any number of erasures. Only for a store that is the first copy of a new group: no log says it. */
   public void liftBound() {
-    maxOpen = Integer.MAX_VALUE;
+    bounded = false;
   }
 
   void add(RawWriteBatch batch, String partition, boolean drops, long revision) {
@@ -138,6 +149,7 @@ public final class ErasureTable {
       batch.delete(ErasureLayout.SWEEP_KEY);
       served.forEach(each -> put(batch, each.sweptAt(index)));
     } else {
+      Probes.reached("a sweep of erasures takes several steps");
       sweep = new ErasureLayout.Sweep(before, next);
       batch.put(ErasureLayout.SWEEP_KEY, ErasureLayout.value(sweep));
     }
@@ -148,7 +160,7 @@ public final class ErasureTable {
     if (!erasure.drops()) {
       return;
     }
-    if (complete.size() >= CompleteErasure.MAX_KEPT) {
+    if (complete.size() >= maxKept()) {
       batch.delete(ErasureLayout.complete(complete.pollFirst()));
     }
     complete.add(erasure.revision());
