@@ -7,16 +7,15 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.verticles.NodeTurns;
-import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.log.StoreAudit;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
-import io.borough.verticles.storage.StoreVerifier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,9 +119,7 @@ public final class CalmPhase {
       if (first == null) {
         first = content;
         KeptReplies.verify(content);
-        List<FileProblem> problems = new ArrayList<>();
-        new StoreVerifier(problems::add, file -> true).verify(copy);
-        assertThat(problems).as("the problems of shard %s on %s", row.shard(), node).isEmpty();
+        StoreAudit.verify("shard " + row.shard() + " on " + node, copy);
       } else if (!content.equals(first)) {
         throw new AssertionError("the replicas of shard " + row.shard() + " differ: only " + node + " has "
             + difference(content, first) + ", and only " + cluster.node(row.replicas().get(0)) + " has "

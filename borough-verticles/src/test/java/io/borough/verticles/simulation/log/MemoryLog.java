@@ -114,7 +114,12 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
       applier.passOver(entry.term(), index);
       listener.changed();
     } else {
+      boolean wasUntrimmed = files.store.untrimmed() != null;
       appended.applied(entry.term(), index, applier.apply(entry.term(), index, entry.content()));
+      if (wasUntrimmed && files.store.untrimmed() == null && member.leading() != null) {
+        StoreAudit.verifyTrimmed("shard " + member.group.shard, files.store,
+            host.config.folder().resolveSibling("audit"));
+      }
     }
     applier.wakeReaders();
     if (!pending.isEmpty() && pending.element().index() == index) {
@@ -196,21 +201,7 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   @Override
   public ShardStore.Purge purge(Collection<String> partitions, long index) {
-    return new ShardStore.Purge() {
-      private ShardStore.Purge ofStore;
-
-      @Override
-      public String advance() throws IOException {
-        if (ofStore == null) {
-          ofStore = files.store.purge(partitions);
-        }
-        String pin = ofStore.advance();
-        if (pin == null) {
-          member.ifRunning(() -> files.snapshot(0));
-        }
-        return pin;
-      }
-    };
+    return new MemoryPurge(host, member, files, partitions, index);
   }
 
   @Override

@@ -39,6 +39,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
   final SimulatedLogs logs;
   final Life life;
   final RaftConfig config;
+  final RoutingTable routes;
   private final Messenger messenger;
   private final ShardStores stores;
   private final Supplier<ShardService> assembly;
@@ -51,6 +52,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
     this.logs = logs;
     this.life = life;
     this.config = config;
+    this.routes = routes;
     this.messenger = messenger;
     this.stores = stores;
     ShardResources resources = new ShardResources(new WriteLoad(() -> 1, life.workers(), config.ticker()),

@@ -12,11 +12,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A group as no replica sees it: all disks and members, and the history by which Raft's safety is checked. */
 final class RaftGroup {
@@ -113,6 +116,13 @@ final class RaftGroup {
 
   long commitMs(long index) {
     return commitTimes.getOrDefault(index, world.nowMs());
+  }
+
+  Stream<byte[]> keptEntries(NodeId node, long untilMs) {
+    return disks.keySet().stream().filter(peer -> PeerDirectory.nodeIdOf(peer).equals(node)).map(disks::get)
+        .flatMap(disk -> IntStream.rangeClosed(disk.firstIndex, disk.lastIndex())
+            .filter(index -> commitMs(index) <= untilMs).mapToObj(index -> disk.entries.get(index).content()))
+        .filter(Objects::nonNull);
   }
 
   List<Entry> committedThrough(int index) {

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The logs of all nodes of one run, over all their lives, and the faults that only a log can have. */
 public final class SimulatedLogs {
@@ -92,6 +93,11 @@ public final class SimulatedLogs {
   /** Returns whether a replica has lacked entries that the backup of the log wanted, which may make a gap. */
   public boolean hasLackedEntries() {
     return hasLackedEntries;
+  }
+
+  /** Returns the content of the entries that a node's logs have not purged, and that were committed up to a time. */
+  public Stream<byte[]> keptEntries(NodeId node, long untilMs) {
+    return groups.values().stream().flatMap(group -> group.keptEntries(node, untilMs));
   }
 
   /** Has a node apply each entry so long after its commit, until the delay is set to zero. */

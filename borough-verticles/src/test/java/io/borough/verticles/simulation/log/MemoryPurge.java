@@ -1,0 +1,102 @@
+package io.borough.verticles.simulation.log;
+
+import io.borough.impl.async.Deadline;
+import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.shard.replica.ShardLog;
+import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.statemachine.ShardStores;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Purges a replica in the stages of {@code ReplicaPurge}. By chance it is slow or fails, so that an erasure which does
+ * not wait for it leaves bytes behind.
+ */
+final class MemoryPurge implements ShardStore.Purge {
+  private static final int MAX_DELAY_MS = 2_000;
+  private static final long PATIENCE_MS = 90_000;
+
+  private final MemoryLogVerticle host;
+  private final RaftMember member;
+  private final ReplicaFiles files;
+  private final Collection<String> partitions;
+  private final long index;
+  private final UUID groupId;
+  private final Deadline delay;
+  private final Deadline patience;
+  private final Deque<ShardStore.Purge> stages = new ArrayDeque<>(
+      List.of(this::awaitEntry, this::awaitRoom, this::purgeStore, this::awaitMoment, this::awaitUploads));
+  private ShardStore.Purge store;
+  private List<Path> uploads;
+
+  MemoryPurge(MemoryLogVerticle host, RaftMember member, ReplicaFiles files, Collection<String> partitions,
+      long index) {
+    this.host = host;
+    this.member = member;
+    this.files = files;
+    this.partitions = partitions;
+    this.index = index;
+    this.groupId = host.routes.ring().shard(member.group.shard).groupId();
+    this.delay = Deadline.after(host.config.ticker(),
+        member.group.random.nextInt(4) == 0 ? member.group.random.nextInt(MAX_DELAY_MS) : 0);
+    this.patience = Deadline.after(host.config.ticker(), PATIENCE_MS);
+  }
+
+  @Override
+  public String advance() throws IOException {
+    for (; !stages.isEmpty(); stages.remove()) {
+      String pin = member.isRunning() ? stages.element().advance() : "the log is closed";
+      if (pin != null) {
+        return pin;
+      }
+    }
+    return null;
+  }
+
+  private String awaitEntry() {
+    return member.appliedIndex() > index ? null : ShardLog.NEEDS_ENTRY;
+  }
+
+  private String awaitRoom() throws IOException {
+    if (!delay.hasPassed()) {
+      return "the disk has no room to compact the tables";
+    } else if (member.group.random.nextInt(16) == 0) {
+      throw new IOException("the disk has refused a file");
+    }
+    return null;
+  }
+
+  private String purgeStore() throws IOException {
+    if (store == null) {
+      store = files.store.purge(partitions);
+    }
+    String pin = store.advance();
+    if (pin == null) {
+      files.snapshot(0);
+    }
+    return pin;
+  }
+
+  private String awaitMoment() {
+    boolean isKept = host.config.keptLogBytes() > 0 && !member.group.shard.isSystem() && !patience.hasPassed()
+        && host.routes.ring().moments().marks().stream()
+            .noneMatch(mark -> mark.groupId().equals(groupId) && mark.index() >= index);
+    return isKept ? PurgeState.KEPT_FOR_BACKUP : null;
+  }
+
+  private String awaitUploads() throws IOException {
+    if (uploads == null) {
+      uploads = new ArrayList<>(DurableFiles.listIfPresent(host.config.folder().resolve(ShardStores.BACKUP_FOLDER)));
+      uploads.addAll(DurableFiles.listIfPresent(host.config.folder().resolve(ShardStores.MOMENT_FOLDER)));
+    }
+    return uploads.stream().allMatch(Files::notExists) ? null : "a backup is being uploaded";
+  }
+}
