@@ -19,6 +19,7 @@ public enum Fault {
   PAUSE(4, NodeFaults::pause),
   SKEW(2, NodeFaults::skew),
   CRASH(4, NodeFaults::crash),
+  OUTAGE(4, NodeFaults::crashErasing),
   CRASH_OF_ALL(0.4, NodeFaults::crashAll),
   RESTART(1, NodeFaults::restart),
   JOIN(1, NodeFaults::join),

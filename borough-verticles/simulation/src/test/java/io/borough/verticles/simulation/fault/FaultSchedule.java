@@ -73,7 +73,7 @@ public final class FaultSchedule {
     world.trace().add("fault", kind + ": " + effect.text());
     if (effect.end() != null) {
       active.put(kind, effect);
-      boolean outlastsTimeouts = targets.random().nextInt(15) == 0;
+      boolean outlastsTimeouts = kind == Fault.OUTAGE || targets.random().nextInt(15) == 0;
       world.after((outlastsTimeouts ? targets.time(2_000, 15_000) : targets.time(50, 2_000)).toNanos(),
           () -> end(kind));
     }

@@ -1,5 +1,6 @@
 package io.borough.verticles.simulation.fault;
 
+import io.borough.impl.command.OpenErasure;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.fault.Fault.Effect;
 import io.vertx.core.Future;
@@ -30,6 +31,13 @@ final class NodeFaults {
   private static Effect crash(List<SimulatedNode> nodes) {
     nodes.forEach(SimulatedNode::crash);
     return new Effect(nodes.toString(), () -> nodes.forEach(NodeFaults::revive));
+  }
+
+  /** Hits a node with bytes that an erasure must wait for. It stays down long, so that its replicas may be replaced. */
+  static Effect crashErasing(Targets at) {
+    List<SimulatedNode> erasing = at.cluster().running().stream().filter(node -> node.shards().replicas().all().stream()
+        .flatMap(replica -> replica.store().erasures().stream()).anyMatch(OpenErasure::drops)).toList();
+    return erasing.isEmpty() ? null : crash(List.of(at.oneOf(erasing)));
   }
 
   static Effect crashAll(Targets at) {

@@ -154,6 +154,7 @@ final class Backups implements Workload {
       new TargetDrills(users, history, options).run(random);
     }
     BackupUpkeep upkeep = new BackupUpkeep(users, history, options);
+    users.eventually(() -> assertThat(new OpenErasures(users.cluster()).all()).isEmpty()); // they ask for moments
     upkeep.checkBackup();
     upkeep.checkSchedules();
     if (options.getLogEveryMs() > 0) {

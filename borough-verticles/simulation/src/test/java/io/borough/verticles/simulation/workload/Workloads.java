@@ -17,6 +17,7 @@ public final class Workloads {
         new Circles(),
         new Counts(),
         new Crowds(),
+        new Erasures(),
         new Expiries(),
         new Feeds(),
         new Jobs(),
