@@ -7,6 +7,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.FeedOptions;
@@ -67,7 +68,7 @@ public final class FeedServer implements MetricSource {
     }
     logs = new FeedLogs(options.getHistoryBytes(), minFreeBytes, ticker);
     windows = new FeedWindows(windowBytes, logs, this::serveLater);
-    maxPolls = memory.feedPolls();
+    maxPolls = Probes.limit("the open polls of feeds", memory.feedPolls(), 128);
     workers = ticker.environment().newPool("feed", WORKERS, Integer.MAX_VALUE); // the open polls bound both queues
     fileReaders = ticker.environment().newPool("feed-files", WORKERS, Integer.MAX_VALUE);
   }
@@ -121,8 +122,9 @@ public final class FeedServer implements MetricSource {
   }
 
   private void serveLater(List<OpenPoll> polls) {
-    for (int from = 0; from < polls.size(); from += POLLS_A_TASK) {
-      hand(workers, polls.subList(from, Math.min(polls.size(), from + POLLS_A_TASK)), this::serve);
+    int most = Probes.limit("the polls of a feed worker's task", POLLS_A_TASK, 1);
+    for (int from = 0; from < polls.size(); from += most) {
+      hand(workers, polls.subList(from, Math.min(polls.size(), from + most)), this::serve);
     }
   }
 
@@ -190,6 +192,7 @@ public final class FeedServer implements MetricSource {
       fail(poll, noReplica(request));
     } else {
       request.scope().ensureHeldBy(poll.window().arc()); // another shard may have the history
+      Probes.reached("a replica lacks the changes that a feed asks for");
       compacted.increment();
       fail(poll, ErrorCode.COMPACTED.failure(
           "this replica of shard " + request.scope().shard() + " lacks changes after revision " + request.after()));

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.feed;
 
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.history.FeedLog;
@@ -252,6 +253,7 @@ public final class FeedWindow {
     }
     ErasedPartitions hidden = erased(); // before the read, as for the files
     FeedSlice inherited = split.parent().keptAfter(revision);
+    Probes.reached("a feed reads the history that a split's child has inherited", inherited != null);
     return inherited == null || inherited.end() == revision ? null : new FeedSlice(
         inherited.records().stream().takeWhile(record -> record.revision() <= split.revision()).toList(),
         Math.min(inherited.end(), split.revision()), head(), hidden.and(inherited.erased()));
@@ -270,7 +272,7 @@ public final class FeedWindow {
         high = middle;
       }
     }
-    int to = Math.min(records.size(), from + SLICE_RECORDS);
+    int to = Math.min(records.size(), from + Probes.limit("the records of a feed's page", SLICE_RECORDS, 8));
     long end = to < records.size() ? records.get(to).afterRevision() : Math.max(revision, head);
     return new FeedSlice(new ArrayList<>(records.subList(from, to)), end, head, erased);
   }
@@ -288,7 +290,7 @@ public final class FeedWindow {
     files.read(revision, (after, last, content) -> {
       read.add(FeedRecord.read(after, last, content));
       readBytes[0] += content.length;
-      return readBytes[0] < SLICE_FILE_BYTES;
+      return readBytes[0] < Probes.limit("the bytes of a feed's read of files", SLICE_FILE_BYTES, 2_048);
     });
     if (read.isEmpty()) {
       return null;

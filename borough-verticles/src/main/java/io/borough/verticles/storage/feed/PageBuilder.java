@@ -8,6 +8,7 @@ import io.borough.impl.message.ChangeWriter;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -86,10 +87,11 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
 
   /** Removes the last write if it does not fit, and returns whether it stays. */
   private boolean keepSince(int before) {
-    if (page.length() == before || page.length() <= Math.min(MAX_PAGE_BYTES, poll.maxBytes())
-        || before == 0 && poll.mayExceed()) {
+    int maxBytes = Math.min(Probes.limit("the bytes of a feed's page", MAX_PAGE_BYTES, 256), poll.maxBytes());
+    if (page.length() == before || page.length() <= maxBytes || before == 0 && poll.mayExceed()) {
       return true;
     }
+    Probes.reached("a write does not fit into a feed's page");
     page.truncate(before);
     return false;
   }

@@ -57,6 +57,7 @@ public final class Applications {
   public void start() {
     List<SimulatedNode> clients = Stream.generate(cluster::addClient).limit(CLIENTS).toList();
     clients.forEach(client -> cluster.await(client.started()));
+    users.forEach(Workload::startAlone);
     users.forEach(Workload::start);
   }
 

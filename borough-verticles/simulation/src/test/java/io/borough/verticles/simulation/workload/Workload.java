@@ -28,6 +28,9 @@ public interface Workload {
     return Future.succeededFuture();
   }
 
+  /** Checks what needs a quiet cluster, before any workload starts. Leaves the cluster settled. */
+  default void startAlone(Users users) {}
+
   /** Tells the users what to repeat, before the first fault. */
   void start(Users users);
 
