@@ -25,6 +25,7 @@ public final class Workloads {
         new LateWrites(),
         new Lifecycles(),
         new Migrations(),
+        new MigrationSteps(),
         new Programs(),
         new RawWrites(),
         new Repeats(),

@@ -12,6 +12,7 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.client.request.StoredVersion.Origin;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.schema.WaivedChanges;
@@ -131,7 +132,8 @@ public final class MigrationCheck implements DecodedEntries {
   }
 
   private Future<Void> inspect(DeclaredState state) {
-    return list(state.range().gt(lastKeys.get(state.storedKey())), PAGE_ROWS).compose(entries -> {
+    int rows = Probes.limit("the rows of a page of a migration's check", PAGE_ROWS, 1);
+    return list(state.range().gt(lastKeys.get(state.storedKey())), rows).compose(entries -> {
       for (Entry entry : entries) {
         String problem = forms.problemOf(state, entry);
         if (problem != null) {

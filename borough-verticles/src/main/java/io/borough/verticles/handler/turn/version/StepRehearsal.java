@@ -6,6 +6,7 @@ import io.borough.error.UnavailableException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -124,6 +125,7 @@ public final class StepRehearsal {
     }).compose(found -> found.isEmpty() ? Future.succeededFuture(restarted)
         : differences(effectsOf(step, needless, last), once).map(left -> {
           requireNone(found, left);
+          Probes.reached("a step of a migration leaves a repeated message to the last step");
           return needless;
         }));
   }

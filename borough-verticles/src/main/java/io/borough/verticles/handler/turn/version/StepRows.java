@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.TableWalks.Rows;
 import io.borough.verticles.handler.turn.view.TurnOrigin;
 import io.borough.verticles.handler.turn.view.TurnView;
@@ -92,7 +93,8 @@ public final class StepRows implements TurnOrigin {
    */
   public void useFewRows() {
     if (size.formerSteps() > 0 || !seemsToEnd()) {
-      limit = (int) Math.min(limit, Math.pow(2, size.formerSteps() / FEW_ROWS_STEPS));
+      int steps = Probes.limit("the steps after which few rows double", FEW_ROWS_STEPS, 2);
+      limit = (int) Math.min(limit, Math.pow(2, size.formerSteps() / steps));
     }
   }
 
@@ -132,8 +134,9 @@ public final class StepRows implements TurnOrigin {
   }
 
   private static int fitting(List<Entry> rows) {
+    int maxBytes = Probes.limit("the bytes of a migration's step", MAX_BYTES, 16);
     int count = 0;
-    for (long bytes = 0; count < rows.size() && bytes < MAX_BYTES; count++) {
+    for (long bytes = 0; count < rows.size() && bytes < maxBytes; count++) {
       bytes += rows.get(count).key().length() + rows.get(count).value().length();
     }
     return count;

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.version;
 
+import io.borough.impl.probe.Probes;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,7 +12,6 @@ public final class StepSizes {
   static final int MAX_ROWS = 1_000;
 
   private static final int MAX_KEPT = 10_000;
-  private static final Size FIRST = new Size(0, MAX_ROWS);
 
   private final Map<String, Size> sizes = new ConcurrentHashMap<>();
 
@@ -24,7 +24,7 @@ public final class StepSizes {
 
   /** Returns the size of a partition's next step. */
   public Size of(String partition) {
-    return sizes.getOrDefault(partition, FIRST);
+    return sizes.getOrDefault(partition, new Size(0, Probes.limit("the rows of a migration's step", MAX_ROWS, 1)));
   }
 
   /** Notes a step that has taken effect, and has not ended its migration. */
@@ -38,6 +38,7 @@ public final class StepSizes {
     if (rows <= 1) {
       return false;
     }
+    Probes.reached("a step of a migration is repeated with fewer rows");
     put(partition, new Size(of(partition).formerSteps, Math.max(1, rows / 4)));
     return true;
   }
