@@ -30,6 +30,7 @@ public final class Workloads {
         new RawWrites(),
         new Repeats(),
         new Sleepers(),
+        new Subscriptions(),
         new Transfers("ledger/"),
         new Views());
   }
