@@ -1,7 +1,6 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Environment;
 import io.borough.impl.client.export.ExportItems;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.command.Command;
@@ -61,15 +60,15 @@ public final class StoreSeed implements AutoCloseable {
    * @throws io.borough.error.BoroughException when the files cannot be copied or opened
    */
   public static StoreSeed make(ShardId shard, Path root, Path base) throws IOException {
-    return make(shard, root, base, Environment.SYSTEM);
+    return make(shard, root, base, true);
   }
 
-  /** Makes a store likewise, in an environment that may forbid compactions. */
-  public static StoreSeed make(ShardId shard, Path root, Path base, Environment environment) throws IOException {
+  /** Makes a store likewise, which RocksDB's own threads compact or not. */
+  public static StoreSeed make(ShardId shard, Path root, Path base, boolean compacts) throws IOException {
     Files.createDirectories(root);
     RocksStores stores = new RocksStores(new StorageOptions());
     try {
-      if (!environment.allowsCompactions()) {
+      if (!compacts) {
         List.of(stores.settings().fresh(), stores.settings().existing())
             .forEach(options -> options.setDisableAutoCompactions(true));
       }

@@ -59,7 +59,7 @@ final class ShardReplay implements AutoCloseable {
       target.download(route.base().id(), file, checkpoint.resolve(file.name()));
       progress.accept(file.bytes());
     }
-    store = StoreSeed.make(shard.shard(), folder, checkpoint, environment);
+    store = StoreSeed.make(shard.shard(), folder, checkpoint, environment.allowsCompactions());
     timeMs = store.timeMs();
     try {
       DurableFiles.delete(checkpoint);
