@@ -2,6 +2,7 @@ package io.borough.verticles.shard.monitor;
 
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
@@ -112,6 +113,7 @@ public final class IsolatedLeaders {
     if (!group.role().ready() || reachesMajority(group, messenger.ticker().nanos())) {
       return Future.succeededFuture(); // another voter leads after all, or the bus is back
     }
+    Probes.reached("a leader that only Raft reaches hands over");
     own.last = transferee;
     LOG.warn("Shard {}: only Raft reaches a majority of the voters, and this node transfers the leadership to {}",
         group.shard(), own.last);

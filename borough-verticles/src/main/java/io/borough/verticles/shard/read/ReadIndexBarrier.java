@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.read;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
@@ -157,6 +158,7 @@ public final class ReadIndexBarrier {
     } else if (replica.appliedIndex() >= round.commitIndex()) {
       served.accept(round.reads());
     } else {
+      Probes.reached("a confirmed read waits for the store");
       round.queue().applying().add(round);
       replica.awaitApplied(round.queue().applying().peek().commitIndex());
     }

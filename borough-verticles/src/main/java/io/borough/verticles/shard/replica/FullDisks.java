@@ -4,6 +4,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.DiskFull;
 import io.borough.impl.message.RaftMessages.FullReplica;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
@@ -139,6 +140,7 @@ public final class FullDisks {
       heldBack.remove(group);
     } else {
       full.removeIf(voter -> gainsRoom(group, voter, own));
+      Probes.reached("a follower with a full disk is held back");
       heldBack.put(group, full);
     }
   }

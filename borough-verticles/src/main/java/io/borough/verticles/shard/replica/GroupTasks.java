@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.replica;
 
 import io.borough.impl.async.Ticker;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.logging.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -77,7 +78,7 @@ final class GroupTasks {
   }
 
   private void next() {
-    while (running < MAX_RUNNING && !waiting.isEmpty()) {
+    while (running < Probes.limit("the groups that open at once", MAX_RUNNING, 1) && !waiting.isEmpty()) {
       Task task = waiting.element();
       try {
         threads.accept("raft-" + task.group, () -> run(task));

@@ -7,6 +7,7 @@ import io.borough.impl.async.Scheduler;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.OpenGroup;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.logging.EscapingLogger;
@@ -125,11 +126,13 @@ public final class Replicas {
   private void openFailed(Inbound<OpenGroup> message, Replica failed) {
     String what = "the replica of shard " + failed.shard();
     if (failed.log().isDamaged()) {
+      Probes.reached("a damaged replica stays closed");
       message.fail(ErrorCode.CORRUPT_DATA.failure(what + " is damaged"));
       return;
     }
     switch (reopening.next(failed.groupId())) {
       case OPEN -> {
+        Probes.reached("a replica that has failed is opened again");
         LOG.info("shard {}: the replica that failed is opened again", failed.shard());
         begin(message, true);
       }

@@ -106,6 +106,7 @@ public final class SplitDriver {
     int level = routes.featureLevel();
     Arc wanted = untrimmed != null && untrimmed.decided() ? held : ring.arcOf(group.shard());
     if (step == SplitStep.WIDEN) {
+      Probes.reached("a shard takes its arc back after an abandoned split");
       return log(group, timeMs -> LogEntry.setArc(level, timeMs, wanted));
     } else if (step == SplitStep.TRIM) {
       int records = Probes.limit("the records of a trim's entry", TRIM_RECORDS, 4);

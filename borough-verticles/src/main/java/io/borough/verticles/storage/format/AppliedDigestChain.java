@@ -2,6 +2,7 @@ package io.borough.verticles.storage.format;
 
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.RaftMessages.Digest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,7 +54,8 @@ public final class AppliedDigestChain {
     if (after.digest() == NONE) {
       return;
     }
-    long last = Math.floorDiv(after.index(), EVERY) * EVERY;
+    int every = Probes.limit("the entries between two digests", EVERY, 4);
+    long last = Math.floorDiv(after.index(), every) * every;
     if (last == after.index()) {
       keep(new Digest(last, after.digest()));
     } else if (last > before.index()) {
