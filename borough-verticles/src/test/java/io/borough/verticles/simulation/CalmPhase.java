@@ -8,6 +8,7 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.verticles.NodeTurns;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
@@ -43,7 +44,7 @@ public final class CalmPhase {
     this.cluster = cluster;
   }
 
-  /** Runs until every node that has not left is up. */
+  /** Runs until every node that has not left is up, has reopened its failed replicas, and knows of no full disk. */
   public void awaitNodes() {
     await(this::missingNodes);
   }
@@ -64,7 +65,13 @@ public final class CalmPhase {
   }
 
   private Stream<String> missingNodes() {
-    return cluster.nodes().stream().filter(node -> !node.isUp()).map(node -> node + " is not up");
+    return cluster.nodes().stream().filter(node -> !node.isUp() || isImpaired(node.shards()))
+        .map(node -> node + (node.isUp() ? " has a failed replica, or knows of a full disk" : " is not up"));
+  }
+
+  private static boolean isImpaired(ShardService shards) {
+    return shards.replicas().all().stream().anyMatch(replica -> replica.log().hasFailed()
+        || shards.fullDisks().includesFull(replica.quorum())) || shards.space().isFull();
   }
 
   private Stream<String> openWork() {
@@ -96,6 +103,7 @@ public final class CalmPhase {
         require.accept(replica.batcher().isIdle(), () -> has + "writes or turns");
         require.accept(store.outboxTotals().equals(OutboxTotals.NONE), () -> has + store.outboxTotals());
         require.accept(store.taskTotals().isEmpty(), () -> has + store.taskTotals());
+        require.accept(!replica.isCutOff() && !replica.isRetiring(), () -> has + "a leader that takes no writes");
         // A drop leaves its timers in the index until they are due, so a workload sets such timers a day ahead.
         require.accept(store.nextTimerMs() > Life.EPOCH.plus(Duration.ofDays(1)).toEpochMilli(),
             () -> has + "a timer");

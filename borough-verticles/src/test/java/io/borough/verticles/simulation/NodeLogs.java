@@ -63,7 +63,7 @@ final class NodeLogs implements AutoCloseable {
       String text = HEAD.matcher(line.toString(UTF_8)).replaceFirst("$1 $2:");
       line.reset();
       world.trace().note(who, text);
-      if (UNEXPECTED.matcher(text).find()) {
+      if (UNEXPECTED.matcher(text).find() && !world.isExpected(text)) {
         world.fail(new AssertionError(who + " has logged: " + text));
       }
     }

@@ -22,6 +22,8 @@ public final class Network {
   private final List<SimulatedNode> machines;
   private final List<MemoryCarrier> carriers = new ArrayList<>();
   private final Set<Way> cuts = new HashSet<>();
+  private final Set<SimulatedNode> withoutBus = new HashSet<>();
+  private final Set<SimulatedNode> withoutLogs = new HashSet<>();
   private final Map<Way, Duration> slowed = new HashMap<>();
   private long maxDelayNanos = CALM_DELAY_NANOS;
   private double loss;
@@ -49,12 +51,32 @@ public final class Network {
     });
   }
 
+  /** Cuts the frames from and to a node, while the messages of its logs pass. */
+  public void cutBus(SimulatedNode node) {
+    withoutBus.add(node);
+  }
+
+  /** Cuts the messages from and to a node's logs, while its frames pass. */
+  public void cutLogs(SimulatedNode node) {
+    withoutLogs.add(node);
+  }
+
+  public void healBus(SimulatedNode node) {
+    withoutBus.remove(node);
+  }
+
+  public void healLogs(SimulatedNode node) {
+    withoutLogs.remove(node);
+  }
+
   public void heal(SimulatedNode from, SimulatedNode to) {
     cuts.remove(new Way(from, to));
   }
 
   public void heal() {
     cuts.clear();
+    withoutBus.clear();
+    withoutLogs.clear();
   }
 
   /** Sets the longest time that a frame or a message takes on any way. */
@@ -83,9 +105,9 @@ public final class Network {
   /** Runs a log's message as a task of its receiver, or loses it. It may overtake earlier ones. */
   void send(SimulatedNode from, SimulatedNode to, Runnable arrival) {
     Life receiver = to.life();
-    if (passes(from, to)) {
+    if (passes(from, to, withoutLogs)) {
       travel(from, to, () -> {
-        if (passes(from, to) && !loses()) {
+        if (passes(from, to, withoutLogs) && !loses()) {
           receiver.execute(arrival);
         }
       });
@@ -98,8 +120,13 @@ public final class Network {
     world.after(Math.max(MIN_DELAY_NANOS, random.nextLong(maxDelayNanos + 1)) + extraNanos, arrival);
   }
 
+  /** Returns whether frames pass. */
   boolean passes(SimulatedNode from, SimulatedNode to) {
-    return cuts.isEmpty() || !cuts.contains(new Way(from, to));
+    return passes(from, to, withoutBus);
+  }
+
+  private boolean passes(SimulatedNode from, SimulatedNode to, Set<SimulatedNode> cutOff) {
+    return (cuts.isEmpty() || !cuts.contains(new Way(from, to))) && !cutOff.contains(from) && !cutOff.contains(to);
   }
 
   boolean loses() {

@@ -26,7 +26,8 @@ final class Lane implements Executor {
   @Override
   public void execute(Runnable task) {
     long now = group.world.nanos();
-    long delayNanos = group.random.nextLong(USUAL_NANOS * (group.random.nextInt(50) == 0 ? 100 : 1));
+    boolean isSlow = !group.world.isSteady() && group.random.nextInt(50) == 0;
+    long delayNanos = group.random.nextLong(USUAL_NANOS * (isSlow ? 100 : 1));
     freeNanos = Math.max(freeNanos, now + extra.get().toNanos()) + delayNanos;
     tasks.add(task);
     group.world.after(freeNanos - now, () -> life.execute(() -> tasks.remove().run()));

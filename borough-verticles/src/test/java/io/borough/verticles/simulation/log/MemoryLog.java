@@ -2,6 +2,7 @@ package io.borough.verticles.simulation.log;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.topology.RingNode;
 import io.borough.verticles.raft.server.ReplicaFootprint;
 import io.borough.verticles.shard.read.Quorum;
@@ -26,19 +27,25 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
  * Connects a real replica and its store to a {@link RaftMember}, with the failures that {@code RaftFailures} gives for
- * Ratis. No disk fails in the simulation, so a replica that fails ends the run.
+ * Ratis. A replica fails only by a fault of the {@link Disks}; any other failure ends the run.
  */
 final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   private static final int POLL_MS = 5;
   private static final int MAX_PRESERVED = 40; // entries before a snapshot
 
+  /** How long damage lasts. Other faults may meanwhile have taken the majority that a rebuild needs. */
+  private static final long DAMAGE_MS = 15_000;
+
   private final MemoryLogVerticle host;
+  private final UUID groupId;
   private final Listener listener;
   private final RandomGenerator random;
   private final ReplicaFiles files;
@@ -49,14 +56,19 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   private final int entriesPerSnapshot;
   private final AppendedEntries appended = new AppendedEntries();
   private final Queue<Pending> pending = new ArrayDeque<>(); // of the present leadership
+  private UnaryOperator<byte[]> misapplied; // null while this replica applies its entries as they are
+  private BoroughException failure; // null until this replica fails
+  private long failedMs;
+  private boolean stopped;
 
   private record Pending(InFlightEntry entry, long term, long index, Proposer proposer)
       implements AppendedEntries.Appended {}
 
-  MemoryLog(MemoryLogVerticle host, RaftGroup group, List<String> initialVoters, ReplicaFiles files,
+  MemoryLog(MemoryLogVerticle host, UUID groupId, RaftGroup group, List<String> initialVoters, ReplicaFiles files,
       Listener listener) {
     RaftConfig config = host.config;
     this.host = host;
+    this.groupId = groupId;
     this.listener = listener;
     this.random = group.random;
     this.files = files;
@@ -106,7 +118,10 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   }
 
   private void apply(int index) {
-    if (index <= appliedIndex()) { // a snapshot has arrived meanwhile
+    if (host.logs.disks().refuses(member.node)) {
+      failWith(Disks.FAULT, ErrorCode.STORAGE_FAILED.failure(Disks.FAULT));
+    }
+    if (hasFailed() || index <= appliedIndex()) { // a snapshot may have arrived meanwhile
       return;
     }
     Entry entry = member.disk.entries.get(index);
@@ -115,7 +130,8 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
       listener.changed();
     } else {
       boolean wasUntrimmed = files.store.untrimmed() != null;
-      appended.applied(entry.term(), index, applier.apply(entry.term(), index, entry.content()));
+      byte[] content = misapplied == null ? entry.content() : misapplied.apply(entry.content());
+      appended.applied(entry.term(), index, applier.apply(entry.term(), index, content));
       if (wasUntrimmed && files.store.untrimmed() == null && member.leading() != null) {
         StoreAudit.verifyTrimmed("shard " + member.group.shard, files.store,
             host.config.folder().resolveSibling("audit"));
@@ -140,13 +156,18 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
     }
   }
 
-  private void end(Pending ended, BoroughException failure) {
-    host.onEventLoop(() -> ended.proposer().ended(ended.entry(), failure));
+  private void end(Pending ended, BoroughException cause) {
+    host.onEventLoop(() -> ended.proposer().ended(ended.entry(), cause));
+  }
+
+  @Override
+  public boolean holdsBack(String peer) {
+    return host.shards().fullDisks().isHeldBack(groupId, peer);
   }
 
   @Override
   public Snapshot install(Snapshot snapshot) {
-    Snapshot copy = files.install(snapshot);
+    Snapshot copy = hasFailed() ? null : files.install(snapshot);
     if (copy != null) {
       applier.continueFrom(files.store);
       applier.wakeReaders();
@@ -157,7 +178,7 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   @Override
   public Future<Void> changeVoters(Quorum expected, List<RingNode> next) {
     Promise<Void> changed = Promise.promise();
-    Completable<Void> done = (none, failure) -> host.onEventLoop(() -> changed.complete(none, failure));
+    Completable<Void> done = (none, cause) -> host.onEventLoop(() -> changed.complete(none, cause));
     submitting.execute(() -> {
       if (member.isReady()) {
         member.leading().changeVoters(expected, next.stream().map(RingNode::peerId).toList(), done);
@@ -213,14 +234,36 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   @Override
   public void stop() {
-    member.close();
-    files.close();
+    if (!stopped) {
+      stopped = true;
+      member.close();
+      files.close();
+    }
   }
 
   @Override
   public void fail(String what, Throwable cause) {
-    member.group.world.fail(new AssertionError(
-        host.life + "'s replica of shard " + member.group.shard + " has failed: " + what, cause));
+    if (misapplied == null) {
+      member.group.world.fail(new AssertionError(
+          host.life + "'s replica of shard " + member.group.shard + " has failed: " + what, cause));
+    }
+    failWith(what, Failures.of(cause));
+  }
+
+  void failSoon(ErrorCode code) {
+    host.life.execute(() -> failWith(Disks.FAULT, code.failure(Disks.FAULT)));
+  }
+
+  private void failWith(String what, BoroughException cause) {
+    if (!isClosed()) {
+      failure = cause;
+      failedMs = member.nowMs();
+      listener.failed(what, cause);
+    }
+  }
+
+  void misapply(UnaryOperator<byte[]> change) {
+    misapplied = change;
   }
 
   @Override
@@ -256,12 +299,12 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   @Override
   public boolean isMember() {
-    return member.isRunning() && member.isVoter();
+    return !isClosed() && member.isVoter();
   }
 
   @Override
   public boolean isClosed() {
-    return !member.isRunning();
+    return hasFailed() || !member.isRunning();
   }
 
   @Override
@@ -296,12 +339,12 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   @Override
   public boolean hasFailed() {
-    return false;
+    return failure != null;
   }
 
   @Override
   public boolean isDamaged() {
-    return false;
+    return hasFailed() && failure.code() == ErrorCode.CORRUPT_DATA && member.nowMs() - failedMs < DAMAGE_MS;
   }
 
   @Override

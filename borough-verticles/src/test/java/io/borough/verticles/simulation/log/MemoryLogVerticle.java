@@ -57,7 +57,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
     this.stores = stores;
     ShardResources resources = new ShardResources(new WriteLoad(() -> 1, life.workers(), config.ticker()),
         () -> logs.freeBytes(config.nodeId()), logs.directBytes(config.nodeId()), this::onDisk,
-        (name, task) -> life.workers().execute(task));
+        (name, task) -> logs.disks().whenAnswering(config.nodeId(), () -> life.workers().execute(task)));
     this.assembly =
         () -> new ShardService(context, config, messenger, peers, routes, courier, functions, this, resources);
   }
@@ -89,6 +89,8 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
   public ShardLog open(OpenGroup request, boolean again, ShardLog.Listener listener) {
     if (stopped) {
       throw ErrorCode.STOPPED.failure("this node is stopping");
+    } else if (logs.disks().refuses(config.nodeId())) {
+      throw ErrorCode.STORAGE_FAILED.failure(Disks.FAULT);
     }
     RaftGroup group = logs.group(request.groupId(), request.shard());
     List<String> voters = request.initialPeers().stream().map(RingNode::peerId).toList();
@@ -96,7 +98,7 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
     try {
       ReplicaFiles.adoptSeed(group, disk, folderOf(request.groupId()),
           voters.isEmpty() ? List.of(config.peerId()) : voters); // a restored group begins with one voter
-      MemoryLog log = new MemoryLog(this, group, voters,
+      MemoryLog log = new MemoryLog(this, request.groupId(), group, voters,
           new ReplicaFiles(group, disk, stores, folderOf(request.groupId())), listener);
       open.put(request.groupId(), log);
       return log;

@@ -99,12 +99,14 @@ final class RaftLeader {
   private void send(String peer, Follower follower) {
     int previous = follower.sentIndex;
     Function<RaftMember, Progress> request;
-    if (previous + 1 < disk.firstIndex) {
+    boolean isHeldBack = member.machine.holdsBack(peer);
+    if (previous + 1 < disk.firstIndex && !isHeldBack) {
       Snapshot snapshot = disk.snapshot;
       follower.sentIndex = snapshot.index();
       request = other -> other.install(member.self, term, snapshot);
     } else {
-      follower.sentIndex = Math.min(disk.lastIndex(), previous + 1 + member.group.random.nextInt(MAX_BATCH));
+      int count = isHeldBack ? 0 : 1 + member.group.random.nextInt(MAX_BATCH);
+      follower.sentIndex = Math.min(disk.lastIndex(), previous + count);
       Position after = new Position(disk.termAt(previous), previous);
       List<Entry> entries = List.copyOf(disk.entries.subList(previous + 1, follower.sentIndex + 1));
       int commitIndex = member.commitIndex();
@@ -126,7 +128,7 @@ final class RaftLeader {
     } else {
       follower.sentIndex = progress.index();
     }
-    if (follower.sentIndex < disk.lastIndex()) {
+    if (follower.sentIndex < disk.lastIndex() && !member.machine.holdsBack(peer)) {
       send(peer, follower);
     }
     advance();

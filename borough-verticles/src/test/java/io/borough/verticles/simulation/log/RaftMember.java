@@ -24,9 +24,9 @@ final class RaftMember {
   final NodeId node;
   final RaftDisk disk;
   final RaftOptions options;
+  final StateMachine machine;
   private final Life life;
   private final Quorum initial;
-  private final StateMachine machine;
   private RaftLeader leading; // null unless this member leads
   private Set<String> votes; // null unless this member stands for election
   private String leader;
@@ -45,6 +45,11 @@ final class RaftMember {
 
     /** The role, term, leader or configuration may have changed. */
     void changed();
+
+    /** Returns whether a follower is to get heartbeats only, because its disk is full. */
+    default boolean holdsBack(String peer) {
+      return false;
+    }
 
     /** Installs a leader's snapshot, and returns this member's copy; null when the leader has deleted it. */
     Snapshot install(Snapshot snapshot);

@@ -35,6 +35,7 @@ public final class SimulatedLogs {
   private final Map<NodeId, Duration> submitDelays = new HashMap<>();
   private final Map<NodeId, Long> freeBytes = new HashMap<>();
   private final Map<NodeId, Long> directBytes = new HashMap<>();
+  private final Disks disks;
   private double refusals;
   boolean hasLackedEntries;
   boolean keepsPurged = true;
@@ -49,6 +50,11 @@ public final class SimulatedLogs {
   public SimulatedLogs(World world, Network network) {
     this.world = world;
     this.network = network;
+    this.disks = new Disks(world);
+  }
+
+  public Disks disks() {
+    return disks;
   }
 
   /** Returns the verticle for one life of a node. If the life is killed, the caller closes the stores. */
@@ -115,15 +121,18 @@ public final class SimulatedLogs {
     refusals = share;
   }
 
-  /** Ends all delays and refusals for the entries to come. */
+  /** Ends the faults of the disks, and all delays and refusals for the entries to come. */
   public void calm() {
     applyDelays.clear();
     submitDelays.clear();
     refusals = 0;
+    freeBytes.clear();
+    disks.calm();
   }
 
   /** Sets what a node's disk reports as free. No write fails because of it. */
   public void setFreeBytes(NodeId node, long bytes) {
+    world.expectError("DiskSpaceGuard: The disk has " + bytes + " bytes free");
     freeBytes.put(node, bytes);
   }
 

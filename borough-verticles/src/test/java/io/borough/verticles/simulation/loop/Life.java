@@ -146,7 +146,7 @@ public final class Life {
 
   /** Draws a delay of up to {@code usualNanos}. Now and then it is up to 20 times as long, and rarely 500 times. */
   long delay(long usualNanos) {
-    int luck = delays.nextInt(2_000);
+    int luck = world.isSteady() ? Integer.MAX_VALUE : delays.nextInt(2_000);
     return 1 + delays.nextLong(usualNanos * (luck == 0 ? 500 : luck < 40 ? 20 : 1));
   }
 }

@@ -3,7 +3,9 @@ package io.borough.verticles.simulation.loop;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -28,6 +30,8 @@ public final class World implements AutoCloseable {
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final List<VirtualLoop> preempted = new ArrayList<>(); // their tasks are half done, one within the other
   private final List<Task> deferred = new ArrayList<>(); // until a preempted task continues
+  private final Set<String> expectedErrors = new LinkedHashSet<>();
+  private boolean steady;
   private Preemption preemption; // null when every task runs to its end
   private long nanos;
   private long taskCount;
@@ -115,6 +119,25 @@ public final class World implements AutoCloseable {
    */
   public void preempt(int oneIn) {
     preemption = oneIn == 0 ? null : new Preemption(choices().of("preemptions"), oneIn);
+  }
+
+  /** Sets whether tasks are spared their rare long delays, so that a script can bound durations closely. */
+  public void setSteady(boolean next) {
+    steady = next;
+  }
+
+  public boolean isSteady() {
+    return steady;
+  }
+
+  /** Allows the errors in the nodes' logs that a fault of this run explains: those that begin with a pattern. */
+  public void expectError(String pattern) {
+    expectedErrors.add(pattern);
+  }
+
+  /** Returns whether a line of a node's log is an expected error. */
+  public boolean isExpected(String line) {
+    return expectedErrors.stream().anyMatch(pattern -> line.matches("(?s)ERROR " + pattern + ".*"));
   }
 
   /** Lets time pass. */

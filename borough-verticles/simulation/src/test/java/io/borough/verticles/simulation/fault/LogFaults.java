@@ -1,7 +1,9 @@
 package io.borough.verticles.simulation.fault;
 
+import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingShard;
+import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.fault.Fault.Effect;
 import java.time.Duration;
@@ -28,6 +30,19 @@ final class LogFaults {
     return new Effect(next + " stands for shard " + row.shard(), null);
   }
 
+  /** Asks a leader to hand over, as placement does. */
+  static Effect transfer(Targets at) {
+    RingShard row = at.shard();
+    SimulatedNode leader = at.cluster().leaderOf(row.shard());
+    SimulatedNode next = at.cluster().node(at.oneOf(row.replicas()));
+    if (leader == null || leader == next || !leader.isUp()) {
+      return null;
+    }
+    FrameMessenger messenger = leader.messenger();
+    leader.call(node -> messenger.request(messenger.busId(), new TransferLeader(row.shard(), next.nodeId()), 15_000));
+    return new Effect("shard " + row.shard() + " from " + leader + " to " + next, null);
+  }
+
   static Effect slowApply(Targets at) {
     return slow(at, at.cluster().logs()::slowApply);
   }
@@ -37,8 +52,8 @@ final class LogFaults {
   }
 
   private static Effect slow(Targets at, BiConsumer<NodeId, Duration> setDelay) {
-    SimulatedNode node = at.oneOf(at.cluster().running());
-    Duration delay = at.time(10, 1_500);
+    SimulatedNode node = at.upNode();
+    Duration delay = at.random().nextInt(8) == 0 ? at.time(2_000, 4_000) : at.time(10, 1_500);
     setDelay.accept(node.nodeId(), delay);
     return new Effect(node + " by " + delay.toMillis() + " ms", () -> setDelay.accept(node.nodeId(), Duration.ZERO));
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Faults between nodes. They hit Raft's messages and Borough's frames alike. */
+/** Faults between nodes. Most of them hit Raft's messages and Borough's frames alike. */
 final class NetworkFaults {
   private static final Duration USUAL_DELAY = Duration.ofMillis(1);
 
@@ -52,15 +52,34 @@ final class NetworkFaults {
    */
   static Effect isolate(Targets at) {
     SimulatedNode node = at.dataNode();
+    perhapsDepose(at, node);
+    return cut(at, List.of(node), at.cluster().nodes().stream().filter(each -> each != node).toList());
+  }
+
+  private static void perhapsDepose(Targets at, SimulatedNode node) {
     if (at.random().nextInt(4) > 0) {
       at.cluster().ring().shards().stream().filter(row -> at.cluster().leaderOf(row.shard()) == node)
           .forEach(row -> at.cluster().world().after(0, () -> LogFaults.elect(at, row)));
     }
-    return cut(at, List.of(node), at.cluster().nodes().stream().filter(each -> each != node).toList());
+  }
+
+  /** Raft keeps a leader that no caller reaches. */
+  static Effect cutBus(Targets at) {
+    SimulatedNode node = at.dataNode();
+    at.cluster().network().cutBus(node);
+    return new Effect(node.name(), () -> at.cluster().network().healBus(node));
+  }
+
+  /** A deposed leader reaches its former voters, and only their terms keep it from serving stale reads. */
+  static Effect cutLogs(Targets at) {
+    SimulatedNode node = at.dataNode();
+    perhapsDepose(at, node);
+    at.cluster().network().cutLogs(node);
+    return new Effect(node.name(), () -> at.cluster().network().healLogs(node));
   }
 
   /** Divides the data nodes and the clients into two sides, and some that reach both. */
-  static Effect split(Targets at) {
+  static Effect divide(Targets at) {
     List<SimulatedNode> left = new ArrayList<>(List.of(at.dataNode()));
     List<SimulatedNode> right = new ArrayList<>();
     List<SimulatedNode> between = new ArrayList<>();

@@ -18,6 +18,9 @@ final class NodeFaults {
 
   /** Hits only the first node: Borough survives one wrong clock, and voters remember one another's for some time. */
   static Effect skew(Targets at) {
+    if (at.cluster().ring().shards().stream().anyMatch(row -> row.replicas().size() < 3)) {
+      return null; // nothing outvotes the wrong clock
+    }
     SimulatedNode node = at.cluster().node(0);
     long ms = at.time(100, 3_600_000).toMillis() * (at.random().nextBoolean() ? 1 : -1);
     node.skew(ms);
@@ -45,9 +48,17 @@ final class NodeFaults {
   }
 
   static Effect restart(Targets at) {
-    SimulatedNode node = at.oneOf(at.cluster().running());
-    Future<Void> stopped = node.stop();
-    return new Effect(node.name(), () -> stopped.onComplete(any -> at.cluster().world().after(0, () -> revive(node))));
+    return restart(at, List.of(at.upNode()));
+  }
+
+  private static Effect restart(Targets at, List<SimulatedNode> nodes) {
+    Future<?> stopped = Future.join(nodes.stream().map(SimulatedNode::stop).toList());
+    return new Effect(nodes.toString(),
+        () -> stopped.onComplete(any -> at.cluster().world().after(0, () -> nodes.forEach(NodeFaults::revive))));
+  }
+
+  static Effect restartAll(Targets at) {
+    return restart(at, at.cluster().running());
   }
 
   static Effect join(Targets at) {

@@ -32,6 +32,13 @@ public final class Splits {
     }
   }
 
+  /** Lets a cluster that has not started split by itself after some seconds, if the seed chooses so. */
+  public static void perhapsAutomatic(SimulatedCluster cluster) {
+    if (cluster.world().choices().isOn("automatic splits", 0.2)) {
+      cluster.options(all -> all.getPlacement().setSplitAfterMs(4_000));
+    }
+  }
+
   /** Asks for no further split. */
   public void end() {
     ended = true;

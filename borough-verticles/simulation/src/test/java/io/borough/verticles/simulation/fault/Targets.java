@@ -1,5 +1,6 @@
 package io.borough.verticles.simulation.fault;
 
+import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
@@ -14,8 +15,23 @@ record Targets(SimulatedCluster cluster, RandomGenerator random, List<SimulatedN
     return all.get(random.nextInt(all.size()));
   }
 
+  /** Returns a shard. Mostly it is one that is being split or moved, if there is any. */
   RingShard shard() {
-    return oneOf(cluster.ring().shards());
+    Ring ring = cluster.ring();
+    List<RingShard> changing = ring.shards().stream().filter(row -> row.move() != null
+        || ring.split().isOpen() && ring.split().parent().equals(row.shard())).toList();
+    return oneOf(changing.isEmpty() || random.nextInt(3) == 0 ? ring.shards() : changing);
+  }
+
+  /** Returns a data node that is up, and often a leader. */
+  SimulatedNode upNode() {
+    SimulatedNode node = dataNode();
+    return node.isUp() ? node : oneOf(cluster.running());
+  }
+
+  /** Returns the one node of the run whose replicas fail. */
+  SimulatedNode frailNode() {
+    return cluster.machines().get(0);
   }
 
   /** Returns a data node that has a process, which may be starting or stopping. Half of the time it is a leader. */

@@ -23,8 +23,6 @@ public enum KnownGap {
   /** A rewind replaces the timers that its plan does not list, and takes their principals from them. */
   REWIND_REPLACES_TIMERS,
 
-  /** A disk that fills while a split's child opens loses that replica. */
-  FULL_DISK_LOSES_CHILD,
 
   /** A view that was current is built anew after a stop of all nodes. */
   STOP_REBUILDS_VIEWS;
