@@ -3,6 +3,7 @@ package io.borough.verticles.simulation.run;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.Simulation;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.drill.Drills;
 import io.borough.verticles.simulation.fault.Fault;
 import io.borough.verticles.simulation.fault.FaultSchedule;
 import io.borough.verticles.simulation.fault.Splits;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 
 /**
@@ -30,7 +32,18 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
 
   /** Runs a seed, or throws an {@link AssertionError} with its trace and the command that repeats it. */
   public static RandomRun of(long seed) {
-    return of(seed, Workloads.all());
+    return Drills.areChosen(new Choices(seed)) ? ofDrills(seed) : of(seed, Workloads.all());
+  }
+
+  private static RandomRun ofDrills(long seed) {
+    Map<String, Integer> reached = new TreeMap<>();
+    String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
+      try (RunProbes probes = new RunProbes(cluster.world())) {
+        Drills.run(cluster);
+        reached.putAll(probes.counts());
+      }
+    });
+    return new RandomRun(seed, digest, List.of(), Map.of(), reached);
   }
 
   /** Runs a seed with those of some workloads that it chooses. */
@@ -55,8 +68,11 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
   private static void run(SimulatedCluster cluster, List<Workload> workloads, FaultSchedule faults) {
     World world = cluster.world();
     new RandomOptions(cluster).apply();
+    Splits.perhapsAutomatic(cluster);
     Applications applications = new Applications(cluster, workloads);
-    cluster.start(world.choices().of("nodes").nextInt(FaultSchedule.MIN_NODES, FaultSchedule.MAX_NODES + 1));
+    Random nodes = world.choices().of("nodes");
+    cluster.start(world.choices().isOn("a small cluster", 0.1) ? nodes.nextInt(1, FaultSchedule.MIN_NODES)
+        : nodes.nextInt(FaultSchedule.MIN_NODES, FaultSchedule.MAX_NODES + 1));
     applications.start();
 
     Splits splits = new Splits(cluster);
