@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.probe.Probes;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -58,6 +59,8 @@ final class CommitOrder {
    * @return succeeds on the context when all former writes are reported; fails as soon as the write does
    */
   Future<WriteReply> add(Future<WriteReply> write, Supplier<Future<Runnable>> late) {
+    Probes.reached("a turn's write is complete before an earlier one is reported",
+        write.succeeded() && !places.isEmpty());
     Promise<WriteReply> reported = Contexts.promise(context);
     Place place = new Place();
     places.add(place);

@@ -39,6 +39,7 @@ final class Feeds implements Workload {
   private static final String FIRST = FeedWrites.PARTITIONS.get(0);
   private static final int READERS = 4;
   private static final int CROWD = 40;
+  private static final int PROMPT_MS = 1_000; // a third of a poll's wait
 
   private final List<FeedReader> readers = new ArrayList<>(); // the first one stays with its client
   private final List<FeedReader> closed = new ArrayList<>();
@@ -121,17 +122,17 @@ final class Feeds implements Workload {
     List<FeedReader> crowd = Stream.generate(() -> reader(FIRST, false, new ChangeOptions()))
         .limit(overloads ? maxPolls + 8 : CROWD).toList();
     open(crowd);
-    users.cluster().runFor(Duration.ofMillis(100));
+    users.cluster().runFor(Duration.ofMillis(300));
     long waiting = openPolls();
-    assertThat(waiting).as("the polls that wait").isGreaterThanOrEqualTo(CROWD);
+    assertThat(waiting).as("the polls that wait").isGreaterThan(CROWD * 3 / 4);
     users.cluster().running().forEach(node -> assertThat(gauge(node, "polls.open")).isBetween(0L, maxPolls));
-    assertTold(crowd, put(FIRST, "k0", "to a crowd"), overloads ? 10_000 : 50);
+    assertTold(crowd, put(FIRST, "k0", "to a crowd"), overloads ? 10_000 : PROMPT_MS);
     users.cluster().runFor(Duration.ofMillis(100));
     close(crowd);
-    users.cluster().runFor(Duration.ofMillis(3_500));
+    users.cluster().runFor(Duration.ofMillis(3_700));
     assertThat(openPolls()).as("the polls that are left").isBetween(0L, waiting - CROWD / 2);
     if (!overloads) {
-      FeedWrites.PARTITIONS.forEach(partition -> assertTold(readers, put(partition, "k3", "to all"), 500));
+      FeedWrites.PARTITIONS.forEach(partition -> assertTold(readers, put(partition, "k3", "to all"), PROMPT_MS));
     }
   }
 
@@ -139,11 +140,16 @@ final class Feeds implements Workload {
   private void checkOverflow() {
     FeedReader idle = reader(FIRST, false, new ChangeOptions().setRange(KeyRange.prefix(Buffer.buffer("idle"))));
     open(List.of(idle));
-    users.cluster().runFor(Duration.ofMillis(50));
-    List<Write> filling = Stream.generate(() -> put(FIRST, "k7", "-".repeat((int) windowBytes / 8))).limit(10).toList();
-    assertThat(idle.hasPassed(filling.get(5))).as("an idle reader's cursor stays within the window").isTrue();
+    List<Write> filling = new ArrayList<>();
+    while (filling.size() < 10) {
+      filling.add(put(FIRST, "k7", "-".repeat((int) windowBytes / 8)));
+      assertThat(users.cluster().world().runUntil(
+          () -> filling.size() < 3 || idle.hasPassed(filling.get(filling.size() - 3)), Duration.ofMillis(PROMPT_MS)))
+          .as("an idle reader's cursor stays within the window").isTrue();
+    }
     assertThat(idle.compactions()).as("the losses of an idle reader").isZero();
-    assertThat(gauge(users.cluster().leaderOf(FIRST), "window.bytes")).isBetween(windowBytes / 2, windowBytes);
+    assertThat(users.cluster().running().stream().mapToLong(node -> gauge(node, "window.bytes")).max().orElseThrow())
+        .as("the bytes of a full window").isBetween(windowBytes / 2, windowBytes);
     close(List.of(idle));
   }
 

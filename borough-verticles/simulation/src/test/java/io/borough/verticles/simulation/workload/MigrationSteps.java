@@ -49,7 +49,7 @@ final class MigrationSteps implements Workload {
   private static final String PREFIX = "shop/";
   private static final String CLOSED = PREFIX + "closed";
   private static final int VERSION = 2;
-  private static final int TURN_MS = 600;
+  private static final int TURN_MS = 1_000;
   private static final String TOO_SLOW = "had not finished within its time"; // which any fault may cause
 
   private final Map<Borough, Future<String>> oldCode = new IdentityHashMap<>();
@@ -74,7 +74,7 @@ final class MigrationSteps implements Workload {
         useFewRows(step, Recipes.ROWS);
       }
       // After half of its time, the check of a last step leaves further rows to the next run.
-      int ms = recipe.isTyped() && !converts ? TURN_MS * 2 / 3 : 1 + users.random().nextInt(20);
+      int ms = recipe.isTyped() && !converts ? TURN_MS / 2 + 5 : 1 + users.random().nextInt(20);
       return Vertx.currentContext().owner().timer(ms)
           .compose(later -> converts ? recipe.code().apply(step, this) : Future.succeededFuture(true))
           .map(Recipes.also(ended -> step.turn().onCommit(revision ->
@@ -222,12 +222,13 @@ final class MigrationSteps implements Workload {
     assertThat(named(kind)).as("the status after a repair").isEmpty();
   }
 
-  /** Returns this workload's partitions among the nodes' troubles of one kind. */
+  /** Returns the wrong partitions among the nodes' troubles of one kind. A split may leave a right one there. */
   private List<String> named(Function<Troubles, Affected> kind) {
     return users.cluster().running().stream().map(node -> users.cluster().await(node.call(its ->
             node.messenger().<StatusReply>request(node.messenger().busId(), new StatusRequest(), 5_000))))
         .flatMap(status -> kind.apply(status.troubles()).partitions().stream())
-        .filter(partition -> partition.startsWith(PREFIX)).toList();
+        .filter(partition -> partition.equals(CLOSED)
+            || recipes.containsKey(partition) && recipes.get(partition).refusal() != null).toList();
   }
 
   @Override

@@ -194,23 +194,32 @@ final class Subscriptions implements Workload {
     return node.deployService(ROOM, Room.class, () -> new Actor(host), new ActorOptions());
   }
 
-  /** Deposes a leader that has not applied its committed writes yet, which random faults rarely do. */
+  /** Makes bursts under frequent preemptions, and during an election: random faults rarely hit their short time. */
   @Override
   public void startAlone(Users users) {
     SimulatedCluster cluster = users.cluster();
-    users.await(node -> act(node, Act.SAY).otherwiseEmpty());
+    cluster.world().preempt(2);
+    IntStream.range(0, 4).forEach(each -> users.await(node -> burst(node).otherwiseEmpty()));
+    cluster.world().preempt(0);
     SimulatedNode leader = cluster.leaderOf(ROOM);
     if (leader != null && cluster.world().choices().isOn("an election under a room alone", 0.6)) {
-      cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(300));
-      Future<Void> burst = cluster.clients().get(0).call(this::burst);
-      cluster.runFor(Duration.ofMillis(users.random().nextInt(2, 30)));
-      cluster.ring().shardOf(ROOM).replicas().stream().map(cluster::node).filter(node -> node != leader).findFirst()
-          .ifPresent(follower -> cluster.elect(cluster.shardOf(ROOM), follower));
-      cluster.await(burst.otherwiseEmpty());
-      cluster.logs().slowApply(leader.nodeId(), Duration.ZERO);
-      cluster.runFor(Duration.ofMillis(300));
-      cluster.awaitSettled();
+      depose(cluster, leader);
     }
+  }
+
+  /** Replaces a leader that has not applied its committed writes yet. */
+  private void depose(SimulatedCluster cluster, SimulatedNode leader) {
+    Future<Void> burst = cluster.clients().get(0).call(this::burst);
+    int begun = turns.size();
+    cluster.runUntil("a turn", () -> turns.size() > begun || burst.isComplete());
+    cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(300));
+    cluster.runFor(Duration.ofMillis(users.random().nextInt(2, 30)));
+    cluster.ring().shardOf(ROOM).replicas().stream().map(cluster::node).filter(node -> node != leader).findFirst()
+        .ifPresent(follower -> cluster.elect(cluster.shardOf(ROOM), follower));
+    cluster.await(burst.otherwiseEmpty());
+    cluster.logs().slowApply(leader.nodeId(), Duration.ZERO);
+    cluster.runFor(Duration.ofMillis(300));
+    cluster.awaitSettled();
   }
 
   @Override
