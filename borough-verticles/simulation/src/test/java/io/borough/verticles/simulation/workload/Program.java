@@ -38,7 +38,8 @@ final class Program {
   final int number;
   final Random random;
   private final List<Consumer<StateModel>> steps = new ArrayList<>();
-  private final int firstWritable; // among the keys
+  private final boolean sparesDeclared;
+  private String lastKey;
   private boolean writes;
   private boolean overwritesBuffers;
 
@@ -47,13 +48,13 @@ final class Program {
       Consumer<KeyRange> clear) {}
 
   Program(int number, long seed) {
-    this(number, seed, 0);
+    this(number, seed, false);
   }
 
-  private Program(int number, long seed, int firstWritable) {
+  private Program(int number, long seed, boolean sparesDeclared) {
     this.number = number;
     this.random = new Random(seed);
-    this.firstWritable = firstWritable;
+    this.sparesDeclared = sparesDeclared;
   }
 
   /**
@@ -61,7 +62,7 @@ final class Program {
    * moment of a call.
    */
   Program nested() {
-    Program inner = new Program(number, random.nextLong(), 1);
+    Program inner = new Program(number, random.nextLong(), true);
     inner.overwritesBuffers = overwritesBuffers;
     change(inner::replay);
     return inner;
@@ -120,8 +121,14 @@ final class Program {
     return all.get(random.nextInt(all.size()));
   }
 
+  /** Returns a key, often the one of the last operation. */
+  private String key() {
+    lastKey = lastKey != null && random.nextInt(3) == 0 ? lastKey : oneOf(KEYS);
+    return lastKey;
+  }
+
   String writableKey() {
-    return oneOf(KEYS.subList(firstWritable, KEYS.size()));
+    return Stream.generate(this::key).filter(key -> !sparesDeclared || !key.equals(DECLARED)).findFirst().orElseThrow();
   }
 
   /** Returns a new value. Some need a second byte for their length, or count in the memory budget. */
@@ -170,15 +177,15 @@ final class Program {
     Buffer keyBytes = bytes(key);
     Buffer valueBytes = bytes(value);
     int kind = random.nextInt(12);
-    if (kind == 0) {
+    if (kind < 2) {
       KeyRange range = range(key);
       writer.clear().accept(range);
       change(model -> model.clear(range));
-    } else if (kind < 3) {
+    } else if (kind < 4) {
       writer.delete().accept(keyBytes);
       change(model -> model.clear(KeyRange.all().gte(bytes(key)).lte(bytes(key))));
     } else {
-      boolean expires = kind < 5 && !key.equals(DECLARED);
+      boolean expires = kind < 6 && !key.equals(DECLARED);
       (expires ? writer.putExpiring() : writer.put()).accept(keyBytes, valueBytes);
       change(model -> model.put(key, value, expires));
     }
@@ -188,7 +195,10 @@ final class Program {
   }
 
   Future<?> get(Function<Buffer, Future<Buffer>> get) {
-    String key = oneOf(KEYS);
+    return get(get, key());
+  }
+
+  Future<?> get(Function<Buffer, Future<Buffer>> get, String key) {
     Buffer asked = bytes(key);
     Future<String> found = get.apply(asked).map(this::consume);
     consume(asked);
@@ -196,7 +206,7 @@ final class Program {
   }
 
   Future<?> getMany(Function<List<Buffer>, Future<List<Buffer>>> getMany) {
-    List<String> keys = Stream.generate(() -> oneOf(KEYS)).limit(random.nextInt(5)).toList();
+    List<String> keys = Stream.generate(this::key).limit(random.nextInt(5)).toList();
     List<Buffer> asked = keys.stream().map(StateModel::bytes).toList();
     Future<List<String>> found = getMany.apply(asked).map(values -> values.stream().map(this::consume).toList());
     asked.forEach(this::consume);

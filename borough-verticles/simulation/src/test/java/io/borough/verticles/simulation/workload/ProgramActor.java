@@ -49,6 +49,7 @@ final class ProgramActor extends PartitionActor {
     IGNORE_LONG_KEY(ErrorCode.KEY_TOO_LARGE),
     IGNORE_NULL_RANGE(ErrorCode.INVALID_ARGUMENT),
     IGNORE_EXPIRING_VALUE(ErrorCode.INVALID_ARGUMENT),
+    IGNORE_NULL_MESSAGE(ErrorCode.INVALID_ARGUMENT),
     IGNORE_FAILED_READ(ErrorCode.TURN_FAILED),
     IGNORE_FAILED_SCAN(ErrorCode.TURN_FAILED),
     FAIL_SCAN_AFTER_REPLY(ErrorCode.TURN_FAILED),
@@ -78,6 +79,9 @@ final class ProgramActor extends PartitionActor {
   @Override
   public Future<Payload> read(ReadTurn read) {
     Program program = begin(read, false);
+    if (program.random.nextBoolean()) { // finds every stale value of the cache
+      return Future.all(Program.KEYS.stream().map(key -> program.get(read::get, key)).toList()).map(replyOf(program));
+    }
     return program.run(users, () -> read(read, program)).map(replyOf(program));
   }
 
@@ -215,6 +219,7 @@ final class ProgramActor extends PartitionActor {
       case THROW -> fail();
       case REJECT -> throw new HandlerException(409, "NO", "the program rejects its call");
       case ABORT -> turn.abort(new HandlerException(409, "NO", "the program aborts its turn"));
+      case IGNORE_NULL_MESSAGE -> ignore(() -> turn.send("program/nowhere", null), program);
       case IGNORE_LONG_KEY -> ignore(() -> turn.put(tooLong(), Buffer.buffer()), program);
       case IGNORE_NULL_RANGE -> ignore(() -> turn.clear(null), program);
       case IGNORE_EXPIRING_VALUE ->
@@ -252,7 +257,8 @@ final class ProgramActor extends PartitionActor {
         () -> turn.iterator(new ScanOptions()).next(), () -> Future.succeededFuture(declared.in(turn).get()),
         () -> turn.as(Codec.buffer(), Codec.buffer()).update(key, found -> key),
         () -> Future.succeededFuture(turn.put(key, key)), () -> Future.succeededFuture(turn.clear(KeyRange.all())),
-        () -> Future.succeededFuture(turn.onCommit(again -> { })));
+        () -> Future.succeededFuture(turn.onCommit(again -> { })),
+        () -> Future.succeededFuture().andThen(now -> turn.abort(new HandlerException(409, "NO", "too late"))));
     for (Supplier<Future<?>> use : uses) {
       codeOf(Future.succeededFuture().compose(now -> use.get())).onSuccess(code ->
           program.check(model -> model.require("late use " + uses.indexOf(use), code, ErrorCode.TURN_OVER)));

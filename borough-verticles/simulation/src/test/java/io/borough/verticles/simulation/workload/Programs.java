@@ -48,13 +48,11 @@ final class Programs implements Workload {
   private final List<Function<Borough, Future<?>>> failed = new ArrayList<>();
   private Users users;
   private Random random;
-  private int turnsInTen;
 
   @Override
   public void prepare(Users given) {
     users = given;
     random = given.random();
-    turnsInTen = given.cluster().world().choices().oneOf("the turns among ten programs", List.of(2, 5, 5, 8));
   }
 
   @Override
@@ -69,24 +67,26 @@ final class Programs implements Workload {
     users.repeat("programs", 450, (node, id) -> {
       ProgramHistory history = histories.get(random.nextInt(histories.size()));
       int first = calls.size();
+      int turnsInTen = List.of(0, 5, 10, 10).get(random.nextInt(4)); // a direct write ends the actor and its cache
       return call(node, history, this::readAll).compose(revisions -> Future.join(
-          Stream.generate(() -> callAny(node, history, revisions)).limit(random.nextInt(1, 9)).toList()))
+          Stream.generate(() -> callAny(node, history, turnsInTen, revisions)).limit(random.nextInt(1, 8)).toList()))
+          .compose(burst -> call(node, history, (target, call) -> request(target, call, null)))
           .map(done -> "calls from " + first + " to " + history.partition);
     }, ErrorCode.TURN_FAILED, ErrorCode.ACTIVATION_FAILED);
   }
 
   /** Calls a program. Several of them at once form chains of turns, and share entries of the log. */
-  private Future<?> callAny(Borough node, ProgramHistory history, Map<String, Long> revisions) {
+  private Future<?> callAny(Borough node, ProgramHistory history, int turnsInTen, Map<String, Long> revisions) {
     if (random.nextInt(10) < turnsInTen) {
       Ending ending = random.nextInt(6) > 0 ? Ending.REPLY : Ending.values()[random.nextInt(Ending.values().length)];
-      return call(node, history, (partition, call) -> request(partition, call, ending));
+      return call(node, history, (target, call) -> request(target, call, ending));
     }
     return switch (random.nextInt(7)) {
-      case 0, 1 -> call(node, history, (partition, call) -> request(partition, call, null));
-      case 2 -> call(node, history, this::readDirectly);
-      case 3, 4 -> call(node, history, (partition, call) -> writeBatch(partition, call, revisions));
+      case 0 -> call(node, history, (target, call) -> request(target, call, null));
+      case 1 -> call(node, history, this::readDirectly);
+      case 2, 3 -> call(node, history, (target, call) -> writeBatch(target, call, revisions));
       default -> call(node, history, (target, call) -> transact(target, call,
-          () -> call(target.node(), history, (partition, rival) -> writeBatch(partition, rival, Map.of()))));
+          () -> call(target.node(), history, (same, rival) -> writeBatch(same, rival, Map.of()))));
     };
   }
 
@@ -167,7 +167,7 @@ final class Programs implements Workload {
     }
     expected.forEach((key, revision) -> batch.expect(bytes(key), revision));
     program.check(model -> model.require("the mismatch of " + expected, mismatchOf(expected, model), null));
-    for (int left = program.random.nextInt(expected.isEmpty() ? 1 : 0, 5); left > 0; left--) {
+    for (int left = program.random.nextInt(expected.isEmpty() ? 1 : 0, 4); left > 0; left--) {
       program.write(new Program.Writer(batch::put, (key, value) -> batch.put(key, value, Program.LONG_TTL),
           batch::delete, batch::clear));
     }
@@ -200,7 +200,7 @@ final class Programs implements Workload {
 
   /** Runs a transaction. Rival writes are sent just before its first commit, so that they share its log entry. */
   private Future<?> transact(Target target, Call call, Runnable rival) {
-    int[] rivals = {random.nextInt(4)};
+    int[] rivals = {random.nextInt(3)};
     return target.partition().transact(transaction -> {
       Program program = call.execute();
       Program.Writer writer = new Program.Writer(transaction::put,
@@ -224,6 +224,10 @@ final class Programs implements Workload {
     List<Function<Borough, Future<?>>> repeated = new ArrayList<>(failed);
     Collections.shuffle(repeated, random);
     repeated.stream().limit(REPEATED).forEach(this::repeat);
+    for (Ending ending : Ending.values()) { // under faults a failure may have other causes
+      long seed = random.nextLong();
+      repeat(node -> call(node, histories.get(0), seed, (target, call) -> request(target, call, ending)));
+    }
     int writes = histories.stream().mapToInt(history -> history.verify(entriesOf(history, users))).sum();
     assertThat(writes).as("the programs that have written").isPositive();
     return calls.size() + " programs, " + writes + " of them with writes, " + failed.size() + " failed";
