@@ -128,6 +128,7 @@ public final class CalmPhase {
         first = content;
         KeptReplies.verify(content);
         StoreAudit.verify("shard " + row.shard() + " on " + node, copy);
+        StoredSessions.verify(content);
       } else if (!content.equals(first)) {
         throw new AssertionError("the replicas of shard " + row.shard() + " differ: only " + node + " has "
             + difference(content, first) + ", and only " + cluster.node(row.replicas().get(0)) + " has "

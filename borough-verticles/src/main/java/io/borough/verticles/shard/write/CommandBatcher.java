@@ -443,7 +443,10 @@ public final class CommandBatcher {
 
   /** Returns whether no write waits for an answer. */
   public boolean isIdle() {
-    return queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
+    boolean idle = queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
+    assert !idle || shares.isEmpty() && (queuedBytes | riders | gates.held() | gates.heldBytes()) == 0
+        : "an idle batcher counts waiting writes";
+    return idle;
   }
 
   /** Returns when the oldest entry in flight was sent, by the ticker; the present when there is none. */

@@ -85,6 +85,10 @@ final class WriteShares {
     return null;
   }
 
+  boolean isEmpty() {
+    return shares.isEmpty();
+  }
+
   void clear() {
     shares.clear();
     classes.clear();

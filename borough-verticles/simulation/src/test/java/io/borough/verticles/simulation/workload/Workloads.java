@@ -20,6 +20,7 @@ public final class Workloads {
         new Erasures(),
         new Expiries(),
         new Feeds(),
+        new Floods(),
         new Histories(),
         new Jobs(),
         new KeyValues(),
