@@ -18,6 +18,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.text.LogLimiter;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.queue.MessageBatch;
@@ -89,8 +90,10 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     return chain.markOf(message.sender(), item::senders, call.request()).map(mark -> {
       formerMark = mark;
       if (isRepeated()) {
+        Probes.reached("a message arrives a second time");
         return false;
       } else if (mark < item.predecessor()) { // the mark would pass a message that has not taken effect
+        Probes.reached("a message would overtake its predecessor");
         throw TurnChain.over(name);
       }
       stored = StoredMessage.of(message.message());

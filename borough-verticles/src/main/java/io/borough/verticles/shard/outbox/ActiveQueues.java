@@ -7,6 +7,7 @@ import io.borough.impl.message.OutboxMessages.QueueCursor;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.OutboxMessages.ReceiverCursors;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -46,6 +47,7 @@ final class ActiveQueues {
 
   private static final int LEAST_OPEN = 64; // of a shard
 
+  private final int receiverQueues = Probes.limit("the active queues of a receiver", RECEIVER_QUEUES, 1);
   private final Supplier<Ring> ring;
   private final Map<String, Receiver> receivers = new HashMap<>();
   private final Map<ShardId, Destination> destinations = new HashMap<>();
@@ -224,8 +226,8 @@ final class ActiveQueues {
       }
       Destination destination = receiver != null ? receiver.destination
           : destinationAt(PartitionHash.of(name.receiver()));
-      if (destination.queues >= ALL_QUEUES / dataShards()
-          || receiver != null && receiver.queues.size() >= RECEIVER_QUEUES) {
+      if (destination.queues >= Probes.limit("the active queues to a shard", ALL_QUEUES / dataShards(), 4)
+          || receiver != null && receiver.queues.size() >= receiverQueues) {
         return null;
       }
       receiver = receivers.computeIfAbsent(name.receiver(), partition -> new Receiver(partition, destination));
@@ -260,7 +262,8 @@ final class ActiveQueues {
   List<Receiver> takeReady(int most) {
     List<Receiver> taken = new ArrayList<>();
     for (Destination destination : destinations.values()) {
-      int maxOpen = Math.min(Math.max(LEAST_OPEN, ALL_OPEN / dataShards()),
+      int maxOpen = Math.min(
+          Probes.limit("the open receivers of a shard", Math.max(LEAST_OPEN, ALL_OPEN / dataShards()), 2),
           destination.open + Math.max(1, most / destinations.size()));
       while (destination.open < maxOpen && !destination.ready.isEmpty()) {
         Receiver receiver = destination.ready.poll();

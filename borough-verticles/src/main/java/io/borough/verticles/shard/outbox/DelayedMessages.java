@@ -5,6 +5,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DueMessage;
 import io.borough.impl.message.OutboxMessages.DueMessages;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.time.DueAlarm;
@@ -25,6 +26,7 @@ final class DelayedMessages {
   private static final int ROUND = 128; // the replicas copy each message
   private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next message
 
+  private final int round = Probes.limit("the delayed messages of a round", ROUND, 1);
   private final LedTerm led;
   private final DueAlarm<ShardId> alarm;
   private boolean releasing;
@@ -48,7 +50,7 @@ final class DelayedMessages {
 
   private void release(long nowMs) {
     releasing = true;
-    led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, ROUND, null))
+    led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, round, null))
         .compose(due -> Future.join(release(due.messages())).map(due.messages()))
         .onComplete(done -> {
           releasing = false;
@@ -69,9 +71,10 @@ final class DelayedMessages {
     if (nextMs > nowMs + LOOK_AHEAD_MS) {
       return Future.succeededFuture(LOOK_AHEAD_MS);
     }
-    return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs + LOOK_AHEAD_MS, ROUND, sender))
+    return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs + LOOK_AHEAD_MS, round, sender))
         .map(DueMessages::messages).compose(next -> {
           List<DueMessage> due = next.stream().filter(each -> each.dueMs() <= nowMs).toList();
+          Probes.reached("a turn waits for the release of its delayed messages", !due.isEmpty());
           return due.isEmpty() ? Future.succeededFuture(next.isEmpty() ? LOOK_AHEAD_MS : next.get(0).dueMs() - nowMs)
               : Future.all(release(due)).compose(released -> releaseOf(sender, nowMs));
         });

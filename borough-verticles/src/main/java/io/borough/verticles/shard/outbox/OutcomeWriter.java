@@ -5,6 +5,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.outbox.ActiveQueues.Queue;
 import io.borough.verticles.shard.term.LedTerm;
 import io.vertx.core.Future;
@@ -27,6 +28,7 @@ final class OutcomeWriter {
   private static final int ROUND_WRITES = 1_024;
   private static final int MAX_RIDERS = 64; // more are worth an entry, and other queues may wait for their places
 
+  private final int roundWrites = Probes.limit("the outcomes of queues in a round", ROUND_WRITES, 2);
   private final LedTerm led;
   private final ActiveQueues active;
   private final Runnable written;
@@ -58,13 +60,13 @@ final class OutcomeWriter {
 
   private void writeRound() {
     List<Queue> round = new ArrayList<>();
-    for (Iterator<Queue> each = waiting.iterator(); each.hasNext() && round.size() < ROUND_WRITES; each.remove()) {
+    for (Iterator<Queue> each = waiting.iterator(); each.hasNext() && round.size() < roundWrites; each.remove()) {
       round.add(each.next());
     }
-    boolean rides = round.size() <= MAX_RIDERS;
+    boolean rides = round.size() <= Probes.limit("the removals that ride in other entries", MAX_RIDERS, 1);
     Future.join(round.stream().map(queue -> write(queue, rides)).toList()).onComplete(done -> {
       busy = false;
-      plan(done.failed() ? AGAIN_MS : waiting.size() >= ROUND_WRITES ? 1 : GATHER_MS);
+      plan(done.failed() ? AGAIN_MS : waiting.size() >= roundWrites ? 1 : GATHER_MS);
       written.run();
     });
   }

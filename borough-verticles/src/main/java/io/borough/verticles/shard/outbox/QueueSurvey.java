@@ -2,6 +2,7 @@ package io.borough.verticles.shard.outbox;
 
 import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.statemachine.OutboxTotals;
 import java.util.List;
@@ -18,6 +19,7 @@ final class QueueSurvey {
   private static final long REST_MS = 50; // between pages, so that a backlog is read at a few percent of a core
   private static final long EVERY_MS = 5_000;
 
+  private final long everyMs = Probes.limit("the milliseconds between surveys", EVERY_MS, 300);
   private final LedTerm led;
   private QueueAges ages = QueueAges.NONE; // of the last complete round
   private long rounds; // that have begun
@@ -45,7 +47,8 @@ final class QueueSurvey {
   }
 
   private void read(long round, QueueAges before) {
-    led.<QueueAges>ask(new QueueAgesRequest(led.shard(), before.last(), led.timersMs(), PAGE))
+    int queues = Probes.limit("the queues of a survey's page", PAGE, 1);
+    led.<QueueAges>ask(new QueueAgesRequest(led.shard(), before.last(), led.timersMs(), queues))
         .map(before::plus)
         .onComplete(sum -> {
           if (sum.succeeded() && sum.result().last() != null) {
@@ -54,7 +57,7 @@ final class QueueSurvey {
             ages = sum.succeeded() ? sum.result() : ages;
             reading = false;
             pausing = true;
-            led.after(EVERY_MS, () -> pausing &= rounds != round);
+            led.after(everyMs, () -> pausing &= rounds != round);
           }
         });
   }

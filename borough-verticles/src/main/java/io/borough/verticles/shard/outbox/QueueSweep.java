@@ -4,6 +4,7 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.ShardStore;
@@ -20,6 +21,7 @@ final class QueueSweep {
   private static final long REST_MS = 10; // between pages, so that a backlog is read at a few percent of a core
   private static final long AGAIN_MS = 250; // after a read has failed
 
+  private final int pageQueues = Probes.limit("the queues of a sweep's page", PAGE, 1);
   private final LedTerm led;
   private final ActiveQueues active;
   private final Runnable found;
@@ -63,7 +65,7 @@ final class QueueSweep {
   }
 
   private void read(QueueName after) {
-    led.<Queues>ask(new QueuesRequest(led.shard(), after, PAGE))
+    led.<Queues>ask(new QueuesRequest(led.shard(), after, pageQueues))
         .onSuccess(page -> take(page.queues()))
         .onFailure(cause -> led.after(AGAIN_MS, () -> read(after)));
   }
@@ -77,11 +79,11 @@ final class QueueSweep {
         missed |= !active.add(queue.name());
       }
     }
-    if (page.size() < PAGE) {
+    if (page.size() < pageQueues) {
       sweeping = false;
       first = false;
     } else {
-      led.after(first ? 1 : REST_MS, () -> read(page.get(PAGE - 1).name()));
+      led.after(first ? 1 : REST_MS, () -> read(page.get(pageQueues - 1).name()));
     }
     found.run();
   }

@@ -9,6 +9,7 @@ import io.borough.impl.message.OutboxMessages.Batches;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.outbox.ActiveQueues.Receiver;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
@@ -35,6 +36,7 @@ final class ShardOutbox implements TermDriver.Work {
   private static final int BATCH_SHARE = 16; // of the free bytes, so that slow receivers leave some to the others
   private static final Backoff AGAIN = new Backoff(20, 1_000); // after a delivery without any outcome
 
+  private final int batchMessages = Probes.limit("the messages of a delivery", BATCH_MESSAGES, 2);
   private final LedTerm led;
   private final RoutingTable routes;
   private final Courier courier;
@@ -44,7 +46,7 @@ final class ShardOutbox implements TermDriver.Work {
   private final OutcomeWriter outcomes;
   private final DelayedMessages delayed;
   private final QueueSurvey survey;
-  private long freeBytes = MemoryPlan.ofJvm().deliveryBytes();
+  private long freeBytes = Probes.limit("the bytes of open deliveries", MemoryPlan.ofJvm().deliveryBytes(), 4_000);
   private boolean reading;
 
   ShardOutbox(LedTerm led, RoutingTable routes, Courier courier, OutboxMetrics metrics, Executor eventLoop) {
@@ -52,7 +54,8 @@ final class ShardOutbox implements TermDriver.Work {
     this.routes = routes;
     this.courier = courier;
     this.metrics = metrics;
-    this.active = new ActiveQueues(routes::ring, Math.min(TAIL_BYTES, freeBytes / 4));
+    this.active = new ActiveQueues(routes::ring,
+        Math.min(Probes.limit("the bytes of new messages in memory", TAIL_BYTES, 200), freeBytes / 4));
     this.sweep = new QueueSweep(led, active, this::proceed);
     this.outcomes = new OutcomeWriter(led, active, this::poll);
     this.delayed = new DelayedMessages(led);
@@ -95,14 +98,14 @@ final class ShardOutbox implements TermDriver.Work {
   /** Delivers the next messages of the receivers that are ready, from memory or else from the store. */
   private void proceed() {
     while (!reading && freeBytes > 0 && !routes.isResting()) {
-      List<Receiver> ready = active.takeReady(READ_RECEIVERS);
+      List<Receiver> ready = active.takeReady(Probes.limit("the receivers of a read", READ_RECEIVERS, 1));
       if (ready.isEmpty()) {
         return;
       }
       reading = true; // also meanwhile: a delivery may end at once
       List<Receiver> unknown = new ArrayList<>();
       for (Receiver receiver : ready) {
-        List<QueuedMessage> messages = active.readTails(receiver, BATCH_MESSAGES, batchBytes());
+        List<QueuedMessage> messages = active.readTails(receiver, batchMessages, batchBytes());
         if (messages == null) {
           unknown.add(receiver);
         } else {
@@ -122,8 +125,8 @@ final class ShardOutbox implements TermDriver.Work {
 
   private void read(List<Receiver> receivers) {
     BatchesRequest request = new BatchesRequest(led.shard(),
-        receivers.stream().map(each -> active.beginRead(each, BATCH_MESSAGES)).toList(), led.timersMs(), BATCH_MESSAGES,
-        batchBytes(), Math.min(READ_BYTES, freeBytes));
+        receivers.stream().map(each -> active.beginRead(each, batchMessages)).toList(), led.timersMs(), batchMessages,
+        batchBytes(), Math.min(Probes.limit("the bytes of a read of messages", READ_BYTES, 200), freeBytes));
     led.<Batches>ask(request).onComplete(read -> {
       for (int i = 0; i < receivers.size(); i++) {
         if (read.succeeded()) {

@@ -8,6 +8,7 @@ import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.message.TaskMessages.TaskTurnEnded;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.shard.term.LedTerm;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,6 +42,9 @@ final class OutcomeTurns {
   private static final long TURN_MS = 60_000; // to wait for other turns of the partition, and to run for 30 s
   private static final Backoff AGAIN = new Backoff(20, 1_000); // after a turn could not begin, or had no outcome
 
+  private final long patienceNanos = Probes.limit("the nanoseconds of an unstored outcome", PATIENCE_NANOS, 2_000_000);
+  private final int openTurns = Probes.limit("the open turns of a partition's outcomes", OPEN_TURNS, 1);
+  private final int maxStored = Probes.limit("the stored outcomes in memory", MAX_STORED, 2);
   private final LedTerm led;
   private final TaskMetrics metrics;
   private final QueueCursor cursor;
@@ -94,7 +98,7 @@ final class OutcomeTurns {
   /** Stores the outcomes that have waited too long. */
   void poll() {
     long now = led.nanos();
-    unstored.stream().takeWhile(each -> now - each.addedNanos > PATIENCE_NANOS).toList().forEach(this::store);
+    unstored.stream().takeWhile(each -> now - each.addedNanos > patienceNanos).toList().forEach(this::store);
     proceed();
   }
 
@@ -109,8 +113,8 @@ final class OutcomeTurns {
       cursor.include(nextPass);
       nextPass = TaskPosition.END;
     }
-    if (stored < MAX_STORED && cursor.isDue()) {
-      cursor.read(Math.min(PAGE, MAX_STORED - stored), page -> {
+    if (stored < maxStored && cursor.isDue()) {
+      cursor.read(Math.min(Probes.limit("the outcomes of a page", PAGE, 1), maxStored - stored), page -> {
         if (page != null) { // otherwise at the next poll
           page.forEach(due -> addStored(due.task()));
           proceed();
@@ -122,7 +126,7 @@ final class OutcomeTurns {
   private void addStored(StoredTask task) {
     Backlog backlog = backlogOf(task);
     if (backlog.starts.contains(task.started())
-        || backlog.stored >= (stored < MAX_STORED / 2 ? MAX_PARTITION_STORED : 1)) {
+        || backlog.stored >= (stored < maxStored / 2 ? MAX_PARTITION_STORED : 1)) {
       backlog.skipped = backlog.skipped.min(task.position());
     } else {
       stored++;
@@ -142,7 +146,7 @@ final class OutcomeTurns {
   }
 
   private void beginTurns(Backlog backlog) {
-    while (backlog.open < OPEN_TURNS && !backlog.waiting.isEmpty() && led.isCurrent()) {
+    while (backlog.open < openTurns && !backlog.waiting.isEmpty() && led.isCurrent()) {
       Outcome next = backlog.waiting.iterator().next();
       backlog.waiting.remove(next);
       backlog.open++;
@@ -194,6 +198,7 @@ final class OutcomeTurns {
     unstored.remove(outcome);
     Backlog backlog = backlogOf(outcome.task);
     boolean waited = backlog.waiting.remove(outcome);
+    Probes.reached("an outcome is stored while its turn is open", !waited);
     if (waited) { // the partition has open turns, whose end looks at its backlog again
       backlog.starts.remove(outcome.task.started());
     }

@@ -4,6 +4,7 @@ import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.TimerRange;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +39,8 @@ final class DueTimerQueue {
   /** After so many refusals in a row a partition's timers are read again, because they may have been cancelled. */
   private static final int REFUSALS_PER_READ = 10;
 
+  private final int maxPartitions = Probes.limit("the partitions with due timers", MAX_PARTITIONS, 3);
+  private final int pageTimers = Probes.limit("the due timers of a page", PAGE_TIMERS, 2);
   private final ShardId shard;
   private final Map<String, Backlog> backlogs = new LinkedHashMap<>();
   private final Set<Backlog> drained = new LinkedHashSet<>(); // with an unread range, and no timer in memory
@@ -89,16 +92,16 @@ final class DueTimerQueue {
 
   /** Returns the request that moves the front towards a time, or null when it is there or has to wait. */
   DueTimersRequest readFront(long nowMs) {
-    if (nowMs < readUpToMs || backlogs.size() >= MAX_PARTITIONS) {
+    if (nowMs < readUpToMs || backlogs.size() >= maxPartitions) {
       return null;
     }
     readUpToMs = nowMs;
-    return new DueTimersRequest(shard, front, nowMs, PAGE_TIMERS, true);
+    return new DueTimersRequest(shard, front, nowMs, pageTimers, true);
   }
 
   /** Returns whether the front has more timers before it, and capacity for the partitions of a whole page. */
   boolean mayCatchUp() {
-    return front.atMs() <= readUpToMs && backlogs.size() <= MAX_PARTITIONS - PAGE_TIMERS;
+    return front.atMs() <= readUpToMs && backlogs.size() <= maxPartitions - pageTimers;
   }
 
   /** Returns the request for more timers of the partition that has needed some for longest, or null. */
@@ -109,7 +112,7 @@ final class DueTimerQueue {
     Backlog next = drained.iterator().next();
     drained.remove(next);
     drained.add(next); // behind the others, in case this page has none of its timers
-    return new DueTimersRequest(shard, next.unread.first(), next.unread.last().atMs(), PAGE_TIMERS, false);
+    return new DueTimersRequest(shard, next.unread.first(), next.unread.last().atMs(), pageTimers, false);
   }
 
   /** Takes the reply to a request. One request is open at a time. */
@@ -148,7 +151,7 @@ final class DueTimerQueue {
   /** Returns false when there is no capacity for another partition. */
   private boolean addUnread(TimerRange range) {
     String partition = range.first().partition();
-    Backlog backlog = backlogs.size() < MAX_PARTITIONS ? backlogs.computeIfAbsent(partition, Backlog::new)
+    Backlog backlog = backlogs.size() < maxPartitions ? backlogs.computeIfAbsent(partition, Backlog::new)
         : backlogs.get(partition);
     if (backlog != null) {
       backlog.addUnread(range);
@@ -165,7 +168,8 @@ final class DueTimerQueue {
       }
     }
     int share = SHARED_TIMERS / Math.max(1, backlogs.size());
-    int capacity = Math.max(MIN_PARTITION_TIMERS, Math.min(MAX_PARTITION_TIMERS, share));
+    int capacity = Probes.limit("the due timers of a partition in memory",
+        Math.max(MIN_PARTITION_TIMERS, Math.min(MAX_PARTITION_TIMERS, share)), 1);
     for (DueTimer timer : page.timers()) {
       Backlog backlog = filling.get(timer.partition());
       if (backlog == null || timer.isBefore(backlog.unread.first()) || backlog.unread.last().isBefore(timer)) {
@@ -266,7 +270,7 @@ final class DueTimerQueue {
     Backlog backlog = backlogs.get(batch.get(0).partition());
     backlog.timers.addAll(batch);
     backlog.taken = 0;
-    if (++backlog.refusals % REFUSALS_PER_READ == 0) {
+    if (++backlog.refusals % Probes.limit("the refused batches between two reads", REFUSALS_PER_READ, 1) == 0) {
       backlog.addUnread(new TimerRange(backlog.timers.first(), backlog.timers.last()));
       backlog.timers.clear();
     }

@@ -8,6 +8,7 @@ import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.statemachine.ShardStore;
@@ -110,6 +111,8 @@ public final class TimerDriver {
   private final class ShardTimers {
     private final LedShard shard;
     private final DueTimerQueue queue;
+    private final int roundBatches = Probes.limit("the batches of timers in a round", ROUND_BATCHES, 4);
+    private final int roundFollowers = Probes.limit("the further timers in a round", ROUND_FOLLOWERS, 2);
     private int batches; // that may still begin in this round
     private int followers; // the timers that these batches may have behind their first ones
     private boolean frontIsDue; // new timers have not been looked for in this round
@@ -124,9 +127,9 @@ public final class TimerDriver {
     }
 
     void beginRound() {
-      batches = ROUND_BATCHES;
-      followers = ROUND_FOLLOWERS;
-      queue.allowRetries(ROUND_BATCHES / 2);
+      batches = roundBatches;
+      followers = roundFollowers;
+      queue.allowRetries(roundBatches / 2);
       frontIsDue = true;
       readFailed = false;
       timer.after(ROUND_MS, this::endRound);
@@ -198,9 +201,10 @@ public final class TimerDriver {
       for (int i = 0; i < batch.size(); i++) {
         int outcome = failures.get(i);
         if (outcome == TimerFired.NOT_RUN) {
+          Probes.reached("a batch leaves a timer for the next one");
           left.add(batch.get(i));
         } else if (outcome == TimerFired.GONE) { // it had no turn, so that what a drop has left goes quickly
-          followers = Math.min(ROUND_FOLLOWERS, followers + 1);
+          followers = Math.min(roundFollowers, followers + 1);
         } else {
           stats.ended(shard.shard(), batch.get(i), outcome >= Timer.STUCK_FAILURES);
         }

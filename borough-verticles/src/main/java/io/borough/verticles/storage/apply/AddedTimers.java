@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.TimerRange;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import java.util.ArrayList;
@@ -48,7 +49,9 @@ public final class AddedTimers {
     for (byte[] pointer : staged) {
       if (Expiring.TIMERS.pointerMs(pointer) <= watchedMs) {
         DueTimer timer = KeyLayout.timerOf(pointer);
-        if (ranges.size() < MAX_PARTITIONS || ranges.containsKey(timer.partition())) {
+        Probes.reached("a timer is set for a time that its reader has passed");
+        if (ranges.size() < Probes.limit("the partitions with added timers", MAX_PARTITIONS, 1)
+            || ranges.containsKey(timer.partition())) {
           ranges.merge(timer.partition(), new TimerRange(timer, timer), TimerRange::span);
         } else {
           missedMs = Math.min(missedMs, timer.atMs());

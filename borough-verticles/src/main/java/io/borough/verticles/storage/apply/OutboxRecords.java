@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.apply;
 
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeySpace;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -106,7 +107,7 @@ final class OutboxRecords {
 
   private void cache(Key key, byte[] value) {
     bytes += bytesOf(key, value) - bytesOf(key, cached.put(key, value));
-    while (bytes > MAX_BYTES) {
+    while (bytes > Probes.limit("the cached bytes of outboxes", MAX_BYTES, 200)) {
       Iterator<Map.Entry<Key, byte[]>> oldestFirst = cached.entrySet().iterator();
       Map.Entry<Key, byte[]> oldest = oldestFirst.next();
       bytes -= bytesOf(oldest.getKey(), oldest.getValue());

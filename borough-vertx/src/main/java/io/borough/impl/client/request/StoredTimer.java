@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -253,7 +254,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
   /** Returns the pause after a failed turn that had so many failures before it. */
   public static long pauseMs(int failures, RandomGenerator random) {
-    return pauseMs(BACKOFF, failures, random);
+    return Probes.limit("the pause after a failed turn", pauseMs(BACKOFF, failures, random), 100);
   }
 
   /** Returns such a pause of another backoff. It is shorter by chance, so that many do not come back at once. */

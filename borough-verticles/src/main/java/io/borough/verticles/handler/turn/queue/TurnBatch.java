@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.queue;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.probe.Probes;
 
 /**
  * Turns of one partition that share one slot of their runner and one reply. Each joins the partition's queue when the
@@ -33,7 +34,8 @@ abstract class TurnBatch {
 
   /** Returns whether the turn with an index is to be queued now, and then counts it as open. */
   public boolean tryQueue(int index) {
-    if (index <= lastQueued || index >= size || isRefused() || elapsedMs() > MAX_MS) {
+    if (index <= lastQueued || index >= size || isRefused()
+        || elapsedMs() > Probes.limit("the milliseconds of a batch of turns", MAX_MS, 3)) {
       return false;
     }
     lastQueued = index;
