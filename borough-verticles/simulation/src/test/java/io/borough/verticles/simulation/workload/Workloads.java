@@ -27,14 +27,18 @@ public final class Workloads {
         new LateWrites(),
         new Lifecycles(),
         new Locks(),
+        new Messages(),
         new MigrationSteps(),
         new Migrations(),
         new Programs(),
         new RawWrites(),
         new Repeats(),
         new Rewinds(),
+        new Schedules(),
         new Sleepers(),
         new Subscriptions(),
+        new Tasks(),
+        new Timers(),
         new Transfers("ledger/"),
         new Views());
   }
