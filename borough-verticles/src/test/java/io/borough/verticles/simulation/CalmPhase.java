@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,6 +38,10 @@ import org.rocksdb.RocksIterator;
 public final class CalmPhase {
   private static final long LIMIT_MS = 180_000;
   private static final Duration POLL = Duration.ofMillis(197); // out of step with the nodes' own periods
+  private static final Set<String> WORK_GAUGES = Set.of("borough.timers.due", "borough.timers.late.seconds",
+      "borough.tasks.running", "borough.tasks.waiting", "borough.tasks.late.seconds", "borough.tasks.stuck",
+      "borough.tasks.unregistered", "borough.messages.queued", "borough.messages.delayed", "borough.messages.dead",
+      "borough.messages.stuck", "borough.messages.oldest.seconds");
 
   private final SimulatedCluster cluster;
 
@@ -91,6 +96,8 @@ public final class CalmPhase {
       NodeTurns.metricsOf(node.borough()).registerMetrics((name, description, value) -> require.accept(
           !name.equals("borough.turns.waiting") || value.getAsLong() == 0, () -> node + " has queued requests"));
       require.accept(NodeTurns.metricsOf(node.borough()).oldest(0, 1).isEmpty(), () -> node + " has an open turn");
+      node.shards().registerMetrics((name, description, value) -> require.accept(
+          !WORK_GAUGES.contains(name) || value.getAsLong() == 0, () -> node + " has a value for " + name));
       require.accept(ring.isUp(node.nodeId()), () -> node + " is not UP in the ring");
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),
