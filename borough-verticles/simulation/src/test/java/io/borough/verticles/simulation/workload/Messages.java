@@ -85,8 +85,8 @@ final class Messages implements Workload {
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
     ActorOptions options = new ActorOptions().setMaxOutbox(MAX_OUTBOX).setMaxMessageAttempts(maxAttempts);
-    return scripts.deploy(node, "post/*", options)
-        .compose(done -> scripts.deployLate(users, node, vertx, LATE));
+    scripts.deployLate(users, node, vertx, LATE);
+    return scripts.deploy(node, "post/*", options);
   }
 
   @Override

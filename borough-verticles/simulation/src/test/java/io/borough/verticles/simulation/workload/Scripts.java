@@ -106,11 +106,10 @@ final class Scripts {
    * Deploys the actors of a partition that has none until a time of the world, which the seed chooses. The later time
    * is after the half minute in which a leader waits for missing actors without counting failures.
    */
-  Future<?> deployLate(Users users, Borough node, Vertx vertx, String partition) {
+  void deployLate(Users users, Borough node, Vertx vertx, String partition) {
     long atMs = users.cluster().world().choices().oneOf("the actors of " + partition, List.of(12_000, 22_000, 34_000));
-    Future<?> deployed = (atMs <= users.nowMs() ? Future.succeededFuture() : vertx.timer(atMs - users.nowMs()))
-        .compose(due -> deploy(node, partition, new ActorOptions()));
-    return atMs <= users.nowMs() ? deployed : Future.succeededFuture();
+    // Never within the node's start: a restored node lacks some workloads, and a new pattern would seem to rename them.
+    vertx.setTimer(Math.max(2_000, atMs - users.nowMs()), due -> deploy(node, partition, new ActorOptions()));
   }
 
   /** Runs a script as the turn of a request. */

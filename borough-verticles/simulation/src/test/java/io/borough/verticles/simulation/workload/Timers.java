@@ -85,8 +85,8 @@ final class Timers implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    return scripts.deploy(node, "timer/*", new ActorOptions().setMaxOutbox(1))
-        .compose(done -> scripts.deployLate(users, node, vertx, LATE));
+    scripts.deployLate(users, node, vertx, LATE);
+    return scripts.deploy(node, "timer/*", new ActorOptions().setMaxOutbox(1));
   }
 
   @Override
