@@ -58,10 +58,9 @@ record RestorePoint(long fromMs, long toMs) {
     } else if (kind == 1 || spans.isEmpty()) {
       return Chain.Route.of(target.manifest(backup));
     }
-    return Stream.generate(() -> spans.get(random.nextInt(spans.size()))).limit(3)
+    return Stream.generate(() -> spans.get(random.nextInt(spans.size()))).limit(12)
         .map(span -> chain.toMoment(random.nextLong(span.fromMs(), span.toMs() + 1)))
-        .min(Comparator.comparing((Chain.Route route) -> route.moments().isEmpty()) // early times have more under way
-            .thenComparingLong(Chain.Route::timeMs)).orElseThrow();
+        .min(Comparator.comparing(route -> route.moments().isEmpty())).orElseThrow(); // the first that replays a log
   }
 
   /** Returns the point at which a route ends. */
