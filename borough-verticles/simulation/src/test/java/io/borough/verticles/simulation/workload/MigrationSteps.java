@@ -50,7 +50,7 @@ final class MigrationSteps implements Workload {
   private static final String CLOSED = PREFIX + "closed";
   private static final int VERSION = 2;
   private static final int TURN_MS = 1_000;
-  private static final String TOO_SLOW = "had not finished within its time"; // which any fault may cause
+  private static final String TOO_SLOW = "had not finished within its time";
 
   private final Map<Borough, Future<String>> oldCode = new IdentityHashMap<>();
   private final Map<String, Recipe> recipes = new TreeMap<>(); // by partition
@@ -140,10 +140,12 @@ final class MigrationSteps implements Workload {
     });
   }
 
+  /** Faults may fail a step: by its time, or by its call to another partition. */
   private Future<String> visit(Borough node, Recipe recipe) {
     return node.request(PREFIX + recipe.name(), Payload.of(null), users.deadline()).map(recipe.name())
-        .recover(cause -> Future.failedFuture(!cause.getMessage().contains(TOO_SLOW) ? cause
-            : ErrorCode.UNAVAILABLE.failure(cause.getMessage())));
+        .recover(cause -> Future.failedFuture(Failures.of(cause).code() == ErrorCode.ACTIVATION_FAILED
+            && (cause.getMessage().contains(TOO_SLOW) || recipe.name().equals("call"))
+            ? ErrorCode.UNAVAILABLE.failure(cause.getMessage()) : cause));
   }
 
   @Override

@@ -199,7 +199,7 @@ final class Subscriptions implements Workload {
   public void startAlone(Users users) {
     SimulatedCluster cluster = users.cluster();
     cluster.world().preempt(2);
-    IntStream.range(0, 4).forEach(each -> users.await(node -> burst(node).otherwiseEmpty()));
+    IntStream.range(0, 6).forEach(each -> users.await(node -> burst(node).otherwiseEmpty()));
     cluster.world().preempt(0);
     SimulatedNode leader = cluster.leaderOf(ROOM);
     if (leader != null && cluster.world().choices().isOn("an election under a room alone", 0.6)) {
