@@ -73,13 +73,19 @@ final class Circles implements Workload {
 
   @Override
   public void start(Users users) {
-    users.repeat("calling turn", 130, (node, id) -> {
+    users.repeat("calling turn", 170, (node, id) -> {
       List<String> path = new ArrayList<>(IntStream.range(0, PARTITIONS).mapToObj(each -> "circle/" + each).toList());
       Collections.shuffle(path, users.random());
-      Call call = begin(NONE, false);
-      Script turn = visit(call, path.subList(1, 1 + users.random().nextInt(PARTITIONS)));
-      return ended(call, actors.ask(node, path.get(0), users.deadline(), turn)).map(reply -> note(path.get(0), reply));
+      // The second turn begins while the write of the first is on its way.
+      return Future.all(ask(node, path.subList(0, 1)), ask(node, path.subList(0, 2 + users.random().nextInt(2))))
+          .map(both -> both.<String>resultAt(1));
     }, ErrorCode.TURN_FAILED, ErrorCode.ACTIVATION_FAILED, ErrorCode.WOULD_DEADLOCK);
+  }
+
+  private Future<String> ask(Borough node, List<String> path) {
+    Call call = begin(NONE, false);
+    return ended(call, actors.ask(node, path.get(0), users.deadline(), visit(call, path.subList(1, path.size()))))
+        .map(reply -> note(path.get(0), reply));
   }
 
   private Call begin(String found, boolean isOutdated) {

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  */
 final class Repeats implements Workload {
   private static final long KEPT_MS = 594_000; // ten minutes, less what the log's clock may gain
-  private static final List<String> UPLOADS = Arrays.asList(null, "", "abcdef", "abcdef", "abcxyz", "abcdefg", "ab");
+  private static final List<String> UPLOADS = Arrays.asList(null, "", "ab", "abc", "abcdef", "abcxyz", "abcdefg");
 
   private final List<Request> requests = new ArrayList<>();
   private final Map<String, Run> runs = new HashMap<>(); // by their values

@@ -8,7 +8,6 @@ import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.options.ActorOptions;
-import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.workload.WatchedActors.Actor;
 import io.vertx.core.Future;
@@ -19,16 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Each partition is read once, and then its actor stays idle. It ends as {@code LEADERSHIP_LOST} soon after its node
  * has learnt of another leader, another term or a split that takes the partition away, and not before.
  */
 final class Sleepers implements Workload {
-  private static final long TIMEOUT_MS = 1_000; // so long may a late copy of the request keep the actor
-  private static final long POLL_MS = 250;
-  private static final long MAX_STALE_POLLS = 2 * TIMEOUT_MS / POLL_MS;
+  private static final long SENT_ONCE_MS = 7; // a slower request may have been repeated, and a copy keeps the actor
+  private static final long POLL_MS = 100;
+  private static final long MAX_STALE_POLLS = 2;
 
   private final List<Sleeper> sleepers = new ArrayList<>();
   private Users users;
@@ -94,14 +92,18 @@ final class Sleepers implements Workload {
 
   private Future<String> read(Borough caller, long id) {
     Map<String, Sleeper> called = new HashMap<>(); // by their replies
-    RequestOptions options = new RequestOptions().setRead(true).setTimeoutMs(TIMEOUT_MS);
-    return actors.ask(caller, "sleeper/" + id, options, (actor, call) -> {
+    long sentMs = users.nowMs();
+    return actors.ask(caller, "sleeper/" + id, users.deadline().setRead(true), (actor, call) -> {
       // During a split the node's ring may not tell in which shard the actor is.
       users.cluster().running().stream()
           .filter(node -> node.borough() == actor.node() && !node.routes().ring().split().isOpen())
           .forEach(node -> called.put(actor.toString(), new Sleeper(actor, call.partition(), node)));
       return Future.succeededFuture(Payload.of(actor.toString()));
-    }).map(Payload::<String>body).onSuccess(actor -> Stream.ofNullable(called.get(actor)).forEach(Sleeper::watch));
+    }).map(Payload::<String>body).onSuccess(actor -> {
+      if (called.containsKey(actor) && users.nowMs() - sentMs <= SENT_ONCE_MS) {
+        called.get(actor).watch();
+      }
+    });
   }
 
   private void poll() {
