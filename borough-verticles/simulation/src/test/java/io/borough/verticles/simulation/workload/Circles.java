@@ -153,6 +153,18 @@ final class Circles implements Workload {
 
   @Override
   public String verify(Users users) {
+    users.eventually(this::verifyEffects); // the turns of callers that have given up may still run, and call
+    Random random = users.cluster().world().choices().of("circles");
+    for (Way way : Way.values()) {
+      int length = 2 + random.nextInt(2);
+      boolean withRead = random.nextBoolean() && way == Way.REQUEST;
+      Drill.run(users, actors, way.name(), drill -> circle(drill, way, length, withRead));
+    }
+    Drill.run(users, actors, "queue", this::aCallThatOnlyWaitsIsNotWithdrawn);
+    return outcomes.acknowledged().size() + " of " + calls.size() + " calls were acknowledged";
+  }
+
+  private void verifyEffects() {
     Set<String> committed = new HashSet<>(List.of(NONE));
     List<Long> effects = new ArrayList<>();
     IntStream.range(0, PARTITIONS).forEach(each -> actors.stored("circle/" + each).forEach((key, id) -> {
@@ -165,15 +177,6 @@ final class Circles implements Workload {
     assertThat(effects.stream().sorted().map(id -> calls.get(id.intValue())).filter(call -> call.isOutdated
         || !committed.contains(call.found) || call.withdrawn.future().isComplete()).map(Call::id))
         .as("withdrawn calls, and those of turns with an outdated or uncommitted value, that took effect").isEmpty();
-
-    Random random = users.cluster().world().choices().of("circles");
-    for (Way way : Way.values()) {
-      int length = 2 + random.nextInt(2);
-      boolean withRead = random.nextBoolean() && way == Way.REQUEST;
-      Drill.run(users, actors, way.name(), drill -> circle(drill, way, length, withRead));
-    }
-    Drill.run(users, actors, "queue", this::aCallThatOnlyWaitsIsNotWithdrawn);
-    return effects.size() + " of " + calls.size() + " calls took effect";
   }
 
   /** Opens a turn in each partition, or a read in the first, and then lets each call the next partition. */
