@@ -36,7 +36,7 @@ final class ErasureSweep {
   private final RawWriteBatch batch;
   private final ExpiryIndex.All indexes;
   private final Map<String, Long> revisions = new HashMap<>(); // of each partition's last erasure
-  private final int maxWork = Probes.limit("the work of a sweep's step", MAX_WORK, 8);
+  private final int maxWork = Probes.limit("the work of a sweep's step", MAX_WORK, 4);
   private long work;
   private boolean changed;
 

@@ -2,10 +2,18 @@ package io.borough.verticles.simulation.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.KeyRange;
+import io.borough.Partition;
+import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 /** Writes fail with {@code DISK_FULL} exactly when the leader or a needed follower lacks space. Removals go on. */
 final class DiskDrills {
@@ -49,9 +57,30 @@ final class DiskDrills {
     setFree(at, full, LOW_BYTES);
     at.fails(at.put("refused"), Stage.PROMPT_MS, ErrorCode.DISK_FULL);
     at.succeeds(at.delete(), at.electionMs);
+    tellsRemovals(at);
     setFree(at, full, LOW_BYTES - 1);
     at.fails(at.delete(), Stage.PROMPT_MS, ErrorCode.DISK_FULL);
     assertThat(at.succeeds(at.get(), Stage.PROMPT_MS)).isEqualTo("null");
+  }
+
+  /** A write passes only if each of its parts removes. */
+  private static void tellsRemovals(Stage at) {
+    Buffer key = Buffer.buffer("absent");
+    List<Function<Partition, Future<Long>>> storing = List.of(
+        partition -> partition.batch().put(key, key, Duration.ofSeconds(1)).delete(key).write(),
+        partition -> partition.setTimer("absent", Instant.EPOCH, Payload.of(null)),
+        partition -> partition.retryDeadLetter(1));
+    List<Function<Partition, Future<Long>>> removing = List.of(Partition::drop,
+        partition -> partition.clear(KeyRange.all()),
+        partition -> partition.cancelTimer("absent"),
+        partition -> partition.cancelTask("absent"));
+    storing.forEach(write -> at.fails(make(at, write), Stage.PROMPT_MS, ErrorCode.DISK_FULL));
+    removing.forEach(write -> at.succeeds(make(at, write), at.electionMs));
+    at.fails(make(at, partition -> partition.dropDeadLetter(1)), at.electionMs, ErrorCode.NOT_FOUND);
+  }
+
+  private static Future<Long> make(Stage at, Function<Partition, Future<Long>> write) {
+    return at.bystander.call(node -> write.apply(node.partition("removals")));
   }
 
   private static void setFree(Stage at, List<SimulatedNode> nodes, long bytes) {

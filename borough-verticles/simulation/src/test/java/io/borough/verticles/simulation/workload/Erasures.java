@@ -52,6 +52,7 @@ final class Erasures implements Workload {
   private static final int ERASED = 4;
   private static final String VIEW = "erasure";
   private static final Buffer POISON = Buffer.buffer("the view cannot pass this key");
+  private static final Buffer RENEWED = Buffer.buffer("a sweep finds an old and a new pointer");
   private static final Duration LONG = Duration.ofDays(30);
   private static final int ERASING_MS = 15_000; // a later erasure would prolong the calm phase
   private static final int MAX_BACKUPS = 3; // in a restored cluster
@@ -123,12 +124,12 @@ final class Erasures implements Workload {
     Partition partition = node.partition(customer.name);
     Secret secret = secrets.next(id, Kind.values()[users.random().nextInt(Kind.values().length)], users.nowMs());
     Buffer text = Buffer.buffer(secret.text);
-    Buffer key = isStuck && users.random().nextInt(8) == 0 ? POISON : null;
     Buffer blob = Buffer.buffer("blob " + id);
     customer.written.add(secret);
     Future<Long> write = switch (secret.kind) {
-      case ENTRY -> key == null ? partition.put(text, text) : partition.batch().put(text, text).put(key, key).write();
-      case EXPIRING -> partition.put(text, text, LONG);
+      case ENTRY -> isStuck && id % 3 == 0 ? partition.batch().put(text, text).put(POISON, POISON).write()
+          : partition.put(text, text);
+      case EXPIRING -> partition.batch().put(text, text, LONG).put(RENEWED, RENEWED, LONG).write();
       case TIMER -> partition.setTimer(secret.text, Life.EPOCH.plus(LONG), Payload.of(secret.text));
       case BLOB -> partition.putBlob(blob, new ListStream<>(List.of(text), null))
           .compose(stored -> partition.getEntry(blob)).map(head -> head == null ? 0 : head.revision());

@@ -3,12 +3,12 @@ package io.borough.verticles.simulation.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.OpenErasure;
+import io.borough.verticles.erasure.ErasureHost;
 import io.borough.verticles.erasure.ErasureVerticle;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.storage.apply.ErasureTable;
-import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -39,9 +39,9 @@ record OpenErasures(SimulatedCluster cluster) {
     long oldestMs = node.routes().ledBy(node.nodeId()).stream()
         .flatMap(led -> node.stores().erasures(led.shard()).stream()).filter(each -> !each.isOfSplit())
         .mapToLong(OpenErasure::timeMs).reduce(nowMs, Math::min);
-    ((VertxInternal) node.vertx()).deploymentManager().deployments().stream()
-        .flatMap(each -> each.deployment().instances().stream()).filter(ErasureVerticle.class::isInstance)
-        .forEach(verticle -> ((ErasureVerticle) verticle).registerMetrics((name, text, value) ->
-            assertThat(value.getAsLong()).as("%s of %s", name, node).isEqualTo((nowMs - oldestMs) / 1_000)));
+    ErasureHost host = new ErasureHost( // with all that the metric reads
+        node.nodeId(), null, node.routes(), null, null, null, node.life().clock(), node.stores()::erasures, null);
+    new ErasureVerticle(host, null).registerMetrics((name, text, value) ->
+        assertThat(value.getAsLong()).as("%s of %s", name, node).isEqualTo((nowMs - oldestMs) / 1_000));
   }
 }
