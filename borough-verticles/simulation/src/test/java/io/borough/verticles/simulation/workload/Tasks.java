@@ -131,9 +131,9 @@ final class Tasks implements Workload {
         .map(replica -> task.id() + task.attempt() + "/" + replica.servingTerm() + replica.store().arc())
         .forEach(inTerm -> require(attemptsInTerms.add(inTerm), task + " is attempted twice in a term"));
     boolean fails = task.attempt() <= plan.failures;
-    long ms = fails && plan.kind == Kind.SLOW && plan.workMs > 0 ? 400 : plan.workMs; // a result after the timeout
+    long ms = fails && plan.kind == Kind.SLOW && plan.workMs > 0 ? 400 : plan.workMs; // outlasts the timeout
     return (ms == 0 ? users.perhapsLater(Future.succeededFuture()) : vertx.timer(ms)).compose(worked -> {
-      if (fails && ms == plan.workMs) {
+      if (fails) {
         return Future.failedFuture(PLANNED + task.attempt());
       } else if (plan.ending == Ending.PLANNED) {
         return Future.failedFuture(new HandlerException(409, plan.ending.name(), "refused"));
