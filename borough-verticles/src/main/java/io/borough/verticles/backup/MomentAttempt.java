@@ -99,8 +99,10 @@ final class MomentAttempt {
 
   private Moment.Cut cutOf(RingShard shard, NodeId node, BackupFile file) {
     Position at = cut.atCut(shard.shard());
+    // The clock of timers goes back when the log's lag falls, so the release may have the earlier time.
+    long timeMs = ofBackup ? Math.max(at.timeMs(), cut.atRelease(shard.shard()).timeMs()) : at.timeMs();
     return new Moment.Cut(shard.shard(), shard.groupId(), node, at.term(), at.index(), at.revision(), at.digest(),
-        (ofBackup ? cut.atRelease(shard.shard()) : at).timeMs(), file);
+        timeMs, file);
   }
 
   private Moment.Cut repeated(Moment.Cut at) {
