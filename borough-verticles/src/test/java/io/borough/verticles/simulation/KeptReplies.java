@@ -34,8 +34,12 @@ final class KeptReplies {
       assertThat(records).map(ReplyRecord::expiresMs).as("the expiries of session %s at %d", id, timeMs).isSorted()
           .allMatch(expiresMs -> expiresMs > timeMs);
       assertThat(records).map(ReplyRecord::firstOpen).as("the first open numbers of session %s", id).isSorted();
-      long firstOpen = records.get(records.size() - 1).firstOpen();
-      if (records.size() > 1) {
+      ReplyRecord newest = records.get(records.size() - 1);
+      long firstOpen = newest.firstOpen();
+      // Records leave oldest first, so an expiry may uncover released ones whose requests a later request overtook.
+      // That is ruled out when the newest request began after all earlier ones had ended.
+      if (records.size() > 1 && records.get(records.size() - 2).firstOpen() < firstOpen
+          && newest.replies().stream().map(ReplyRecord.Reply::sequence).toList().equals(List.of(firstOpen))) {
         assertThat(records.get(0).replies()).map(ReplyRecord.Reply::sequence)
             .as("the oldest replies of session %s, open from %d", id, firstOpen).anyMatch(each -> each >= firstOpen);
       }
