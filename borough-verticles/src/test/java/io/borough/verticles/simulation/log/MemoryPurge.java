@@ -15,6 +15,8 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Purges a replica in the stages of {@code ReplicaPurge}. By chance it is slow or fails, so that an erasure which does
@@ -22,6 +24,7 @@ import java.util.UUID;
  */
 final class MemoryPurge implements ShardStore.Purge {
   private static final int MAX_DELAY_MS = 2_000;
+  private static final int MAX_REAL_WAITS = 10_000;
   private static final long PATIENCE_MS = 90_000;
 
   private final MemoryLogVerticle host;
@@ -79,6 +82,11 @@ final class MemoryPurge implements ShardStore.Purge {
       store = files.store.purge(partitions);
     }
     String pin = store.advance();
+    // A thread of RocksDB deletes the replaced files, and a flush or a compaction may return before it has done so.
+    for (int waits = 0; pin != null && pin.contains("not deleted yet") && waits < MAX_REAL_WAITS; waits++) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+      pin = store.advance();
+    }
     if (pin == null) {
       files.snapshot(0);
     }
