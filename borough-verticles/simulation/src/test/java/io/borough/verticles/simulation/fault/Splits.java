@@ -34,8 +34,21 @@ public final class Splits {
 
   /** Lets a cluster that has not started split by itself after some seconds, if the seed chooses so. */
   public static void perhapsAutomatic(SimulatedCluster cluster) {
-    if (cluster.world().choices().isOn("automatic splits", 0.2)) {
+    if (areAutomatic(cluster)) {
       cluster.options(all -> all.getPlacement().setSplitAfterMs(4_000));
+    }
+  }
+
+  private static boolean areAutomatic(SimulatedCluster cluster) {
+    return cluster.world().choices().isOn("automatic splits", 0.2);
+  }
+
+  /** Runs until the cluster has made the splits that its nodes call for, so that none disturbs a check of times. */
+  public static void awaitAutomatic(SimulatedCluster cluster) {
+    if (areAutomatic(cluster)) {
+      cluster.runUntil("the automatic splits", () -> !cluster.ring().split().isOpen()
+          && cluster.nodes().size() <= Math.max(cluster.ring().shards().size() - 1, cluster.ring().redundancy() + 1));
+      cluster.awaitSettled();
     }
   }
 

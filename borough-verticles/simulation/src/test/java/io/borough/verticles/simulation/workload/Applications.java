@@ -4,6 +4,7 @@ import io.borough.options.Role;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.fault.Splits;
 import io.borough.verticles.simulation.loop.Choices;
 import io.vertx.core.Future;
 import java.nio.file.Files;
@@ -66,6 +67,7 @@ public final class Applications {
     cluster.logs().setKeepsPurged(true);
     users.values().forEach(Users::calm);
     users.values().forEach(Users::finish);
+    Splits.awaitAutomatic(cluster);
     if (hasLog) {
       cluster.runUntil("the backup of the log", () -> cluster.ring().moments().hasBase(cluster.ring().backups())
           && !cluster.ring().moments().ended().hasFailed());

@@ -12,6 +12,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.ListStream;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.fault.Splits;
 import io.borough.verticles.simulation.workload.FeedWrites.Write;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -65,6 +66,7 @@ final class Feeds implements Workload {
 
   @Override
   public void startAlone(Users users) {
+    Splits.awaitAutomatic(users.cluster());
     readers.add(reader(FeedWrites.PREFIX, true, new ChangeOptions().setSnapshot(true).setStartOver(true)));
     Stream.generate(this::randomReader).limit(READERS - 1).forEach(readers::add);
     open(readers);

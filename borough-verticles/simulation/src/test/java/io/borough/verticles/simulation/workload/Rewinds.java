@@ -49,7 +49,6 @@ final class Rewinds implements Workload {
   private final List<String> partitions = new ArrayList<>();
   private Users users;
   private Operator operator;
-  private Future<Void> besideFaults;
   private int rewound;
 
   /** What happens to a partition besides its wrong write, with the lines that its plan then has under "cannot undo". */
@@ -89,7 +88,7 @@ final class Rewinds implements Workload {
   public void start(Users same) {
     Diaries.backUpLog(users);
     operator = new Operator(users);
-    besideFaults = operator.begin(() -> {
+    users.finishAfter(operator.begin(() -> {
       for (int count = 0; count < BESIDE_FAULTS; count++) {
         operator.sleep(users.random().nextInt(4_000));
         try {
@@ -98,7 +97,7 @@ final class Rewinds implements Workload {
           assertThat(isExplained(e)).as("a fault explains %s", e).isTrue();
         }
       }
-    });
+    }));
   }
 
   static boolean isExplained(BoroughException failure) {
@@ -108,7 +107,6 @@ final class Rewinds implements Workload {
 
   @Override
   public String verify(Users same) {
-    users.cluster().await(besideFaults);
     users.cluster().await(operator.begin(() -> {
       for (int attempt = 1; !new Repair(Sequel.NOTHING).keepsTimer(); attempt++) { // the last faults may leave a gap
         assertThat(attempt).as("the rewinds that have failed without faults").isLessThan(10);

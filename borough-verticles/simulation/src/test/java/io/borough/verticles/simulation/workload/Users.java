@@ -45,6 +45,7 @@ public final class Users {
   private final Random random;
   private final double lateShare;
   private final List<Activity> activities = new ArrayList<>();
+  private final List<Future<?>> scripts = new ArrayList<>();
   private long ids;
   private boolean calm;
 
@@ -122,6 +123,11 @@ public final class Users {
     return activity;
   }
 
+  /** Lets {@link #finish} wait for a script, whose calls would disturb the checks of other workloads. */
+  void finishAfter(Future<?> script) {
+    scripts.add(script);
+  }
+
   /** Notes that the faults have ended. */
   void calm() {
     calm = true;
@@ -137,6 +143,7 @@ public final class Users {
     for (Activity each : activities) {
       assertThat(world.runUntil(each.open::isEmpty, LIMIT)).as("every call of %s ends", each.name).isTrue();
     }
+    scripts.forEach(cluster::await);
   }
 
   /** Makes a call through a client, which never crashes, and runs the world until the call has succeeded. */
