@@ -278,7 +278,8 @@ final class Erasures implements Workload {
     return feed.started().onSuccess(started -> {
       cursor = feed.cursor();
       cursorMs = users.nowMs();
-    }).eventually(feed::close);
+    }).eventually(feed::close) // one shard may lose its history before another one has answered
+        .recover(cause -> is(cause, ErrorCode.COMPACTED) ? renewCursor(node) : Future.failedFuture(cause));
   }
 
   /** Reads the feed again from the cursor. If its history is lost, a later replay begins at the present. */

@@ -93,7 +93,8 @@ final class WatchedActors {
 
   /** Tells a reply's stream, if it has one, that nobody reads it. Returns the reply's body. */
   static String bodyOf(Payload reply) {
-    reply.streamNames().forEach(name -> reply.stream(name).handler(chunk -> { }).handler(null).resume());
+    reply.streamNames().forEach(name ->
+        reply.stream(name).exceptionHandler(broken -> { }).handler(chunk -> { }).handler(null).resume());
     return reply.body();
   }
 
