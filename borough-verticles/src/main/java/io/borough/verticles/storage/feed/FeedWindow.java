@@ -35,8 +35,8 @@ public final class FeedWindow {
 
   private final FeedWindows all;
   private final ShardId shard;
-  private final Supplier<Arc> arc;
   private final FeedLog files; // null when the node keeps none
+  private volatile Supplier<Arc> arc;
   private Consumer<FeedRecord> diverted; // null in a node
   private final List<FeedRecord> records = new ArrayList<>(); // guarded by this, as all that follows
   private final WaitingPolls waiting = new WaitingPolls();
@@ -196,6 +196,8 @@ public final class FeedWindow {
    */
   public void close() {
     all.remove(shard, this);
+    Arc last = arc();
+    arc = () -> last; // a child keeps this window, which must not keep the store's sessions and replies in memory
     synchronized (this) {
       closed = true;
     }

@@ -67,6 +67,16 @@ class InheritedHistoryTest {
     opened.forEach(FeedWindow::close);
   }
 
+  @Test
+  void aClosedWindowLetsGoOfItsStore() throws IOException {
+    Arc[] ofStore = {LOWER};
+    FeedWindow window = windows.open(ShardId.of(3), rootOf(3), 0, () -> ofStore[0]);
+    window.close();
+    ofStore[0] = UPPER;
+
+    assertThat(window.arc()).isEqualTo(LOWER);
+  }
+
   private Path rootOf(int shard) throws IOException {
     return Files.createDirectories(folder.resolve("shard" + shard));
   }
