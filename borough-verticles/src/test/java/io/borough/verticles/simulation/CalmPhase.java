@@ -37,6 +37,7 @@ import org.rocksdb.RocksIterator;
 /** What must hold of every cluster once its faults have ended, whatever its workloads were. */
 public final class CalmPhase {
   private static final long LIMIT_MS = 180_000;
+  private static final long LEAK_MS = 30_000; // half the time after which a store closes an idle scan
   private static final Duration POLL = Duration.ofMillis(197); // out of step with the nodes' own periods
   private static final Set<String> WORK_GAUGES = Set.of("borough.timers.due", "borough.timers.late.seconds",
       "borough.tasks.running", "borough.tasks.waiting", "borough.tasks.late.seconds", "borough.tasks.stuck",
@@ -44,9 +45,11 @@ public final class CalmPhase {
       "borough.messages.stuck", "borough.messages.oldest.seconds");
 
   private final SimulatedCluster cluster;
+  private final long sinceMs;
 
   public CalmPhase(SimulatedCluster cluster) {
     this.cluster = cluster;
+    this.sinceMs = cluster.world().nowMs();
   }
 
   /** Runs until every node that has not left is up, has reopened its failed replicas, and knows of no full disk. */
@@ -59,6 +62,26 @@ public final class CalmPhase {
     cluster.awaitSettled();
     await(() -> missingNodes().findAny().isPresent() ? missingNodes() : openWork());
     cluster.ring().shards().forEach(this::compareReplicas);
+  }
+
+  /**
+   * Requires that the nodes have no {@link Leaks}, after {@link #verify}. Periodic work holds something at any instant,
+   * so only an excess that never ends counts.
+   */
+  public void verifyNoLeaks() {
+    Map<String, Long> lasting = leaks();
+    for (long endMs = cluster.world().nowMs() + LEAK_MS; !lasting.isEmpty() && cluster.world().nowMs() < endMs;) {
+      cluster.runFor(POLL);
+      lasting.keySet().retainAll(leaks().keySet());
+    }
+    assertThat(lasting).as("the leaks, each with its excess").isEmpty();
+  }
+
+  private Map<String, Long> leaks() {
+    Map<String, Long> all = new LinkedHashMap<>();
+    long calmMs = cluster.world().nowMs() - sinceMs;
+    cluster.nodes().forEach(node -> all.putAll(Leaks.of(node, cluster.nodes().size(), calmMs)));
+    return all;
   }
 
   private void await(Supplier<Stream<String>> missing) {

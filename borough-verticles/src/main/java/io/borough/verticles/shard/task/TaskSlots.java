@@ -13,6 +13,7 @@ final class TaskSlots {
   private static final int MAX_PAGE = 256;
 
   private final Set<Taker> waiting = new LinkedHashSet<>();
+  private final int size;
   private int free;
 
   /** A queue that has due tasks. */
@@ -22,6 +23,7 @@ final class TaskSlots {
   }
 
   TaskSlots(int slots) {
+    this.size = slots;
     this.free = slots;
   }
 
@@ -37,6 +39,7 @@ final class TaskSlots {
 
   void release(int slots) {
     free += slots;
+    assert free <= size : "a slot was released twice";
     while (free > 0 && !waiting.isEmpty()) {
       Taker first = waiting.iterator().next();
       waiting.remove(first);

@@ -61,7 +61,9 @@ public final class Drills {
       cluster.world().trace().add("run", "drill " + drill + " begins");
       ALL.get(drill).accept(stage);
     }
-    new CalmPhase(cluster).verify();
+    CalmPhase calm = new CalmPhase(cluster);
+    calm.verify();
+    calm.verifyNoLeaks();
     Probes.reached("all drills have passed");
   }
 }

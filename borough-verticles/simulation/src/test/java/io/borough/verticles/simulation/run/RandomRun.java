@@ -86,6 +86,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     calm.awaitNodes();
     applications.verify();
     calm.verify();
+    calm.verifyNoLeaks();
     applications.verifyRestore();
   }
 

@@ -42,6 +42,7 @@ final class ProgramActor extends PartitionActor {
   enum Ending {
     REPLY(null),
     REPLY_IN_SCAN(null),
+    LEAVE_ITERATOR_OPEN(null),
     USE_AFTER_END(null),
     THROW(ErrorCode.TURN_FAILED),
     REJECT(ErrorCode.HANDLER_REFUSED),
@@ -211,6 +212,9 @@ final class ProgramActor extends PartitionActor {
         });
         program.check(model -> model.require("the entries up to a reply", found, List.of(bytes("a"))));
         return reply.future();
+      }
+      case LEAVE_ITERATOR_OPEN -> {
+        return turn.iterator(all).next();
       }
       case USE_AFTER_END -> {
         EntryIterator open = turn.iterator(all);
