@@ -6,7 +6,6 @@ import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.fault.Splits;
 import io.borough.verticles.simulation.loop.Choices;
-import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -21,7 +20,6 @@ public final class Applications {
   private final SimulatedCluster cluster;
   private final Map<Workload, Users> users = new LinkedHashMap<>();
   private boolean hasLog;
-  private boolean isRestored;
 
   /** Gives the workloads' options and code to a cluster that has not started. */
   public Applications(SimulatedCluster cluster, List<Workload> workloads) {
@@ -32,8 +30,7 @@ public final class Applications {
     for (Workload workload : workloads) {
       users.put(workload, new Users(cluster, workload.name()));
       workload.prepare(users.get(workload));
-      cluster.options(workload::configure).onStart(node -> isRestored && !checksRestores(workload)
-          ? Future.succeededFuture() : workload.deploy(node.borough(), node.vertx()));
+      cluster.options(workload::configure).onStart(node -> workload.deploy(node.borough(), node.vertx()));
     }
   }
 
@@ -82,13 +79,11 @@ public final class Applications {
    */
   public void verifyRestore() {
     Choices choices = cluster.world().choices();
-    List<Workload> checking = users.keySet().stream().filter(Applications::checksRestores).toList();
-    boolean isWanted = checking.stream().anyMatch(Workload::needsBackups) || choices.isOn("a restore", 0.6);
+    boolean isWanted = users.keySet().stream().anyMatch(Workload::needsBackups) || choices.isOn("a restore", 0.6);
     Path folder = cluster.folder().resolve(Users.BACKUPS);
-    if (checking.isEmpty() || !isWanted || Files.notExists(folder)) {
+    if (!isWanted || Files.notExists(folder)) {
       return;
     }
-    isRestored = true;
     SimulatedCluster next = cluster.replace();
     RestorePoint point = RestorePoint.restore(cluster, folder, next.firstDataFolder());
     if (point == null) {
@@ -96,26 +91,16 @@ public final class Applications {
     }
     next.start(choices.oneOf("restored nodes", List.of(1, 1, 1, 2, 3)));
     next.await(next.addClient().started());
+    CalmPhase calm = new CalmPhase(next);
     Map<Workload, Restored> restored = new LinkedHashMap<>();
-    checking.forEach(each -> restored.put(each,
+    users.keySet().forEach(each -> restored.put(each,
         new Restored(new Users(next, "restored " + each.name()), point.fromMs(), point.toMs())));
     restored.values().forEach(each -> each.users().calm());
     restored.forEach(Workload::verifyResting);
     cluster.world().trace().add("run", "the restored cluster is resumed");
     next.await(next.clients().get(0).call(node -> node.admin().resume()));
     restored.forEach(Workload::verifyResumed);
-    if (users.keySet().stream().allMatch(each -> overrides(each, "verifyResumed") || !overrides(each, "deploy"))) {
-      new CalmPhase(next).verify();
-    }
-  }
-
-  /** Any other workload has no code in a restored cluster, where its work would run a second time. */
-  private static boolean checksRestores(Workload workload) {
-    return overrides(workload, "verifyResting") || overrides(workload, "verifyResumed");
-  }
-
-  private static boolean overrides(Workload workload, String method) {
-    return Stream.of(workload.getClass().getMethods())
-        .anyMatch(each -> each.getName().equals(method) && each.getDeclaringClass() != Workload.class);
+    calm.verify();
+    calm.verifyNoLeaks();
   }
 }

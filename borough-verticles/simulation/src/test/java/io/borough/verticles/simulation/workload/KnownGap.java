@@ -23,7 +23,6 @@ public enum KnownGap {
   /** A rewind replaces the timers that its plan does not list, and takes their principals from them. */
   REWIND_REPLACES_TIMERS,
 
-
   /** A view that was current is built anew after a stop of all nodes. */
   STOP_REBUILDS_VIEWS;
 

@@ -86,7 +86,7 @@ final class Subscriptions implements Workload {
 
   /** The room's actors on one life of a node. */
   private static final class Host {
-    private SimulatedNode node;
+    private SimulatedNode node; // null in a restored cluster, where nobody calls the room
     private int lastCommitted = -1;
   }
 
@@ -190,7 +190,7 @@ final class Subscriptions implements Workload {
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
     Host host = new Host();
-    host.node = users.cluster().nodes().stream().filter(each -> each.borough() == node).findFirst().orElseThrow();
+    host.node = users.cluster().nodes().stream().filter(each -> each.borough() == node).findFirst().orElse(null);
     return node.deployService(ROOM, Room.class, () -> new Actor(host), new ActorOptions());
   }
 

@@ -23,7 +23,7 @@ public interface Workload {
     return false;
   }
 
-  /** Deploys the application's code, at each start of a data node. */
+  /** Deploys the application's code, at each start of a data node. In a restored cluster its work may run again. */
   default Future<?> deploy(Borough node, Vertx vertx) {
     return Future.succeededFuture();
   }
@@ -41,10 +41,7 @@ public interface Workload {
    */
   String verify(Users users);
 
-  /**
-   * Checks a restored cluster, in which messages, timers, tasks and schedules still rest. A workload is deployed there
-   * only if it overrides this method or the next.
-   */
+  /** Checks a restored cluster, in which messages, timers, tasks and schedules still rest. */
   default void verifyResting(Restored restored) {}
 
   /** Checks a restored cluster that has just been resumed, and leaves no work or stream open in it. */
