@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A seed gives the same trace in two JVMs, whose identity hashes, salts and heaps differ. The second JVM runs the
- * seeds in the opposite order, so a run also takes nothing over from the runs before it.
+ * seeds on one thread and in the opposite order, so a run also takes nothing over from the runs before or beside it.
  */
 @ProcessTest
 class DeterminismTest {
   @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSeedGivesTheSameTraceInAnotherJvm() throws IOException, InterruptedException {
     compare(SimulationTest.SEEDS);
   }
@@ -33,12 +34,12 @@ class DeterminismTest {
   }
 
   private static void compare(List<Long> seeds) throws IOException, InterruptedException {
-    List<RandomRun> here = seeds.stream().map(RandomRun::of).toList();
+    List<RandomRun> here = Search.run(seeds.stream().mapToLong(Long::longValue));
     List<Long> reversed = new ArrayList<>(seeds);
     Collections.reverse(reversed);
 
     assertThat(here).extracting(RandomRun::digest).doesNotHaveDuplicates();
-    assertThat(ForkedRuns.of(List.of(), reversed))
+    assertThat(ForkedRuns.of(List.of(), List.of(), reversed))
         .containsExactlyInAnyOrderElementsOf(here.stream().map(RandomRun::toString).toList());
   }
 }

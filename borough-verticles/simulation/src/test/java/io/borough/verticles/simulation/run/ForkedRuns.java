@@ -23,13 +23,16 @@ public final class ForkedRuns {
    * Runs seeds until one fails.
    *
    * @param overlays folders whose classes replace those of this JVM
+   * @param flags further ones of the JVM
    * @return {@link RandomRun#toString} for each seed that has passed, and a line with {@link #FAILS} if one has not
    */
-  public static List<String> of(List<Path> overlays, List<Long> seeds) throws IOException, InterruptedException {
+  public static List<String> of(List<Path> overlays, List<String> flags, List<Long> seeds)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-ea", "-Xmx2g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     Stream.of(System.getProperty("borough.jvmFlags", "").split("\\s+")).filter(flag -> !flag.isEmpty())
         .forEach(command::add);
+    command.addAll(flags);
     String before = overlays.stream().map(folder -> folder + File.pathSeparator).collect(Collectors.joining());
     command.addAll(List.of("-cp", before + System.getProperty("java.class.path"), ForkedRuns.class.getName()));
     seeds.forEach(seed -> command.add(seed.toString()));

@@ -8,14 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The default seeds notice when a mechanism is taken out of the product. Only copies of the source are changed. */
+/** Random runs notice when a mechanism is taken out of the product. Only copies of the source are changed. */
 @ProcessTest
 class MutationTest {
   private static final Path SOURCES = Path.of("../src/main/java/io/borough/verticles");
+  private static final List<Long> SEEDS = LongStream.rangeClosed(1, 40).boxed().toList(); // until one fails
 
   @TempDir
   Path overlay;
@@ -23,40 +25,46 @@ class MutationTest {
   @Test
   void withoutTheReceiversMarkAMessageTakesEffectTwice() throws Exception {
     replace("handler/turn/MessageTurn.java", "return formerMark >= message.number();", "return false;");
-    assertThat(failure()).containsPattern("the effects of Payment.*(CREDITED, CREDITED|UNDONE, UNDONE)");
+    assertThat(failure("Transfers")).containsPattern("the effects of Payment.*(CREDITED, CREDITED|UNDONE, UNDONE)");
   }
 
   @Test
   void withoutTheTermsFenceAWriteCountsInALaterTerm() throws Exception {
     replace("storage/apply/CommandApplier.java", "command.term() != 0 && command.term() != term", "false");
-    assertThat(failure()).contains("the leaders that wrote within one term");
+    assertThat(failure("LateWrites")).contains("the leaders that wrote within one term");
   }
 
   @Test
   void withoutTheLookUpOfStoredRepliesARequestTakesEffectTwice() throws Exception {
     replace("handler/turn/ActorTurns.java", "request.mayBeKnown() ? chain.storedReply", "false ? chain.storedReply");
-    assertThat(failure()).containsPattern("the effects of Payment.*SENT, SENT|took effect twice|the steps of job");
+    assertThat(failure("Transfers")).containsPattern("the effects of Payment.*SENT, SENT");
   }
 
   @Test
   void withoutTheHoldABackupIsNoConsistentCut() throws Exception {
     replace("storage/apply/CommandApplier.java", "held && command.setsMark()", "false");
     replace("storage/OutboxQueries.java", "store.holdsMessages()", "false");
-    assertThat(failure()).containsPattern("the effects of Payment.*saved/");
+    assertThat(failure("Backups")).containsPattern("the effects of Payment.*saved/");
   }
 
   @Test
   void withoutTheNewTermActorsOutliveASplit() throws Exception {
     replace("shard/split/SplitDriver.java", "group.isUntrimmed() ? group.log().stand()", "false ? group.log().stand()");
     replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
-    assertThat(failure()).contains("the parent's actors when the child may open");
+    assertThat(failure("Sleepers")).contains("outlives its term or a split");
   }
 
   @Test
-  void withoutTheTrimOfASplitWorkOfTheOtherHalfNeverEnds() throws Exception {
+  void withoutTheTrimOfASplitAStoreKeepsTheOtherHalf() throws Exception {
     replace("storage/apply/ArcApplier.java", "byte[] rest = records", "byte[] rest = true ? null : records");
-    assertThat(failure())
-        .containsPattern("what is left after .* has (a timer|Outbox|\\{work)");
+    assertThat(failure("Transfers")).containsPattern("the problems of shard");
+  }
+
+  @Test
+  void withoutTheOrderOfCommitsSubscribersGetMessagesOutOfOrder() throws Exception {
+    replace("handler/turn/CommitOrder.java", "fill(place, () -> reported.complete(applied))",
+        "{ places.remove(place); reported.complete(applied); report(); }");
+    assertThat(failure("Subscriptions")).containsPattern("calls the commit handler of turn|a follower's next message");
   }
 
   /** Compiles a changed copy of a file into the overlay. */
@@ -68,8 +76,9 @@ class MutationTest {
         System.getProperty("java.class.path"), "-d", overlay.toString(), copy.toString())).as("javac").isZero();
   }
 
-  private String failure() throws IOException, InterruptedException {
-    List<String> runs = ForkedRuns.of(List.of(overlay), SimulationTest.SEEDS);
+  /** Returns the first failure of runs that have one workload. */
+  private String failure(String workload) throws IOException, InterruptedException {
+    List<String> runs = ForkedRuns.of(List.of(overlay), List.of("-Dborough.workloads=" + workload), SEEDS);
     runs.forEach(System.out::println);
     assertThat(runs).last().asString().contains(ForkedRuns.FAILS);
     return runs.get(runs.size() - 1);
