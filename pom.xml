@@ -41,6 +41,8 @@
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
     <!-- The .tar.gz is packed for its tests, which need -Pcluster, and in the profiles archive and release. -->
     <archive.skip>true</archive.skip>
+    <!-- Checkstyle takes minutes on a fresh clone. It runs with -Pquick, -Pcluster and -Pfaults. -->
+    <checkstyle.skip>true</checkstyle.skip>
 
     <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
          chooses Netty and Jackson, since an application gets their other halves through vertx-core. It also chooses
@@ -120,6 +122,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The last that runs on Java 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
+    <jacoco.version>0.8.13</jacoco.version>
     <logback.version>1.6.10</logback.version>
     <log4j.version>2.26.1</log4j.version>
     <jmh.version>1.37</jmh.version>
@@ -654,6 +657,7 @@
     <profile>
       <id>cluster</id>
       <properties>
+        <checkstyle.skip>false</checkstyle.skip>
         <tests.tags/>
         <archive.skip>false</archive.skip>
         <s3proxy.skip>false</s3proxy.skip>
@@ -662,6 +666,7 @@
     <profile>
       <id>faults</id>
       <properties>
+        <checkstyle.skip>false</checkstyle.skip>
         <tests.tags/>
         <tests.excludedTags/>
         <!-- Long tests print their progress and their figures. -->
@@ -676,6 +681,7 @@
       <!-- Unit tests and the checks of the source, without the distribution that the command and the demo start. -->
       <id>quick</id>
       <properties>
+        <checkstyle.skip>false</checkstyle.skip>
         <tests.tags>unit</tests.tags>
         <!-- Unit test classes run side by side in one JVM; another JVM would load and compile the same classes again. -->
         <tests.forks>1</tests.forks>
@@ -690,7 +696,6 @@
       <id>demo</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
         <maven.source.skip>true</maven.source.skip>
       </properties>
     </profile>

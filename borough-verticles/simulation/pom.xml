@@ -30,6 +30,11 @@
   <dependencies>
     <dependency>
       <groupId>io.borough</groupId>
+      <artifactId>borough-verticles</artifactId>
+      <scope>runtime</scope> <!-- so that the report of the coverage has its classes -->
+    </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
       <artifactId>borough-tools</artifactId>
       <scope>test</scope>
     </dependency>
@@ -57,4 +62,45 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <tests.jvmFlags>${tests.compiler} -XX:+UseSerialGC -Xms1g @{coverage.agent}</tests.jvmFlags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <includes>io.borough.verticles.*</includes>
+                  <append>false</append>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+                <configuration>
+                  <includeCurrentProject>true</includeCurrentProject>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
