@@ -8,16 +8,17 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the simulation with seeds that follow from the build's. */
+/** Runs the simulation with fixed seeds, which find the same bugs in every build, and with some of the build's. */
 @NodeTest
 class SeedSearchTest {
-  private static final int SEEDS = Integer.getInteger("borough.simulationSeeds", 100);
+  private static final int FIXED_SEEDS = 90;
+  private static final int SEEDS = Integer.getInteger("borough.simulationSeeds", 10);
   private static final long FIRST = Seeds.forTest() * 1_000_000;
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void furtherSeedsPass() throws InterruptedException {
-    search(LongStream.range(FIRST, FIRST + SEEDS));
+    search(LongStream.concat(LongStream.rangeClosed(1, FIXED_SEEDS), LongStream.range(FIRST, FIRST + SEEDS)));
   }
 
   @Test
