@@ -2,6 +2,8 @@ package io.borough.verticles.simulation.drill;
 
 import io.borough.Payload;
 import io.borough.impl.probe.Probes;
+import io.borough.verticles.backup.PaceWalk;
+import io.borough.verticles.shard.monitor.MonitorWalk;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.loop.Choices;
@@ -19,6 +21,8 @@ public final class Drills {
   private static final List<Consumer<Stage>> ALL = List.of(
       ReplicaDrills::reopen, // first, since the pauses grow with every failure
       StatusDrills::figures,
+      StatusDrills::busyPartitions,
+      StatusDrills::lostLeadership,
       StatusDrills::wrongClock,
       ReadDrills::silentVoter,
       ReadDrills::deposedLeader,
@@ -32,6 +36,9 @@ public final class Drills {
       DiskDrills::fullFollowers,
       DiskDrills::fullLeader,
       ReplicaDrills::divergence,
+      BackupDrills::withoutTarget,
+      BackupDrills::lateMessages,
+      BackupDrills::sources,
       SplitDrills::abandoned,
       SplitDrills::committed);
 
@@ -45,6 +52,8 @@ public final class Drills {
   /** Starts a cluster, and runs all drills in it. */
   public static void run(SimulatedCluster cluster) {
     Choices choices = cluster.world().choices();
+    MonitorWalk.run(choices.of("the walk of monitors"));
+    new PaceWalk().run(choices.of("the walk of a pace"));
     int nodes = choices.oneOf("the nodes of drills", List.of(3, 3, 4, 5));
     long electionMs = choices.oneOf("the election timeout of drills", List.of(400, 1_000));
     cluster.options(options -> {

@@ -2,7 +2,13 @@ package io.borough.verticles.simulation.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.ScanOptions;
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.RaftMessages.ConfirmTerms;
+import io.borough.impl.message.RaftMessages.LeadershipClaim;
+import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.message.RaftRole;
+import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.topology.ShardId;
@@ -13,6 +19,8 @@ import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Life;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a node tells of its shards, their replicas and their time is true. */
@@ -48,6 +56,37 @@ final class StatusDrills {
     requireLag(at, 1, -1);
     at.pass(at.electionMs);
     requireLag(at, -1, -1);
+  }
+
+  /** The leader counts each read, scan and write once for its partition, and no local read. */
+  static void busyPartitions(Stage at) {
+    at.pass(10_000); // the counts of earlier drills expire
+    at.succeeds(at.put("counted"), Stage.PROMPT_MS);
+    at.succeeds(at.get(), Stage.PROMPT_MS);
+    at.succeeds(at.readAt(at.leader, true, 1_000), Stage.PROMPT_MS);
+    at.succeeds(at.bystander.call(node -> node.partition(Stage.PARTITION).scan(new ScanOptions())
+        .collect(Collectors.counting())), Stage.PROMPT_MS);
+    List<PartitionLoad> loads = at.leader.shards().busy().loads();
+    assertThat(loads).extracting(PartitionLoad::partition).containsOnly(Stage.PARTITION);
+    long writes = loads.stream().mapToLong(PartitionLoad::writes).sum();
+    assertThat(writes).as("one write in five to ten seconds, by the minute").isBetween(6L, 12L);
+    assertThat(loads.stream().mapToLong(PartitionLoad::reads).sum()).isBetween(2 * writes - 2, 2 * writes + 2);
+  }
+
+  /** A replica confirms only its own term. A leader that steps down leaves its routes before it knows another one. */
+  static void lostLeadership(Stage at) {
+    long term = at.replica(at.leader).role().term();
+    ConfirmTerms claims = new ConfirmTerms(List.of(new LeadershipClaim(at.group, term - 1),
+        new LeadershipClaim(at.group, term), new LeadershipClaim(at.group, term + 1),
+        new LeadershipClaim(new UUID(1, 1), term)));
+    assertThat(at.succeeds(at.<TermsConfirmed>send(at.follower, claims, 1_000), Stage.PROMPT_MS).confirmed())
+        .containsExactly(false, true, false, false);
+    at.cluster.network().isolate(at.leader);
+    at.happens("the leader steps down", 0, 4 * at.electionMs, () -> !at.replica(at.leader).role().leads());
+    at.pass(Stage.POLL_MS);
+    assertThat(at.leader.routes().leaderOf(Stage.SHARD)).isNull();
+    assertThat(at.leader.shards().ledShards()).extracting(ShardFigures::shard).doesNotContain(Stage.SHARD);
+    at.fails(at.readAt(at.leader, false, 1_000), Stage.PROMPT_MS, ErrorCode.NO_QUORUM);
   }
 
   /** Requires the first follower's lags: of its commits in the leader's figures, and of its store in an info. */

@@ -161,6 +161,7 @@ final class Backups implements Workload {
       checkSingleWrite();
     }
     checkChain(random);
+    new TargetWalk(users.cluster().world().choices().of("the walk of a target")).run();
     new DamagedCopies(history, users.cluster().folder(), random).check();
     if (options.getLogEveryMs() == 0) {
       assertThatThrownBy(() -> users.await(node -> node.admin().backupLog())).hasMessageContaining("logEveryMs");
