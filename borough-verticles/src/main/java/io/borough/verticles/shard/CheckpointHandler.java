@@ -60,6 +60,10 @@ final class CheckpointHandler {
       inbound.fail(notYet(group));
       return;
     }
+    if (group.awaitsTime()) { // the hold's entries date the moment, by which a restore chooses it
+      inbound.fail(notYet(group));
+      return;
+    }
     MessageHold hold = inbound.message().hold();
     if (hold.step() == 0) {
       group.batcher().pauseMessages(inbound.remainingMs());

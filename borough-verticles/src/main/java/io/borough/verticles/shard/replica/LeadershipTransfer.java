@@ -141,6 +141,9 @@ public final class LeadershipTransfer {
     group.setRetiring(true);
     group.log().hurry();
     group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
+    if (group.awaitsTime()) { // a retiring leader records no lag, so these writes would wait in vain
+      group.batcher().failQueued(group::refuse);
+    }
     Promise<Void> idle = Promise.promise();
     awaitIdle(group, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
     return idle.future();

@@ -43,6 +43,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   private final LeadershipTracker leadership;
   private final CommandBatcher batcher;
   private final TermClock clock;
+  private final FeatureLevel features;
   private final Ticker ticker;
   private final InitialExpiry initialExpiry;
   private boolean retiring;
@@ -56,11 +57,12 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.groupId = groupId;
     this.log = log;
     this.leadership = leadership;
+    this.features = setup.features();
     this.ticker = setup.ticker();
     this.initialExpiry = new InitialExpiry(this, ticker);
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         () -> clocks.median(peers(), self()));
-    this.batcher = new CommandBatcher(setup.options(), setup.features(), this::clockAllows,
+    this.batcher = new CommandBatcher(setup.options(), features, this::clockAllows, this::awaitsTime,
         entry -> log.submit(entry.within(settledArc()), this), gathering, ticker);
   }
 
@@ -73,6 +75,17 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     long term = readyTerm();
     return clock.isSet(term) && !ClockLagProposer.isUnrecorded(this)
         && (level < FeatureLevel.TIMERS || !clock.doubtsLag(term));
+  }
+
+  /**
+   * Returns whether this leader's writes must wait, because the log would date them early: until the log has recorded
+   * the clock's lag, and briefly for the voters' clocks. The system shard never waits: nobody reads its dates, and
+   * nodes find one another by it.
+   */
+  public boolean awaitsTime() {
+    long term = readyTerm();
+    return term != NO_TERM && !shard.isSystem() && features.level() >= FeatureLevel.ENTRY_KINDS
+        && (ClockLagProposer.isUnrecorded(this) || clock.awaitsVoters(term));
   }
 
   /** Returns the term for the clock, which must not be set from a store that lacks entries of former terms. */

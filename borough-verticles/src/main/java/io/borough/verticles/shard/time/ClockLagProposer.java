@@ -39,6 +39,7 @@ public final class ClockLagProposer {
   /**
    * Returns whether a shard's log has yet to be told that its clock is further behind the voters', or that nobody knows
    * how far. A timer that is set before would be early by the difference, and after a restart so would a time to live.
+   * A write would be dated early by as much.
    */
   public static boolean isUnrecorded(LedShard shard) {
     Long lagMs = shard.clockLagMs();

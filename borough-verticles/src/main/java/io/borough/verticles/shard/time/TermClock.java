@@ -40,6 +40,9 @@ public final class TermClock {
   /** How long a leader without a time waits for the voters to agree, and takes no value with a time to live. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** How long such a leader lets other writes wait. With an election, that fits into the default deadline of a call. */
+  static final long WRITE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** By how much an outage may seem too long: the lag that the log need not say, and a second for the median. */
   static final long START_ERROR_MS = ClockLagProposer.MAX_UNRECORDED_MS + 1_000;
 
@@ -55,6 +58,7 @@ public final class TermClock {
   private long leastMs; // later than all former terms: replicas do not hear an entry in which the clock stands still
   private long withheldMs;
   private long begunNanos;
+  private Long awaitedNanos; // when the last wait of writes for the voters began; null before the first
   private Reading reading; // null while the clock is not set
   private boolean blind; // whether nobody has told the time of day since the term began
 
@@ -146,6 +150,21 @@ public final class TermClock {
     long timersMs = LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong());
     return blind && node.nanos() - begunNanos < PATIENCE_NANOS && Math.abs(node.wallMs() - timersMs) >= DOUBT_MS
         && voters.medianMs() == null;
+  }
+
+  /**
+   * Returns whether the leader {@linkplain #doubtsLag doubts} the time by which a write would be dated, and its term
+   * began less than {@link #WRITE_PATIENCE_NANOS} ago. Terms that begin within {@link #PATIENCE_NANOS} share one wait,
+   * because leaders that reach no voter's clock pass the leadership around.
+   */
+  public synchronized boolean awaitsVoters(long leaderTerm) {
+    if (!doubtsLag(leaderTerm)) {
+      return false;
+    }
+    if (awaitedNanos == null || begunNanos - awaitedNanos >= PATIENCE_NANOS) {
+      awaitedNanos = begunNanos;
+    }
+    return node.nanos() - awaitedNanos < WRITE_PATIENCE_NANOS;
   }
 
   /**

@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
@@ -65,6 +66,7 @@ public final class CommandBatcher {
   private final int maxEntriesInFlight;
   private final FeatureLevel features;
   private final IntPredicate clockAllows;
+  private final BooleanSupplier awaitsTime;
   private final Consumer<InFlightEntry> proposer;
   private final EntryGathering gathering;
   private final Ticker ticker;
@@ -83,7 +85,7 @@ public final class CommandBatcher {
   /** Makes a batcher without writes, whose entries never wait for more writes. */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
       Consumer<InFlightEntry> proposer, Ticker ticker) {
-    this(options, features, clockAllows, proposer, EntryGathering.never(ticker), ticker);
+    this(options, features, clockAllows, () -> false, proposer, EntryGathering.never(ticker), ticker);
   }
 
   /**
@@ -92,10 +94,12 @@ public final class CommandBatcher {
    * @param features tells which formats the entries may have
    * @param clockAllows tells whether commands of a feature level may be applied now: not while the time by which what
    *     they set will end is about to jump ahead
+   * @param awaitsTime tells whether an entry would be dated early. Writes stay queued meanwhile, and {@link #expire}
+   *     asks again
    * @param proposer submits an entry and then calls {@link #applied} or {@link #failed} on the event loop, once
    */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
-      Consumer<InFlightEntry> proposer, EntryGathering gathering, Ticker ticker) {
+      BooleanSupplier awaitsTime, Consumer<InFlightEntry> proposer, EntryGathering gathering, Ticker ticker) {
     this.gathering = gathering;
     this.ticker = ticker;
     maxEntryBytes = options.getMaxEntryBytes();
@@ -108,6 +112,7 @@ public final class CommandBatcher {
     gates = new PartitionGates(shares, ticker);
     this.features = features;
     this.clockAllows = clockAllows;
+    this.awaitsTime = awaitsTime;
     this.proposer = proposer;
   }
 
@@ -302,7 +307,7 @@ public final class CommandBatcher {
   /** Proposes the queued writes, as far as entries may be in flight. */
   public void flush() {
     allowedLevel = FeatureLevel.BASE;
-    while (!queue.isEmpty() && mayBegin()) {
+    while (!queue.isEmpty() && mayBegin() && !awaitsTime.getAsBoolean()) {
       gathering.end();
       long first = queue.peek().number();
       List<Inbound<WriteRequest>> writes = nextEntry();

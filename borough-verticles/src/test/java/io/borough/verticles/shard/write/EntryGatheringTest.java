@@ -46,7 +46,7 @@ class EntryGatheringTest {
 
   private CommandBatcher newBatcher() {
     Scheduler scheduler = (ms, task) -> timers.add(new Timer(ticker.nanos() + ms * 1_000_000, task));
-    return new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, proposed::add,
+    return new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, proposed::add,
         new EntryGathering(load, scheduler, ticker), ticker);
   }
 
