@@ -3,11 +3,13 @@ package io.borough.verticles.simulation.log;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.RingNode;
 import io.borough.verticles.raft.server.ReplicaFootprint;
 import io.borough.verticles.shard.read.Quorum;
 import io.borough.verticles.shard.replica.LogApplier;
 import io.borough.verticles.shard.replica.RaftConfig;
+import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.RoleSnapshot;
 import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.time.ReplicaClock;
@@ -92,11 +94,20 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
         host.onEventLoop(() -> proposer.ended(entry, refusal));
         return;
       }
+      noteIfUndated(LogEntry.of(content), proposer);
       Pending next = new Pending(entry, member.disk.term, member.disk.lastIndex() + 1, proposer);
       appended.add(next);
       pending.add(next);
       member.leading().append(content);
     });
+  }
+
+  private void noteIfUndated(LogEntry entry, Proposer proposer) {
+    if ((entry.kind() == LogEntry.COMMANDS || entry.kind() == LogEntry.HOLD)
+        && proposer instanceof Replica replica && !replica.shard().isSystem()
+        && (entry.timeMs() == 0 || replica.appliedClockLagMs() == LogEntry.UNKNOWN_LAG_MS)) {
+      host.logs.noteUndatedEntry();
+    }
   }
 
   /** Returns why this replica cannot act as the leader, or null. */

@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -36,6 +38,7 @@ public final class SimulatedLogs {
   private final Map<NodeId, Long> freeBytes = new HashMap<>();
   private final Map<NodeId, Long> directBytes = new HashMap<>();
   private final Disks disks;
+  private final NavigableSet<Long> undatedMs = new TreeSet<>();
   private double refusals;
   boolean hasLackedEntries;
   boolean keepsPurged = true;
@@ -89,6 +92,19 @@ public final class SimulatedLogs {
   /** Returns the time of the world at which an entry of a shard was committed, or the present time if it is not. */
   public long commitMs(ShardId shard, long index) {
     return newest.get(shard).commitMs(index);
+  }
+
+  void noteUndatedEntry() {
+    undatedMs.add(world.nowMs());
+  }
+
+  /**
+   * Returns whether, between two times of the world, a leader has logged writes or a step of a backup although it had
+   * no time of day from its voters.
+   */
+  public boolean hasUndatedEntry(long fromMs, long toMs) {
+    Long nextMs = undatedMs.ceiling(fromMs);
+    return nextMs != null && nextMs <= toMs;
   }
 
   /** Sets whether replicas keep the entries that they purge for the backup of the log, as within its limit of bytes. */

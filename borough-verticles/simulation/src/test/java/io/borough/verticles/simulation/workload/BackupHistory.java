@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 final class BackupHistory {
   /** How far the clock of timers may differ from right clocks. */
   static final long DRIFT_MS = 1_000;
+  private static final long UNRECORDED_LAG_MS = 260;
   private static final Pattern MOMENT = Pattern.compile("moments/\\w+/(\\d+)-(\\d+)-(\\d+)-(\\d+)\\.json");
 
   final BackupStore store;
@@ -151,6 +152,17 @@ final class BackupHistory {
 
   boolean areClocksRight() {
     return cluster.machines().stream().noneMatch(SimulatedNode::wasSkewed);
+  }
+
+  /**
+   * Returns by how much an entry that was logged between two times of the world may be dated early. A clock that is
+   * wrong by less than a second may be the median of two, and the lag that the log need not record adds to that.
+   */
+  static long earlyMs(SimulatedCluster cluster, long fromMs, long toMs) {
+    if (KnownGap.LEADER_WITHOUT_CLOCKS_DATES_EARLY.excuses(cluster.logs().hasUndatedEntry(fromMs, toMs))) {
+      return toMs + DRIFT_MS;
+    }
+    return DRIFT_MS + (cluster.machines().stream().anyMatch(SimulatedNode::wasSkewed) ? UNRECORDED_LAG_MS : 0);
   }
 
   /** A moment's time precedes those of its cuts, and is no later than their commits. */

@@ -139,9 +139,7 @@ final class Backups implements Workload {
     RestorePoint point = RestorePoint.of(users.cluster(), history.target, route);
     bank.check(state, found, point.fromMs(), point.toMs());
     if (history.areClocksRight()) {
-      MomentId last = route.moments().isEmpty() ? null : route.moments().get(route.moments().size() - 1);
-      bank.check(state, found, BackupHistory.worldMs(route.timeMs()) - BackupHistory.DRIFT_MS,
-          last == null ? point.toMs() : BackupHistory.worldMs(last.untilMs()) + BackupHistory.DRIFT_MS);
+      bank.check(state, found, BackupHistory.worldMs(route.timeMs()) - BackupHistory.DRIFT_MS, point.toMs());
     }
     return found;
   }

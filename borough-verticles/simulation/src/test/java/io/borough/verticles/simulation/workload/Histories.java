@@ -51,10 +51,9 @@ final class Histories implements Workload {
   private final Map<String, Write> writes = new HashMap<>(); // by mark
   private final Map<String, Long> acknowledgedMs = new TreeMap<>(); // by mark
   private Users users;
-  private boolean isCalm;
 
   /** A write that may take effect. Its steps include the put of its mark. */
-  private record Write(String mark, List<Step> steps, long earliestMs) {}
+  private record Write(String mark, List<Step> steps, long sentMs) {}
 
   /** A line of a history. */
   private record Listed(long timeMs, long revision, List<Step> steps) {
@@ -130,15 +129,12 @@ final class Histories implements Workload {
 
   private List<Step> expect(String mark, Step step) {
     List<Step> steps = List.of(step, Step.of("put", mark, Diaries.NOBODY));
-    // A new leader's clock may be behind by as long as a fault has lasted. Only a write with a timer waits for it.
-    boolean isDated = isCalm || step.kind().equals("set-timer");
-    writes.put(mark, new Write(mark, steps, (isDated ? nowMs() : Life.EPOCH.toEpochMilli()) - CLOCK_ERROR_MS));
+    writes.put(mark, new Write(mark, steps, nowMs()));
     return steps;
   }
 
   @Override
   public String verify(Users same) {
-    isCalm = true;
     List<Step> last = expect(MARK + "last", Step.of("cancel-timer", "far", ""));
     PARTITIONS.forEach(partition -> users.await(node -> Diaries.request(node, partition, last,
         new RequestOptions().setRequestId("last").setTimeoutMs(60_000))));
@@ -199,7 +195,7 @@ final class Histories implements Workload {
     assertThat(all).as("the revisions of a history").map(Listed::revision).isSorted();
     Set<Long> required = new TreeSet<>();
     truth.forEach((revision, write) -> {
-      if (write.earliestMs() > sinceMs && (untilMs == UNKNOWN_MS || latestMs(write) <= untilMs)) {
+      if (earliestMs(write) > sinceMs && (untilMs == UNKNOWN_MS || latestMs(write) <= untilMs)) {
         required.add(revision);
       }
     });
@@ -215,13 +211,18 @@ final class Histories implements Workload {
       assertThat(each.steps()).as("the events of %s", write.mark())
           .containsExactlyInAnyOrderElementsOf(write.steps().stream().map(Step::withoutTime).toList());
       assertThat(each.timeMs()).as("the time of %s", write.mark())
-          .isBetween(write.earliestMs(), latestMs(write));
+          .isBetween(earliestMs(write), latestMs(write));
     }
     List<String> expired = keysOf(all, "expire");
     Probes.reached("a history lists an expiry", !expired.isEmpty());
     assertThat(expired).as("the expiries").doesNotHaveDuplicates().allMatch(key -> key.startsWith(BRIEF)).containsAll(
         untilMs == UNKNOWN_MS ? keysOf(all, "put").stream().filter(key -> key.startsWith(BRIEF)).toList() : List.of());
     return all;
+  }
+
+  private long earliestMs(Write write) {
+    return write.sentMs() - BackupHistory.earlyMs(users.cluster(), BackupHistory.worldMs(write.sentMs()),
+        BackupHistory.worldMs(acknowledgedMs.getOrDefault(write.mark(), nowMs())));
   }
 
   private long latestMs(Write write) {

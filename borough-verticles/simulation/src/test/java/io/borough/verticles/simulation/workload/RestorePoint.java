@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * The times of the world between which the shards of a restore were cut; see {@link Restored}. They come from the
- * simulated logs, so no wrong clock shifts them.
+ * simulated logs, so no wrong clock shifts them. But a restore to a moment's time may have no write that was begun more
+ * than a second later, which also bounds {@code toMs}.
  */
 record RestorePoint(long fromMs, long toMs) {
   /** Restores a state that the seed chooses, as {@code borough restore} does. Returns null without a backup. */
@@ -76,6 +77,10 @@ record RestorePoint(long fromMs, long toMs) {
     for (Map.Entry<ShardId, Long> end : ends.entrySet()) {
       fromMs = Math.min(fromMs, cluster.logs().commitMs(end.getKey(), end.getValue() + 1));
       toMs = Math.max(toMs, cluster.logs().commitMs(end.getKey(), end.getValue()));
+    }
+    if (!route.moments().isEmpty()) {
+      long untilMs = BackupHistory.worldMs(route.moments().get(route.moments().size() - 1).untilMs());
+      toMs = Math.min(toMs, untilMs + BackupHistory.earlyMs(cluster, untilMs, cluster.world().nowMs()));
     }
     return new RestorePoint(Math.min(fromMs, toMs), toMs);
   }
