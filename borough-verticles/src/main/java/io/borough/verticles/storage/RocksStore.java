@@ -107,8 +107,13 @@ final class RocksStore implements ShardStore {
     this.history = windows.open(shard, folder.root(), revision(), this::arc, erasures());
   }
 
-  private EntryApplier load(GuardedRocksDb from) {
+  EntryApplier load(GuardedRocksDb from) {
     return EntryApplier.of(from, settings, sessionBounds);
+  }
+
+  /** Returns what the store holds in memory. May be read only while nothing is applied. */
+  EntryApplier entries() {
+    return entries;
   }
 
   /** Returns the sessions. May be read only while nothing is applied. */

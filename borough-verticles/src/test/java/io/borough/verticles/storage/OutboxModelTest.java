@@ -24,6 +24,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.buffer.Buffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,12 +38,12 @@ class OutboxModelTest extends OpenStore {
   private static final List<String> NAMES = List.of("a", "b", "ab");
   private static final int CAPACITY = 12;
 
-  private final long seed = Seeds.forTest();
-  private final Random random = new Random(seed);
   private final List<Held> held = new ArrayList<>(); // in the order of their numbers, apart from dead letters
   private final Map<QueueName, Long> marks = new HashMap<>();
   private final Map<Long, Integer> failures = new HashMap<>(); // by the message's number
   private final List<Command> ofLeader = new ArrayList<>(); // which it may write again at any time
+  private long seed;
+  private Random random;
   private long revision;
   private long nowMs = 1_000;
 
@@ -56,8 +57,25 @@ class OutboxModelTest extends OpenStore {
 
   @Test
   void theRecordsTheCountsAndTheTotalsAreThoseOfTheModel() {
-    System.out.println("seed " + seed);
-    for (int entry = 1; entry <= 600; entry++) {
+    walk(Seeds.forTest(), 600);
+  }
+
+  /** Runs the test outside of JUnit. */
+  static void walk(long seed, Path folder, int entries) {
+    OutboxModelTest test = new OutboxModelTest();
+    test.root = folder;
+    test.open();
+    try {
+      test.walk(seed, entries);
+    } finally {
+      test.close();
+    }
+  }
+
+  private void walk(long chosen, int entries) {
+    seed = chosen;
+    random = new Random(seed);
+    for (int entry = 1; entry <= entries; entry++) {
       nowMs += random.nextInt(10);
       List<Held> stored = List.copyOf(held); // the leader knows only what earlier entries have stored
       List<Command> commands = new ArrayList<>();

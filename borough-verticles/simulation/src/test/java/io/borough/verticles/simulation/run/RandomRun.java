@@ -53,6 +53,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
     Map<String, Integer> reached = new TreeMap<>();
     String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
+      Walks.run(cluster.world().choices(), cluster.folder().resolve("walks"));
       try (RunProbes probes = new RunProbes(cluster.world())) {
         FaultSchedule faults = new FaultSchedule(cluster);
         cluster.world().trace().add("run", "workloads " + names);

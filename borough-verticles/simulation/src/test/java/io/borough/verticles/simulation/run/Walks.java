@@ -1,0 +1,43 @@
+package io.borough.verticles.simulation.run;
+
+import io.borough.impl.probe.Probes;
+import io.borough.verticles.simulation.loop.Choices;
+import io.borough.verticles.storage.StoreWalk;
+import io.borough.verticles.storage.feed.FeedWalk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Random;
+
+/** Compares single components with their models, on inputs that a cluster rarely makes. */
+final class Walks implements Probes.Observer {
+  private Walks() {}
+
+  /** Runs the walks of a seed in a new folder. The calling thread must have no observer of probes. */
+  static void run(Choices choices, Path folder) {
+    Random random = choices.of("walks");
+    try {
+      if (random.nextBoolean()) {
+        StoreWalk.runReferences(random, folder);
+      } else {
+        Probes.observe(new Walks());
+        StoreWalk.run(random, folder);
+      }
+      FeedWalk.run(random, folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      Probes.observe(null);
+    }
+  }
+
+  @Override
+  public void reached(String event) {
+    // only the events of a cluster count
+  }
+
+  @Override
+  public long limit(String name, long usual, long least) {
+    return Math.min(usual, least);
+  }
+}
