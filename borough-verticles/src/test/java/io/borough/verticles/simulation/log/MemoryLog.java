@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.RingNode;
 import io.borough.verticles.raft.server.ReplicaFootprint;
 import io.borough.verticles.shard.read.Quorum;
@@ -18,6 +19,7 @@ import io.borough.verticles.shard.write.InFlightEntry;
 import io.borough.verticles.simulation.log.RaftDisk.Entry;
 import io.borough.verticles.simulation.log.RaftDisk.Snapshot;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.ReloadedState;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,6 +43,7 @@ import java.util.random.RandomGenerator;
  */
 final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   private static final int POLL_MS = 5;
+  private static final int ENTRIES_PER_RELOAD = 32;
   private static final int MAX_PRESERVED = 40; // entries before a snapshot
 
   /** How long damage lasts. Other faults may meanwhile have taken the majority that a rebuild needs. */
@@ -141,8 +144,13 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
       listener.changed();
     } else {
       boolean wasUntrimmed = files.store.untrimmed() != null;
+      List<OpenErasure> erasures = files.store.erasures();
       byte[] content = misapplied == null ? entry.content() : misapplied.apply(entry.content());
       appended.applied(entry.term(), index, applier.apply(entry.term(), index, content));
+      host.logs.erasures().applied(erasures, files.store);
+      if (index % ENTRIES_PER_RELOAD == 0 && member.leading() != null) {
+        ReloadedState.verify(files.store);
+      }
       if (wasUntrimmed && files.store.untrimmed() == null && member.leading() != null) {
         StoreAudit.verifyTrimmed("shard " + member.group.shard, files.store,
             host.config.folder().resolveSibling("audit"));

@@ -37,6 +37,7 @@ public final class SimulatedLogs {
   private final Map<NodeId, Duration> submitDelays = new HashMap<>();
   private final Map<NodeId, Long> freeBytes = new HashMap<>();
   private final Map<NodeId, Long> directBytes = new HashMap<>();
+  private final ErasureOrder erasures = new ErasureOrder();
   private final Disks disks;
   private final NavigableSet<Long> undatedMs = new TreeSet<>();
   private double refusals;
@@ -58,6 +59,10 @@ public final class SimulatedLogs {
 
   public Disks disks() {
     return disks;
+  }
+
+  public ErasureOrder erasures() {
+    return erasures;
   }
 
   /** Returns the verticle for one life of a node. If the life is killed, the caller closes the stores. */

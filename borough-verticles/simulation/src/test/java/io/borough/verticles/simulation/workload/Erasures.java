@@ -16,6 +16,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.info.ErasureInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
@@ -74,7 +75,11 @@ final class Erasures implements Workload {
     users = its;
     secrets = new Secrets(users.random());
     backups = new ErasedBackups(users.backupFolder(), secrets);
-    NUMBERS.forEach(number -> customers.add(new Customer(PREFIX + number, users.cluster(), secrets, backups)));
+    // The first customer's hash begins with a zero digit, which the name of its record in a target must keep.
+    String stem = users.cluster().world().choices().of("the names of customers").ints(0, 10_000)
+        .mapToObj(each -> PREFIX + each + "-").filter(each -> PartitionHash.of(each + NUMBERS.get(0)) >>> 60 == 0)
+        .findFirst().orElseThrow();
+    NUMBERS.forEach(number -> customers.add(new Customer(stem + number, users.cluster(), secrets, backups)));
     // An erasure waits for the replies to requests without names, mostly until the faults have ended.
     namesRequests = users.cluster().world().choices().isOn("customers name all requests", 0.6);
     hasView = users.cluster().world().choices().isOn("a view of customers", 0.7);
@@ -363,6 +368,7 @@ final class Erasures implements Workload {
     Set<Secret> replayed = users.await(node -> replay(node, Customer::erasedAt));
     assertThat(replayed).as("the feed").containsAll(kept.stream().filter(each -> each.begunMs > cursorMs).toList());
     if (hasView) {
+      users.cluster().logs().erasures().verifyPurges(io.borough.impl.view.Views.partitionOf(VIEW), PREFIX);
       users.await(node -> listRows(node, Customer::erasedAt));
       isStuck = false;
       users.await(node -> node.view(VIEW).awaitCurrent(Duration.ofMinutes(2)));
