@@ -297,5 +297,10 @@ final class TargetWalk {
 
     @Override
     public void close() {}
+
+    @Override
+    public String toString() {
+      return "memory";
+    }
   }
 }
