@@ -1,6 +1,8 @@
 package io.borough.verticles.simulation.run;
 
 import io.borough.impl.probe.Probes;
+import io.borough.verticles.shard.outbox.QueuesWalk;
+import io.borough.verticles.shard.time.DriversWalk;
 import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.storage.StoreWalk;
 import io.borough.verticles.storage.feed.FeedWalk;
@@ -15,6 +17,8 @@ final class Walks implements Probes.Observer {
 
   /** Runs the walks of a seed in a new folder. The calling thread must have no observer of probes. */
   static void run(Choices choices, Path folder) {
+    DriversWalk.run(choices.of("the walk of the drivers"));
+    QueuesWalk.run(choices.of("the walk of the queues"));
     Random random = choices.of("walks");
     try {
       if (random.nextBoolean()) {
