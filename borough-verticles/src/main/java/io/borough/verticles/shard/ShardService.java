@@ -259,6 +259,7 @@ public final class ShardService implements MetricSource {
     shards.poll(open);
     clocks.poll(open);
     open.forEach(this::pollDuties);
+    fullDisks.retain(open.stream().map(Replica::groupId));
     timers.measure(open);
     outboxes.measure();
     tasks.measure();

@@ -19,6 +19,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Knows which nodes' disks are full, so that a leader takes no write that a majority could not log. Such a write would
@@ -142,6 +144,13 @@ public final class FullDisks {
       full.removeIf(voter -> gainsRoom(group, voter, own));
       Probes.reached("a follower with a full disk is held back");
       heldBack.put(group, full);
+    }
+  }
+
+  /** Forgets the followers of all groups but these, which are open. */
+  public void retain(Stream<UUID> open) {
+    if (!heldBack.isEmpty()) {
+      heldBack.keySet().retainAll(open.collect(Collectors.toSet()));
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +86,17 @@ class FullDisksTest {
     ticker.advanceNanos(1);
     disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
     assertThat(disks.isHeldBack(group, "b")).isTrue();
+  }
+
+  @Test
+  void aGroupThatIsClosedIsForgotten() {
+    UUID group = new UUID(0, 1);
+    full("b");
+    disks.poll(group, voters("a", "b", "c"), this::isLive, ReplicaFootprint.UNKNOWN);
+    disks.retain(Stream.of(group));
+    assertThat(disks.isHeldBack(group, "b")).isTrue();
+    disks.retain(Stream.of(new UUID(0, 2)));
+    assertThat(disks.isHeldBack(group, "b")).isFalse();
   }
 
   /** Otherwise the leader could not commit even its first entry, and two whole replicas would not serve. */
