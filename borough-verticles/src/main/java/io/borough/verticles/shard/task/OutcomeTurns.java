@@ -97,6 +97,9 @@ final class OutcomeTurns {
 
   /** Stores the outcomes that have waited too long. */
   void poll() {
+    assert stored == backlogs.values().stream().mapToInt(each -> each.stored).sum() : "outcomes are miscounted";
+    assert backlogs.values().stream().allMatch(each -> each.open == openTurns
+        || each.open > 0 && each.open < openTurns && each.waiting.isEmpty()) : "a partition lacks an open turn";
     long now = led.nanos();
     unstored.stream().takeWhile(each -> now - each.addedNanos > patienceNanos).toList().forEach(this::store);
     proceed();
