@@ -1,6 +1,7 @@
 package io.borough.verticles.simulation.run;
 
 import io.borough.impl.probe.Probes;
+import io.borough.verticles.handler.turn.TurnWalks;
 import io.borough.verticles.shard.outbox.QueuesWalk;
 import io.borough.verticles.shard.time.DriversWalk;
 import io.borough.verticles.simulation.loop.Choices;
@@ -19,6 +20,7 @@ final class Walks implements Probes.Observer {
   static void run(Choices choices, Path folder) {
     DriversWalk.run(choices.of("the walk of the drivers"));
     QueuesWalk.run(choices.of("the walk of the queues"));
+    TurnWalks.run(choices.of("walks of turns"));
     Random random = choices.of("walks");
     try {
       if (random.nextBoolean()) {
