@@ -15,6 +15,10 @@ import io.borough.Deactivation;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ReadTurn;
+import io.borough.ScanOptions;
+import io.borough.Turn;
+import io.borough.TypedEntry;
+import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.options.RequestOptions;
@@ -29,6 +33,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VertxException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +70,8 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     run("impatient", this::anImpatientCallerEndsNoActor);
     run("undeploy", this::undeployingEndsAnOpenTurn);
     run("taken-over", this::aLongerPatternTakesTheQueuedRequests);
+    run("triggers", this::turnsWithoutCallersKeepTheirOriginAndEndAFailedActor);
+    run("typed", this::aFailedCommitHandlerSparesTheNextAndATypedListIsDecoded);
     if (intercepted != null) {
       run("intercepted", this::anInterceptorsFailureSparesTheActor);
     }
@@ -261,6 +268,55 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     drill.expectEnds(UNDEPLOYED, null);
   }
 
+  /** A request sets a timer that fails once, and then sends a message that is refused and undone. */
+  private void turnsWithoutCallersKeepTheirOriginAndEndAFailedActor(Drill drill) {
+    List<String> origins = new ArrayList<>();
+    Function<Script, Payload> payload = script -> actors.scripted(Payload.of(""), new RequestOptions(),
+        (actor, call) -> {
+          origins.add(call.principal() + " " + call.payload().headers().get(Lifecycles.PASSED_ON));
+          return script.run(actor, call);
+        });
+    Script refusal = List.of(TurnEnding.REFUSAL_AFTER_WRITE, TurnEnding.ABORT).get(users.random().nextInt(2))
+        .script("refused");
+    Script timer = (actor, call) -> {
+      ((Turn) call).send(drill.partition(), payload.apply(refusal)).onRefusal(payload.apply(GET));
+      return (origins.size() == 1 ? TurnEnding.THROW.script(null) : GET).run(actor, call);
+    };
+    Principal ann = Principal.of("ann");
+    drill.expect(drill.ask(new RequestOptions().setPrincipal(ann).addHeader(Lifecycles.PASSED_ON, "on"),
+        (actor, call) -> GET.run(actor, ((Turn) call).setTimer("t", Duration.ZERO, payload.apply(timer)))), NONE);
+    drill.within(5_000, "the message is undone", () -> origins.size() == 4);
+    drill.pass(Drill.PROMPT_MS);
+    assertThat(origins).as("the principals and headers").containsOnly(ann + (intercepted == null ? " null" : " on"));
+    drill.expectEnds(FAILED, FAILED, null);
+    if (intercepted != null) {
+      assertThat(interceptedIn(drill))
+          .containsExactly("REQUEST ok", "TIMER TURN_FAILED", "TIMER ok", "MESSAGE HANDLER_REFUSED", "REFUSAL ok");
+    }
+  }
+
+  private void aFailedCommitHandlerSparesTheNextAndATypedListIsDecoded(Drill drill) {
+    drill.expect(drill.turn((actor, call) -> {
+      ((Turn) call).onCommit(revision -> {
+        throw new VertxException("the commit handler fails", true);
+      }).as(Codec.string(), Codec.of(Long.class)).put("number", 7L);
+      return set("text").run(actor, call);
+    }), NONE);
+    Long revision = actors.revisionOf(drill.partition(), "text");
+    Function<Integer, Script> list = limit -> (actor, call) -> call.as(Codec.string(), Codec.of(Long.class))
+        .list(new ScanOptions().setLimit(limit)).map(Object::toString)
+        .otherwise(cause -> "" + cause.getMessage().matches("(?s)the entry with .*value.* cannot be decoded.*"))
+        .map(Payload::of);
+    assertThat(revision).as("the revision of the second commit handler").isNotNull();
+    drill.expect(drill.read(list.apply(1)), List.of(new TypedEntry<>("number", 7L, revision, null)).toString());
+    drill.expect(drill.read(list.apply(2)), "true");
+  }
+
+  private List<String> interceptedIn(Drill drill) {
+    return intercepted.stream().filter(line -> line.startsWith(drill.partition() + " "))
+        .map(line -> line.substring(drill.partition().length() + 1)).toList();
+  }
+
   private void anInterceptorsFailureSparesTheActor(Drill drill) {
     Function<String, RequestOptions> failing =
         id -> new RequestOptions().setRequestId(id).addHeader(Lifecycles.INTERCEPT, "before");
@@ -271,8 +327,7 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     drill.expect(drill.read(GET), "new");
     drill.pass(10);
     drill.expectEnds((Deactivation) null);
-    assertThat(intercepted).filteredOn(line -> line.startsWith(drill.partition() + " "))
-        .map(line -> line.substring(drill.partition().length() + 1))
+    assertThat(interceptedIn(drill))
         .containsExactly("REQUEST ok", "REQUEST TURN_FAILED", "REQUEST again INTERNAL", "REQUEST again ok", "READ ok");
     drill.expect(drill.ask(new RequestOptions().addHeader(Lifecycles.INTERCEPT, "after"), SUBSCRIBE), TURN_FAILED);
     drill.expectEnds(FAILED);

@@ -42,6 +42,8 @@ final class Lifecycles implements Workload {
   static final long READ_WAIT_MS = 60;
   /** The header by which a request has the interceptor fail, "before" or "after" the actor. */
   static final String INTERCEPT = "intercept";
+  /** The header that the interceptor passes on. */
+  static final String PASSED_ON = "passed-on";
 
   private static final int PARTITIONS = 6;
 
@@ -75,6 +77,9 @@ final class Lifecycles implements Workload {
   private Future<?> intercept(Invocation.Incoming call, Interceptor.Next next) {
     call.outcome().onComplete(ended -> intercepted.add(call.partition() + " " + call.kind()
         + (call.isReplay() ? " again " : " ") + (ended.failed() ? Failures.of(ended.cause()).code() : "ok")));
+    if (call.headers().contains(PASSED_ON)) {
+      call.passOn(PASSED_ON);
+    }
     String fails = call.headers().get(INTERCEPT);
     Future<Payload> reply = "before".equals(fails) ? Future.succeededFuture()
         : users.perhapsLater(Future.succeededFuture()).compose(now -> next.proceed());

@@ -11,6 +11,7 @@ import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.Subscribers;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
@@ -249,6 +250,11 @@ final class WatchedActors {
       Future<Payload> reply = request.script.run(this, read);
       reads.add(request);
       return users.perhapsLater(reply).andThen(done -> reads.remove(request));
+    }
+
+    @Override
+    public Future<Void> timer(Turn turn, Timer timer) {
+      return turn(turn).mapEmpty();
     }
 
     private Sent begin(ReadTurn call) {
