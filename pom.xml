@@ -24,8 +24,8 @@
     <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
     <module>borough-verticles/cluster</module>
-    <module>borough-verticles/simulation</module>
     <module>examples</module>
+    <module>borough-verticles/simulation</module>
     <module>borough-verticles/bom</module>
     <module>borough-verticles/archive</module>
     <module>.ci</module>

@@ -61,6 +61,20 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the order: beside a search, which takes all cores, the real nodes of the examples would starve. -->
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-examples</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <profiles>
