@@ -70,8 +70,9 @@ public final class CalmPhase {
    */
   public void verifyNoLeaks() {
     Map<String, Long> lasting = leaks();
-    for (long endMs = cluster.world().nowMs() + LEAK_MS; !lasting.isEmpty() && cluster.world().nowMs() < endMs;) {
-      cluster.runFor(POLL);
+    long endMs = cluster.world().nowMs() + LEAK_MS;
+    for (int polls = 1; !lasting.isEmpty() && cluster.world().nowMs() < endMs; polls++) {
+      cluster.runFor(POLL.multipliedBy(polls)); // ever more rarely, since a walk of all objects takes long
       lasting.keySet().retainAll(leaks().keySet());
     }
     assertThat(lasting).as("the leaks, each with its excess").isEmpty();
