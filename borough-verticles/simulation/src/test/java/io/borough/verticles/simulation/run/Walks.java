@@ -4,6 +4,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.verticles.handler.turn.TurnWalks;
 import io.borough.verticles.shard.outbox.QueuesWalk;
 import io.borough.verticles.shard.time.DriversWalk;
+import io.borough.verticles.shard.write.BatcherWalk;
 import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.storage.StoreWalk;
 import io.borough.verticles.storage.feed.FeedWalk;
@@ -18,6 +19,7 @@ final class Walks implements Probes.Observer {
 
   /** Runs the walks of a seed in a new folder. The calling thread must have no observer of probes. */
   static void run(Choices choices, Path folder) {
+    BatcherWalk.run(choices.of("the walk of the batcher"));
     DriversWalk.run(choices.of("the walk of the drivers"));
     QueuesWalk.run(choices.of("the walk of the queues"));
     TurnWalks.run(choices.of("walks of turns"));
