@@ -147,8 +147,9 @@ public final class FullDisks {
     }
   }
 
-  /** Forgets the followers of all groups but these, which are open. */
+  /** Forgets the followers of all groups but these, which are open, and the reports that are too old. */
   public void retain(Stream<UUID> open) {
+    forgetOld(); // a node without replicas reads no report
     if (!heldBack.isEmpty()) {
       heldBack.keySet().retainAll(open.collect(Collectors.toSet()));
     }
