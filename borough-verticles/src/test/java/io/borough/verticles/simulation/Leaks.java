@@ -46,8 +46,10 @@ final class Leaks {
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
       "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
+      "TimerStats.failing",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
+      "TableSample", "MomentCoordinator.attempts",
       // Estimates, gauges and tables of a fixed size.
       "RecentReads", "ReplyForecast", "ActorTurns.peakUnapplied", "CommandBatcher.(riderSweeps|allowedLevel)",
       "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
