@@ -38,6 +38,7 @@ import org.rocksdb.RocksIterator;
 public final class CalmPhase {
   private static final long LIMIT_MS = 180_000;
   private static final long LEAK_MS = 30_000; // half the time after which a store closes an idle scan
+  private static final long OUTCOME_MS = 65_000; // commit handlers wait a minute for a write of unknown outcome
   private static final Duration POLL = Duration.ofMillis(197); // out of step with the nodes' own periods
   private static final Set<String> WORK_GAUGES = Set.of("borough.timers.due", "borough.timers.late.seconds",
       "borough.tasks.running", "borough.tasks.waiting", "borough.tasks.late.seconds", "borough.tasks.stuck",
@@ -70,12 +71,16 @@ public final class CalmPhase {
    */
   public void verifyNoLeaks() {
     Map<String, Long> lasting = leaks();
-    long endMs = cluster.world().nowMs() + LEAK_MS;
-    for (int polls = 1; !lasting.isEmpty() && cluster.world().nowMs() < endMs; polls++) {
+    long startMs = cluster.world().nowMs();
+    for (int polls = 1; !lasting.isEmpty() && cluster.world().nowMs() - startMs < patienceMs(lasting); polls++) {
       cluster.runFor(POLL.multipliedBy(polls)); // ever more rarely, since a walk of all objects takes long
       lasting.keySet().retainAll(leaks().keySet());
     }
     assertThat(lasting).as("the leaks, each with its excess").isEmpty();
+  }
+
+  private static long patienceMs(Map<String, Long> leaks) {
+    return leaks.keySet().stream().anyMatch(name -> name.endsWith("CommitOrder.places")) ? OUTCOME_MS : LEAK_MS;
   }
 
   private Map<String, Long> leaks() {
