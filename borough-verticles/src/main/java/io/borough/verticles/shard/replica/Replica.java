@@ -36,6 +36,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   public static final long NO_TERM = -1;
 
   private static final long MAY_LACK = 100; // entries that a follower gets in a moment
+  private static final long TIMELY_NANOS = TimeUnit.MILLISECONDS.toNanos(10); // as often as the clock is adjusted
 
   private final ShardId shard;
   private final UUID groupId;
@@ -46,6 +47,8 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   private final FeatureLevel features;
   private final Ticker ticker;
   private final InitialExpiry initialExpiry;
+  private long timelyTerm = NO_TERM; // in which the last check found that writes need not await the time
+  private long timelyNanos; // when that check was
   private boolean retiring;
   private boolean writable; // whether timers and tasks may write while this replica leads
   private boolean cutOff; // this replica leads, but no majority has replied for a while
@@ -81,11 +84,23 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
    * Returns whether this leader's writes must wait, because the log would date them early: until the log has recorded
    * the clock's lag, and briefly for the voters' clocks. The system shard never waits: nobody reads its dates, and
    * nodes find one another by it.
+   *
+   * <p>The voters' median is too costly for each entry, so a no holds for {@link #TIMELY_NANOS} within its term. A yes
+   * is never kept, so that writes go on as soon as the lag is recorded.
    */
   public boolean awaitsTime() {
     long term = readyTerm();
-    return term != NO_TERM && !shard.isSystem() && features.level() >= FeatureLevel.ENTRY_KINDS
-        && (ClockLagProposer.isUnrecorded(this) || clock.awaitsVoters(term));
+    if (term == NO_TERM || shard.isSystem() || features.level() < FeatureLevel.ENTRY_KINDS) {
+      return false;
+    }
+    long nanos = ticker.nanos();
+    if (term == timelyTerm && nanos - timelyNanos < TIMELY_NANOS) {
+      return false;
+    }
+    boolean awaits = ClockLagProposer.isUnrecorded(this) || clock.awaitsVoters(term);
+    timelyTerm = awaits ? NO_TERM : term;
+    timelyNanos = nanos;
+    return awaits;
   }
 
   /** Returns the term for the clock, which must not be set from a store that lacks entries of former terms. */
