@@ -23,6 +23,11 @@ public final class Probes {
 
   private Probes() {}
 
+  /** Returns whether probes work in this JVM. A condition that locks or allocates tests this first. */
+  public static boolean isEnabled() {
+    return ENABLED;
+  }
+
   /** Notes a rare event. The simulation's test fails if none of its default seeds reaches it. */
   public static void reached(String event) {
     reached(event, true);

@@ -60,7 +60,7 @@ final class CommitOrder {
    */
   Future<WriteReply> add(Future<WriteReply> write, Supplier<Future<Runnable>> late) {
     Probes.reached("a turn's write is complete before an earlier one is reported",
-        write.succeeded() && !places.isEmpty());
+        Probes.isEnabled() && !places.isEmpty() && write.succeeded());
     Promise<WriteReply> reported = Contexts.promise(context);
     Place place = new Place();
     places.add(place);

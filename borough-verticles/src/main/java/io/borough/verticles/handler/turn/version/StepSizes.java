@@ -12,6 +12,7 @@ public final class StepSizes {
   static final int MAX_ROWS = 1_000;
 
   private static final int MAX_KEPT = 10_000;
+  private static final Size FIRST = new Size(0, MAX_ROWS);
 
   private final Map<String, Size> sizes = new ConcurrentHashMap<>();
 
@@ -24,7 +25,8 @@ public final class StepSizes {
 
   /** Returns the size of a partition's next step. */
   public Size of(String partition) {
-    return sizes.getOrDefault(partition, new Size(0, Probes.limit("the rows of a migration's step", MAX_ROWS, 1)));
+    int rows = Probes.limit("the rows of a migration's step", MAX_ROWS, 1);
+    return sizes.getOrDefault(partition, rows == MAX_ROWS ? FIRST : new Size(0, rows));
   }
 
   /** Notes a step that has taken effect, and has not ended its migration. */
