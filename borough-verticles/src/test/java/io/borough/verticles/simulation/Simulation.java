@@ -57,10 +57,17 @@ public final class Simulation {
     return new AssertionError(String.join("\n", failure.toString(), "",
         "This command repeats the run:",
         "  mvn -ntp -pl " + MODULE + " -am -Dtest=" + test + " -Dsurefire.failIfNoSpecifiedTests=false"
-            + " -Dborough.seed=" + cluster.world().seed() + " test",
+            + " -Dborough.seed=" + cluster.world().seed() + flag("borough.workloads") + flag("borough.strict")
+            + " test",
         "The trace is in " + file + ". Its last faults, and its end:",
         last(lines.stream().filter(line -> line.matches("(?s) *\\S+ (fault|run) .*")).toList()), "...",
         last(lines)), failure);
+  }
+
+  /** Returns the argument that gives a system property its present value, or nothing if it has none. */
+  private static String flag(String property) {
+    String value = System.getProperty(property);
+    return value == null ? "" : " -D" + property + "=" + value;
   }
 
   /** Returns the beginning of a run's failure, as one line. */

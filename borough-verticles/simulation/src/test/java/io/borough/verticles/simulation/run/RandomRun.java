@@ -32,6 +32,10 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
 
   /** Runs a seed, or throws an {@link AssertionError} with its trace and the command that repeats it. */
   public static RandomRun of(long seed) {
+    if (Walks.areAlone()) {
+      String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, RandomRun::walk);
+      return new RandomRun(seed, digest, List.of(), Map.of(), Map.of());
+    }
     return Drills.areChosen(new Choices(seed)) ? ofDrills(seed) : of(seed, Workloads.all());
   }
 
@@ -53,7 +57,9 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
     Map<String, Integer> reached = new TreeMap<>();
     String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
-      Walks.run(cluster.world().choices(), cluster.folder().resolve("walks"));
+      if (Walks.precedeWorkloads()) {
+        walk(cluster);
+      }
       try (RunProbes probes = new RunProbes(cluster.world())) {
         FaultSchedule faults = new FaultSchedule(cluster);
         cluster.world().trace().add("run", "workloads " + names);
@@ -64,6 +70,10 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
       }
     });
     return new RandomRun(seed, digest, names, counts, reached);
+  }
+
+  private static void walk(SimulatedCluster cluster) {
+    Walks.run(cluster.world().choices(), cluster.folder().resolve("walks"));
   }
 
   private static void run(SimulatedCluster cluster, List<Workload> workloads, FaultSchedule faults) {

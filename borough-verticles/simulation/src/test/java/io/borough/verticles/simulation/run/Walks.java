@@ -15,7 +15,19 @@ import java.util.Random;
 
 /** Compares single components with their models, on inputs that a cluster rarely makes. */
 final class Walks implements Probes.Observer {
+  private static final String ONLY = System.getProperty("borough.workloads");
+
   private Walks() {}
+
+  /** Returns whether every seed runs only the walks, as {@code -Dborough.workloads=Walks} demands. */
+  static boolean areAlone() {
+    return "Walks".equals(ONLY);
+  }
+
+  /** Returns whether a run begins with the walks. A run of named workloads does not, so that only those can fail. */
+  static boolean precedeWorkloads() {
+    return ONLY == null;
+  }
 
   /** Runs the walks of a seed in a new folder. The calling thread must have no observer of probes. */
   static void run(Choices choices, Path folder) {
