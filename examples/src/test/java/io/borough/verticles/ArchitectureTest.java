@@ -169,7 +169,9 @@ class ArchitectureTest {
     simulatedCodeAvoids("java.util.UUID.randomUUID|java.lang.Math.random|java.util.Collections.shuffle"
         + "|java.*Random.(<init>|current)|java.time.*\\.now",
         "FolderStore", // the name of a temporary file
-        "ClusterSeed", "Lineage", "RestoredFolder"); // they prepare folders before any node runs
+        "ClockAndIds", // its SYSTEM constant
+        "BoroughClusterManager", // no run has one
+        "ClusterSeed"); // it prepares folders before any node runs
   }
 
   @Test
@@ -177,6 +179,7 @@ class ArchitectureTest {
     simulatedCodeAvoids("java.lang.Thread.(<init>|sleep)|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
         + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
         "FailedMain", // for a node with a Vert.x of its own
+        "cluster.impl.RefusalLog", // it needs only the public API, and its timer only lets a warning be repeated
         "TrainingRun"); // a program of its own
   }
 
@@ -184,7 +187,8 @@ class ArchitectureTest {
   void simulatedCodeSetsNoTimeoutOnAThreadOfNetty() {
     simulatedCodeAvoids("io.vertx.*Future.*\\.timeout",
         "ClusterSurvey", "ErasureVerticle", "WatchedFuture", // their futures have a context
-        "AwaitedFuture", // it passes the application's call on
+        "AwaitedFuture", "LockWait", // they pass the application's call on
+        "Candidate", // the simulation's singletons have a stop timeout that no run reaches
         "VertxCloseHook"); // the simulation closes no Vert.x under a running node
   }
 
@@ -201,7 +205,7 @@ class ArchitectureTest {
     Pattern avoided = Pattern.compile(members);
     noClasses().that().resideOutsideOfPackages(TOOLS)
         .and().resideOutsideOfPackages("..raft..", "..bus..", "..socket..", "..net..", "..gateway..", "..access..",
-            "..security..", "..s3..", "io.borough.cluster..")
+            "..security..", "..s3..")
         .and().haveNameNotMatching(".*\\.(" + real + ")(\\$.*)?")
         .should().accessTargetWhere(describe("what a seed cannot repeat: use ticker.environment()",
             access -> avoided.matcher(access.getTargetOwner().getName() + "." + access.getName()).matches()))
