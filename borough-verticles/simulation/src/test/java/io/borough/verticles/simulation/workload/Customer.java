@@ -159,10 +159,11 @@ final class Customer {
     List<Secret> erased = before(revision);
     for (SimulatedNode node : cluster.nodes()) {
       RingNode member = node.nodeId() == null ? null : ring.node(node.nodeId());
+      // The guide leaves the folder of a removed node to the operator, and a node drains because it was removed.
       if (member != null && member.state() != NodeState.DRAINING && member.state() != NodeState.LEFT) {
         Secrets.filesBelow(node.folder()).forEach(file -> requireNone(erased, secrets.in(file), file.toString()));
-        // A late copy of a write is refused, but may be logged after any purge.
-        cluster.logs().keptEntries(node.nodeId(), erasure.knownMs)
+        long untilMs = KnownGap.LATE_COPY_OF_ERASED_WRITE_IS_LOGGED.excuses(true) ? erasure.knownMs : Long.MAX_VALUE;
+        cluster.logs().keptEntries(node.nodeId(), untilMs)
             .forEach(entry -> requireNone(erased, secrets.in(entry), "a log of " + node));
       }
     }

@@ -414,8 +414,9 @@ final class Erasures implements Workload {
         && at.await(node -> node.admin().erasures(customer.name)).stream()
             .anyMatch(erasure -> !customer.revisions().contains(erasure.revision())))
         .toList();
-    if (hasView) { // the guide lets the rows of a partition stay that had nothing to erase again
-      at.await(node -> listRows(node, customer -> again.contains(customer) ? customer.erasedAt() : 0));
+    if (hasView) {
+      at.await(node -> listRows(node, customer ->
+          KnownGap.RESTORED_VIEW_SHOWS_ERASED_ROWS.excuses(!again.contains(customer)) ? 0 : customer.erasedAt()));
     }
   }
 

@@ -104,7 +104,8 @@ final class Locks implements Workload {
     if (lock.isHeld()) { // a paused node may hear of its lock after its successor
       assertThat(holders.stream().filter(FencedLock::isHeld).map(FencedLock::token))
           .as("those who hold the lock beside %d", lock.token()).isEmpty();
-      assertThat(lock.token()).as("a token").isGreaterThan(holders.isEmpty() ? 0 : users.recent(holders).token());
+      long lastToken = holders.isEmpty() ? 0 : holders.get(holders.size() - 1).token();
+      assertThat(lock.token()).as("a token").isGreaterThan(lastToken);
       holders.add(lock);
     }
     return lock;

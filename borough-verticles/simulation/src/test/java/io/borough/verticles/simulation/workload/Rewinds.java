@@ -108,7 +108,8 @@ final class Rewinds implements Workload {
   @Override
   public String verify(Users same) {
     users.cluster().await(operator.begin(() -> {
-      for (int attempt = 1; !new Repair(Sequel.NOTHING).keepsTimer(); attempt++) { // the last faults may leave a gap
+      // The last faults may leave a gap in the log's backup. Each rewind checks whether a split may be its cause.
+      for (int attempt = 1; !new Repair(Sequel.NOTHING).keepsTimer(); attempt++) {
         assertThat(attempt).as("the rewinds that have failed without faults").isLessThan(10);
       }
     }));

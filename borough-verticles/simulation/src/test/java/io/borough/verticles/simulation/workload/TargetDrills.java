@@ -31,7 +31,7 @@ record TargetDrills(Users users, BackupHistory history, BackupOptions options) {
     SimulatedTarget target = users.cluster().target();
     List<Runnable> drills = List.of(() -> away(target), () -> appendOnly(target), () -> full(target));
     users.cluster().awaitSettled();
-    if (options.getLogEveryMs() > 0) {
+    if (KnownGap.LOG_BACKUP_ENDS_AT_SPLIT.excuses(options.getLogEveryMs() > 0)) {
       users.await(node -> node.admin().backupLog()); // the last split may have left the log without a backup
     }
     users.cluster().runUntil("the end of all backups", () -> !users.cluster().ring().backups().isWanted());
