@@ -65,13 +65,23 @@ class SplitCrashesTest {
     });
   }
 
+  /** Asks until a split has begun, because a backup may be under way. */
+  private static void beginSplit(SimulatedCluster cluster, long previous) {
+    if (cluster.ring().split().number() == previous) {
+      cluster.split(ShardId.of(cluster.ring().shards().size() / 2)).onFailure(refused -> {
+        cluster.world().trace().add("run", "the split is refused: " + refused.getMessage());
+        cluster.world().after(Duration.ofMillis(130).toNanos(), () -> beginSplit(cluster, previous));
+      });
+    }
+  }
+
   private static void crashAfter(SimulatedCluster cluster, Step step, List<SimulatedNode> victims) {
     cluster.runFor(Duration.ofSeconds(1));
     cluster.awaitSettled();
     cluster.runUntil("all stores are trimmed", () -> cluster.nodes().stream()
         .allMatch(node -> node.shards().replicas().all().stream().noneMatch(Replica::isUntrimmed)));
     long previous = cluster.ring().split().number();
-    cluster.split(ShardId.of(cluster.ring().shards().size() / 2));
+    beginSplit(cluster, previous);
     cluster.runUntil(step.name(), () -> cluster.ring().split().number() > previous
         && cluster.nodes().stream().anyMatch(node -> step.isTaken(node, cluster.ring().split())));
 
