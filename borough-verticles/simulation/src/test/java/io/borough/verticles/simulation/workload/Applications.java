@@ -6,6 +6,8 @@ import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.fault.Splits;
 import io.borough.verticles.simulation.loop.Choices;
+import io.borough.verticles.simulation.workload.backup.Backups;
+import io.borough.verticles.simulation.workload.backup.RestorePoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

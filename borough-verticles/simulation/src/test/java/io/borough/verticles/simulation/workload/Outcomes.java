@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** What callers were told of their writes, by the ids of the writes. */
-final class Outcomes {
+public final class Outcomes {
 
   private final Set<Long> acknowledged = new TreeSet<>();
   private final Map<Long, Integer> attempts = new HashMap<>(); // that may have taken effect
 
   /** Notes an attempt at a write. */
-  <T> Future<T> note(long id, Future<T> attempt) {
+  public <T> Future<T> note(long id, Future<T> attempt) {
     attempts.merge(id, 1, Integer::sum);
     return attempt.andThen(ended -> {
       if (ended.succeeded()) {
@@ -29,12 +29,12 @@ final class Outcomes {
     });
   }
 
-  List<Long> acknowledged() {
+  public List<Long> acknowledged() {
     return List.copyOf(acknowledged);
   }
 
   /** Checks the writes that have taken effect: none twice, all that were acknowledged, and none that was refused. */
-  void check(String what, List<Long> found) {
+  public void check(String what, List<Long> found) {
     Set<Long> seen = new HashSet<>();
     assertThat(acknowledged).as("acknowledged %s", what).isNotEmpty();
     assertThat(found.stream().filter(id -> !seen.add(id)).toList()).as("%s that took effect twice", what).isEmpty();

@@ -8,4 +8,4 @@ package io.borough.verticles.simulation.workload;
  * @param fromMs the cluster has every write that was acknowledged before this time of the world
  * @param toMs the cluster has no write that was begun after this time of the world
  */
-record Restored(Users users, long fromMs, long toMs) {}
+public record Restored(Users users, long fromMs, long toMs) {}

@@ -50,7 +50,7 @@ public final class Users {
   private boolean calm;
 
   /** One thing that a user does. */
-  interface Action {
+  public interface Action {
 
     /**
      * Runs on a context of the node. If the node crashes, no future of that node completes.
@@ -62,37 +62,37 @@ public final class Users {
   }
 
   /** Creates users whose random numbers depend only on the seed and on a name. */
-  Users(SimulatedCluster cluster, String name) {
+  public Users(SimulatedCluster cluster, String name) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.random = world.choices().of("users of " + name);
     this.lateShare = world.choices().oneOf("late futures of " + name, List.of(0.0, 0.1, 0.5, 1.0));
   }
 
-  SimulatedCluster cluster() {
+  public SimulatedCluster cluster() {
     return cluster;
   }
 
   /** Returns the target of the run's backups, which exists only if the cluster has begun one. */
-  Path backupFolder() {
+  public Path backupFolder() {
     return cluster.folder().resolve(BACKUPS);
   }
 
-  Random random() {
+  public Random random() {
     return random;
   }
 
-  long nowMs() {
+  public long nowMs() {
     return world.nowMs();
   }
 
   /** Chooses one of the last few elements. */
-  <T> T recent(List<T> all) {
+  public <T> T recent(List<T> all) {
     return all.get(all.size() - 1 - random.nextInt(Math.min(all.size(), 8)));
   }
 
   /** Returns the options of a request, whose deadline may be shorter or longer than a fault. */
-  RequestOptions deadline() {
+  public RequestOptions deadline() {
     return new RequestOptions().setTimeoutMs(500L << random.nextInt(6));
   }
 
@@ -100,7 +100,7 @@ public final class Users {
    * Returns a future as it is, or one that completes up to a few milliseconds after it, as the seed chooses. An
    * application's code calls this on its context.
    */
-  <T> Future<T> perhapsLater(Future<T> future) {
+  public <T> Future<T> perhapsLater(Future<T> future) {
     if (random.nextDouble() >= lateShare) {
       return future;
     }
@@ -116,7 +116,7 @@ public final class Users {
   }
 
   /** Repeats an action until {@link #finish}. It may also fail with the given codes. */
-  Activity repeat(String name, int meanPauseMs, Action action, ErrorCode... allowed) {
+  public Activity repeat(String name, int meanPauseMs, Action action, ErrorCode... allowed) {
     Activity activity = new Activity(name, meanPauseMs, action, List.of(allowed));
     activities.add(activity);
     activity.scheduleNext();
@@ -124,7 +124,7 @@ public final class Users {
   }
 
   /** Lets {@link #finish} wait for a script, whose calls would disturb the checks of other workloads. */
-  void finishAfter(Future<?> script) {
+  public void finishAfter(Future<?> script) {
     scripts.add(script);
   }
 
@@ -147,12 +147,12 @@ public final class Users {
   }
 
   /** Makes a call through a client, which never crashes, and runs the world until the call has succeeded. */
-  <T> T await(Function<Borough, Future<T>> call) {
+  public <T> T await(Function<Borough, Future<T>> call) {
     return world.await(cluster.clients().get(0).call(call), LIMIT);
   }
 
   /** Runs the world until some assertions hold. */
-  void eventually(Runnable assertions) {
+  public void eventually(Runnable assertions) {
     for (long endMs = nowMs() + LIMIT.toMillis(); nowMs() < endMs; world.runFor(POLL)) {
       if (catchThrowableOfType(AssertionError.class, assertions::run) == null) {
         return;
@@ -162,12 +162,12 @@ public final class Users {
   }
 
   /** Waits until no timer, message or task is left for the partitions of a pattern. */
-  void awaitIdle(String pattern) {
+  public void awaitIdle(String pattern) {
     eventually(() -> assertThat(await(node -> node.admin().pending(pattern)).rows()).as("pending work").isEmpty());
   }
 
   /** An action that is repeated. */
-  final class Activity {
+  public final class Activity {
 
     private final String name;
     private final int meanPauseMs;
@@ -195,7 +195,7 @@ public final class Users {
     }
 
     /** Adds calls to the next milliseconds. */
-    void surge(int calls, int ms) {
+    public void surge(int calls, int ms) {
       IntStream.range(0, calls).forEach(each -> within(ms, this::call));
     }
 

@@ -1,6 +1,35 @@
 package io.borough.verticles.simulation.workload;
 
 import io.borough.verticles.simulation.loop.Choices;
+import io.borough.verticles.simulation.workload.actor.Circles;
+import io.borough.verticles.simulation.workload.actor.Counts;
+import io.borough.verticles.simulation.workload.actor.Crowds;
+import io.borough.verticles.simulation.workload.actor.Floods;
+import io.borough.verticles.simulation.workload.actor.Lifecycles;
+import io.borough.verticles.simulation.workload.actor.Repeats;
+import io.borough.verticles.simulation.workload.actor.Sleepers;
+import io.borough.verticles.simulation.workload.actor.Subscriptions;
+import io.borough.verticles.simulation.workload.backup.Backups;
+import io.borough.verticles.simulation.workload.erasure.Erasures;
+import io.borough.verticles.simulation.workload.feed.Feeds;
+import io.borough.verticles.simulation.workload.feed.Views;
+import io.borough.verticles.simulation.workload.history.Histories;
+import io.borough.verticles.simulation.workload.history.Rewinds;
+import io.borough.verticles.simulation.workload.lock.Locks;
+import io.borough.verticles.simulation.workload.migration.MigrationSteps;
+import io.borough.verticles.simulation.workload.migration.Migrations;
+import io.borough.verticles.simulation.workload.state.Blobs;
+import io.borough.verticles.simulation.workload.state.Expiries;
+import io.borough.verticles.simulation.workload.state.KeyValues;
+import io.borough.verticles.simulation.workload.state.LateWrites;
+import io.borough.verticles.simulation.workload.state.Programs;
+import io.borough.verticles.simulation.workload.state.RawWrites;
+import io.borough.verticles.simulation.workload.work.Jobs;
+import io.borough.verticles.simulation.workload.work.Messages;
+import io.borough.verticles.simulation.workload.work.Schedules;
+import io.borough.verticles.simulation.workload.work.Tasks;
+import io.borough.verticles.simulation.workload.work.Timers;
+import io.borough.verticles.simulation.workload.work.Transfers;
 import java.util.List;
 
 /** The list of all workloads. */

@@ -1,0 +1,2 @@
+/** The workload of erasures. */
+package io.borough.verticles.simulation.workload.erasure;

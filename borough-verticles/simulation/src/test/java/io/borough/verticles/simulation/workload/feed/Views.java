@@ -1,0 +1,106 @@
+package io.borough.verticles.simulation.workload.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.ScanOptions;
+import io.borough.View;
+import io.borough.ViewPage;
+import io.borough.info.ViewInfo;
+import io.borough.options.BoroughOptions;
+import io.borough.verticles.kit.history.RandomWrites;
+import io.borough.verticles.kit.history.ViewWorkload;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.workload.KnownGap;
+import io.borough.verticles.simulation.workload.Users;
+import io.borough.verticles.simulation.workload.Workload;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The data nodes keep a view of random writes. A list has the write that was awaited before it, and in the end the
+ * view is its function over a scan. A view that is current is not built anew after a stop of all nodes.
+ */
+public final class Views implements Workload {
+
+  private static final String NAME = "view";
+  private static final String MARKS = NAME + "/marks"; // no random write removes its entries
+  private static final Buffer ONE_ROW = Buffer.buffer().appendInt(1);
+  private static final Buffer NO_ROW = Buffer.buffer().appendInt(0); // a new keeper calls the function for some rows
+  private static final Buffer FIRST_KEY = Buffer.buffer("first");
+
+  private RandomWrites writes;
+  private boolean keepsFiles;
+  private int firstKeyCalls; // of the view's function
+
+  @Override
+  public void configure(BoroughOptions options) {
+    keepsFiles = options.getFeed().getHistoryBytes() > 0;
+  }
+
+  @Override
+  public Future<?> deploy(Borough node, Vertx vertx) {
+    return Future.succeededFuture(node.view(NAME, 1, NAME + "/*", (partition, entry) -> {
+      firstKeyCalls += entry.key().equals(FIRST_KEY) ? 1 : 0;
+      return ViewWorkload.rows(partition, entry);
+    }));
+  }
+
+  @Override
+  public void startAlone(Users users) {
+    SimulatedCluster cluster = users.cluster();
+    if (cluster.world().choices().isOn("a stop of all nodes under a view", 0.4)) {
+      mark(users, FIRST_KEY);
+      cluster.runFor(Duration.ofMillis(200));
+      firstKeyCalls = 0;
+      cluster.await(Future.all(cluster.nodes().stream().map(SimulatedNode::stop).toList()));
+      cluster.await(Future.all(cluster.nodes().stream().map(SimulatedNode::start).toList()));
+      cluster.awaitSettled();
+      mark(users, Buffer.buffer("second"));
+      if (!KnownGap.STOP_REBUILDS_VIEWS.excuses(!keepsFiles)) {
+        assertThat(firstKeyCalls).as("the builds of a view after a stop of all nodes").isZero();
+      }
+    }
+  }
+
+  private static void mark(Users users, Buffer key) {
+    users.await(node -> node.partition(MARKS).put(key, NO_ROW)
+        .compose(revision -> node.view(NAME).awaitCurrent(Duration.ofMinutes(1))));
+  }
+
+  @Override
+  public void start(Users users) {
+    writes = new RandomWrites(NAME, users.random());
+    users.eventually(() -> assertThat(users.await(Borough::views)).as("the views").isNotEmpty());
+    users.repeat("viewed write", 200, (node, id) -> writes.write(node));
+    users.repeat("list", 1_000, Views::listOwnWrite);
+  }
+
+  private static Future<?> listOwnWrite(Borough node, long id) {
+    View view = node.view(NAME);
+    Buffer key = Buffer.buffer("mark " + id);
+    Duration limit = Duration.ofSeconds(5);
+    return node.partition(MARKS).put(key, ONE_ROW)
+        .compose(revision -> id % 2 == 0 ? view.awaitWrite(MARKS, revision, limit) : view.awaitCurrent(limit))
+        .compose(current -> ViewWorkload.list(view, new ScanOptions())).map(rows -> {
+          assertThat(rows.stream().filter(row -> row.sourceKey().equals(key))).as("the rows of %s", key).hasSize(1);
+          return rows.size() + " rows";
+        });
+  }
+
+  @Override
+  public String verify(Users users) {
+    users.eventually(() -> assertThat(users.await(writes::scan)).matches(RandomWrites::areLasting, "has expired"));
+    users.await(node -> node.partition(MARKS).drop());
+    users.await(node -> node.view(NAME).awaitCurrent(Duration.ofMinutes(2)));
+    List<ViewPage.Row> rows = users.await(node -> ViewWorkload.list(node.view(NAME), new ScanOptions().setLimit(50)));
+    ViewWorkload.assertRows("the view", rows, users.await(writes::scan));
+    users.eventually(() -> assertThat(users.<ViewInfo>await(node -> node.view(NAME).info()))
+        .returns(ViewInfo.State.CURRENT, ViewInfo::state).returns(Duration.ZERO, ViewInfo::lag));
+    return rows.size() + " rows of a view";
+  }
+}

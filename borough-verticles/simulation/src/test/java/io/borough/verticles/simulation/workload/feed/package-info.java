@@ -1,0 +1,2 @@
+/** Workloads of feeds and views. */
+package io.borough.verticles.simulation.workload.feed;

@@ -1,0 +1,2 @@
+/** The workload of locks, singletons and shared data. */
+package io.borough.verticles.simulation.workload.lock;
