@@ -36,7 +36,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
       String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, RandomRun::walk);
       return new RandomRun(seed, digest, List.of(), Map.of(), Map.of());
     }
-    return Drills.areChosen(new Choices(seed)) ? ofDrills(seed) : of(seed, Workloads.all());
+    return Drills.areChosen(new Choices(seed)) ? ofDrills(seed) : ofWorkloads(seed);
   }
 
   private static RandomRun ofDrills(long seed) {
@@ -50,9 +50,8 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     return new RandomRun(seed, digest, List.of(), Map.of(), reached);
   }
 
-  /** Runs a seed with those of some workloads that it chooses. */
-  static RandomRun of(long seed, List<Workload> offered) {
-    List<Workload> workloads = Workloads.choose(new Choices(seed), offered);
+  private static RandomRun ofWorkloads(long seed) {
+    List<Workload> workloads = Workloads.choose(new Choices(seed), Workloads.all());
     List<String> names = workloads.stream().map(Workload::name).toList();
     Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
     Map<String, Integer> reached = new TreeMap<>();
