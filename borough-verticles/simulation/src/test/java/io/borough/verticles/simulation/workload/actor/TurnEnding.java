@@ -2,7 +2,6 @@ package io.borough.verticles.simulation.workload.actor;
 
 import static io.borough.verticles.simulation.workload.actor.WatchedActors.GET;
 import static io.borough.verticles.simulation.workload.actor.WatchedActors.SUBSCRIBE;
-import static io.borough.verticles.simulation.workload.actor.WatchedActors.set;
 import static io.borough.verticles.simulation.workload.actor.WatchedActors.slow;
 
 import io.borough.Payload;

@@ -39,7 +39,8 @@ public record OpenErasures(SimulatedCluster cluster) {
     long oldestMs = node.routes().ledBy(node.nodeId()).stream()
         .flatMap(led -> node.stores().erasures(led.shard()).stream()).filter(each -> !each.isOfSplit())
         .mapToLong(OpenErasure::timeMs).reduce(nowMs, Math::min);
-    ErasureHost host = new ErasureHost( // with all that the metric reads
+    // The host has only what the metric reads.
+    ErasureHost host = new ErasureHost(
         node.nodeId(), null, node.routes(), null, null, null, node.life().clock(), node.stores()::erasures, null);
     new ErasureVerticle(host, null).registerMetrics((name, text, value) ->
         assertThat(value.getAsLong()).as("%s of %s", name, node).isEqualTo((nowMs - oldestMs) / 1_000));
