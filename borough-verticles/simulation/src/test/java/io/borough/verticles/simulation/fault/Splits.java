@@ -60,7 +60,9 @@ public final class Splits {
   private void count(RingSplit split) {
     Probes.reached("a split is committed", split.state() == RingSplit.State.COMMITTED);
     Probes.reached("a split is abandoned", split.state() == RingSplit.State.ABANDONED);
-    world.trace().add("run", "the split has ended: " + split);
+    // The failure may quote RocksDB's estimate of a store's size, which differs between two runs of a seed.
+    world.trace().add("run", "split " + split.number() + " of shard " + split.parent() + " is " + split.state());
+    world.trace().note("run", "the split has ended: " + split);
   }
 
   private void scheduleNext() {
