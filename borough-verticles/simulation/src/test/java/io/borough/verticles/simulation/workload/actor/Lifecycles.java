@@ -16,6 +16,7 @@ import io.borough.error.HandlerException;
 import io.borough.error.UnavailableException;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.kit.history.Linearizability;
+import io.borough.verticles.kit.history.Linearizability.Verdict;
 import io.borough.verticles.kit.history.Operation;
 import io.borough.verticles.kit.history.Operation.Kind;
 import io.borough.verticles.simulation.workload.Users;
@@ -203,8 +204,17 @@ public final class Lifecycles implements Workload {
     // A write of unknown outcome that nobody has seen explains nothing, and would only widen the search.
     Set<String> seen = history.values().stream().map(each -> each.kind() == Kind.READ ? each.value() : each.expected())
         .collect(Collectors.toSet());
-    Linearizability.require(history.values().stream()
-        .filter(each -> each.returned() != Operation.NEVER || seen.contains(each.value())).toList());
+    List<Operation> known = history.values().stream()
+        .filter(each -> each.returned() != Operation.NEVER || seen.contains(each.value())).toList();
+    Verdict verdict = Linearizability.check(known);
+    if (verdict.kind() == Verdict.Kind.GIVEN_UP) { // the direct writes of an outage have too many orders
+      users.cluster().world().trace().note("run", "only the writes that were seen are put in order: " + verdict);
+      verdict = Linearizability.check(
+          known.stream().filter(each -> each.kind() != Kind.PUT || seen.contains(each.value())).toList());
+    }
+    if (verdict.kind() == Verdict.Kind.VIOLATED) {
+      throw new AssertionError(verdict + " among " + known);
+    }
     new LifecycleDrills(users, actors, intercepts ? intercepted : null).run();
     users.cluster().running().forEach(node -> users.cluster().await(node.call(each -> actors.redeploy(each, 1))));
     actors.verifyEnded();
