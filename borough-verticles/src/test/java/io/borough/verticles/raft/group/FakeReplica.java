@@ -108,6 +108,11 @@ public final class FakeReplica {
       }
 
       @Override
+      public boolean awaitsTime() {
+        return false; // it has no clocks of voters
+      }
+
+      @Override
       protected Arc settledArc() {
         return null;
       }
