@@ -1,5 +1,6 @@
 package io.borough.verticles.erasure;
 
+import io.borough.impl.async.Chore;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.ErasureStep;

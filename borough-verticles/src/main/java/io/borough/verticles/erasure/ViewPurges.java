@@ -1,5 +1,6 @@
 package io.borough.verticles.erasure;
 
+import io.borough.impl.async.Chore;
 import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.command.OpenErasure;
 import io.borough.info.ErasureInfo;

@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
 public final class RaftControl {
   private final Context context;
   private final RatisServer server;
-  private final Replicas groups;
+  private final Replicas replicas;
 
   /**
    * A shard that this node leads and serves.
@@ -31,10 +31,10 @@ public final class RaftControl {
   public record Led(ShardId shard, long term, long appliedIndex, long clockMs, long timersMs, boolean knowsTime,
       ShardStore store) {}
 
-  RaftControl(Context context, RatisServer server, Replicas groups) {
+  RaftControl(Context context, RatisServer server, Replicas replicas) {
     this.context = context;
     this.server = server;
-    this.groups = groups;
+    this.replicas = replicas;
   }
 
   /** Returns the port that Raft listens on. */
@@ -46,7 +46,7 @@ public final class RaftControl {
   public Future<List<Led>> led() {
     Promise<List<Led>> found = Promise.promise();
     context.runOnContext(now -> found.complete(
-        groups.all().stream().filter(group -> group.role().ready()).map(RaftControl::describe).toList()));
+        replicas.all().stream().filter(group -> group.role().ready()).map(RaftControl::describe).toList()));
     return found.future();
   }
 
@@ -64,7 +64,7 @@ public final class RaftControl {
   /** Makes this node stand for the first election of an open group at once. */
   public void electFirst(UUID groupId) {
     context.runOnContext(now -> {
-      HostedGroup group = HostedGroup.of(groups.of(groupId));
+      HostedGroup group = HostedGroup.of(replicas.of(groupId));
       group.executor().execute(() -> server.elections().electFirst(group.division()));
     });
   }

@@ -31,13 +31,13 @@ final class CheckpointHandler {
   private static final long POLL_MS = 5;
 
   private final Vertx vertx;
-  private final Replicas groups;
+  private final Replicas replicas;
   private final FeatureLevel features;
   private final Workers workers;
 
-  CheckpointHandler(Vertx vertx, Replicas groups, FeatureLevel features, Workers workers) {
+  CheckpointHandler(Vertx vertx, Replicas replicas, FeatureLevel features, Workers workers) {
     this.vertx = vertx;
-    this.groups = groups;
+    this.replicas = replicas;
     this.features = features;
     this.workers = workers;
   }
@@ -51,63 +51,63 @@ final class CheckpointHandler {
   }
 
   private void hold(Inbound<HoldMessages> inbound, Deadline drain) {
-    Replica group = groups.led(inbound, inbound.message().shard());
-    if (group == null) {
+    Replica replica = replicas.led(inbound, inbound.message().shard());
+    if (replica == null) {
       return;
     }
     int level = features.level();
-    if (!group.mayPropose() || !Feature.BACKUPS.isAvailable(level)) { // this node's ring may be about to arrive
-      inbound.fail(notYet(group));
+    if (!replica.mayPropose() || !Feature.BACKUPS.isAvailable(level)) { // this node's ring may be about to arrive
+      inbound.fail(notYet(replica));
       return;
     }
-    if (group.awaitsTime()) { // the hold's entries date the moment, by which a restore chooses it
-      inbound.fail(notYet(group));
+    if (replica.awaitsTime()) { // the hold's entries date the moment, by which a restore chooses it
+      inbound.fail(notYet(replica));
       return;
     }
     MessageHold hold = inbound.message().hold();
     if (hold.step() == 0) {
-      group.batcher().pauseMessages(inbound.remainingMs());
-      if (group.batcher().hasMessageTurns() && !drain.hasPassed()) {
+      replica.batcher().pauseMessages(inbound.remainingMs());
+      if (replica.batcher().hasMessageTurns() && !drain.hasPassed()) {
         vertx.setTimer(POLL_MS, timer -> hold(inbound, drain));
         return;
       }
     }
-    group.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
-      group.batcher().pauseMessages(0); // a store that is held lets no turn of a message begin
-      ShardStore store = group.store();
+    replica.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
+      replica.batcher().pauseMessages(0); // a store that is held lets no turn of a message begin
+      ShardStore store = replica.store();
       MessageHold.State state = store.hold();
       if (state.isOf(hold)) {
         MessageHold.Position at = store.heldAt();
         inbound.reply(new MessagesHeld(state.index(), at != null && at.index() == state.index() ? at : null,
             store.arc()));
       } else if (state.admits(hold, store.timeMs())) { // so the entry was not applied
-        inbound.fail(notYet(group));
+        inbound.fail(notYet(replica));
       } else {
         inbound.reply(new MessagesHeld(-1, null, store.arc()));
       }
     });
   }
 
-  private static BoroughException notYet(Replica group) {
-    return ErrorCode.NOT_LEADER.failure("shard " + group.shard() + " has not logged the hold of its messages");
+  private static BoroughException notYet(Replica replica) {
+    return ErrorCode.NOT_LEADER.failure("shard " + replica.shard() + " has not logged the hold of its messages");
   }
 
   /** Makes a checkpoint, or links the log, as soon as this node's replica has applied the entry of the cut. */
   void checkpoint(Inbound<CheckpointRequest> inbound) {
     CutShard cut = inbound.message().cut();
-    Replica group = groups.of(cut.groupId());
-    if (group == null || group.isClosed()) {
+    Replica replica = replicas.of(cut.groupId());
+    if (replica == null || replica.isClosed()) {
       inbound.fail(ErrorCode.UNAVAILABLE.failure("the node has no running replica of shard " + cut.shard()));
       return;
     }
-    ShardStore store = group.store();
+    ShardStore store = replica.store();
     if (store.appliedIndex() >= cut.index()) {
       workers.call(vertx, () -> {
         Checkpointed applied = new Checkpointed(store.appliedTerm(), store.appliedIndex(), store.revision());
         Path folder = Path.of(inbound.message().folder());
         if (cut.first() == 0) {
           store.checkpoint(folder);
-        } else if (!group.log().linkEntries(cut.first(), cut.index(), folder)) {
+        } else if (!replica.log().linkEntries(cut.first(), cut.index(), folder)) {
           throw ErrorCode.COMPACTED.failure("the replica of shard " + cut.shard() + " lacks entries of its log");
         }
         return applied;

@@ -31,23 +31,23 @@ import java.util.stream.Collectors;
 public final class MembershipChanges {
   public static final long TRANSFER_MS = 3_000; // writes wait during a transfer
 
-  private final Replicas groups;
+  private final Replicas replicas;
   private final LeadershipTransfer transfers;
 
-  MembershipChanges(Replicas groups, LeadershipTransfer transfers) {
-    this.groups = groups;
+  MembershipChanges(Replicas replicas, LeadershipTransfer transfers) {
+    this.replicas = replicas;
     this.transfers = transfers;
   }
 
   /** Changes the configuration. Replies when the wanted one is committed; at once when it was committed already. */
   void change(Inbound<ChangeGroup> message) {
     ChangeGroup change = message.message();
-    Replica group = groups.led(message, change.shard());
-    if (group == null) {
+    Replica replica = replicas.led(message, change.shard());
+    if (replica == null) {
       return;
     }
-    Quorum conf = group.quorum();
-    boolean settled = group.state().committed();
+    Quorum conf = replica.quorum();
+    boolean settled = replica.state().committed();
     Set<String> next = change.next().stream().map(RingNode::peerId).collect(Collectors.toSet());
     if (settled && next.equals(new HashSet<>(conf.current()))) {
       message.reply(new Ack());
@@ -58,7 +58,7 @@ public final class MembershipChanges {
       message.fail(refusal);
       return;
     }
-    group.log().changeVoters(conf, change.next())
+    replica.log().changeVoters(conf, change.next())
         .onComplete(changed -> message.reply(new Ack()), failure -> message.fail(Failures.of(failure)));
   }
 
@@ -88,19 +88,19 @@ public final class MembershipChanges {
   /** Transfers the leadership. Replies when the wanted node leads. */
   void transfer(Inbound<TransferLeader> message) {
     TransferLeader transfer = message.message();
-    Replica group = groups.led(message, transfer.shard());
-    if (group == null) {
+    Replica replica = replicas.led(message, transfer.shard());
+    if (replica == null) {
       return;
     }
-    for (String peer : group.peers()) {
+    for (String peer : replica.peers()) {
       if (PeerDirectory.nodeIdOf(peer).equals(transfer.nodeId())) {
-        transfers.to(group, peer, TRANSFER_MS)
+        transfers.to(replica, peer, TRANSFER_MS)
             .onSuccess(leads -> message.reply(new Ack()))
             .onFailure(failure -> message.fail(Failures.of(failure)));
         return;
       }
     }
     message.fail(ErrorCode.INVALID_ARGUMENT.failure(
-        transfer.nodeId() + " has no replica of shard " + group.shard() + " that votes"));
+        transfer.nodeId() + " has no replica of shard " + replica.shard() + " that votes"));
   }
 }

@@ -42,14 +42,14 @@ final class RaftMetrics implements MetricSource {
   }
 
   /** Counts the groups and what waits in them, so that these metrics are at most a second old. */
-  void poll(Collection<Replica> groups) {
+  void poll(Collection<Replica> replicas) {
     int leading = 0;
     int waiting = 0;
-    for (Replica group : groups) {
-      leading += group.role().ready() ? 1 : 0;
-      waiting += group.batcher().waiting();
+    for (Replica replica : replicas) {
+      leading += replica.role().ready() ? 1 : 0;
+      waiting += replica.batcher().waiting();
     }
-    held = groups.size();
+    held = replicas.size();
     led = leading;
     waitingWrites = waiting;
   }

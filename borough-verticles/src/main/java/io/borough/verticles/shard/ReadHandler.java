@@ -30,7 +30,7 @@ import java.util.List;
  */
 final class ReadHandler {
   private final Messenger messenger;
-  private final Replicas groups;
+  private final Replicas replicas;
   private final NodeClock clock;
   private final RaftMetrics metrics;
   private final ReadIndexBarrier barrier;
@@ -42,10 +42,10 @@ final class ReadHandler {
    * @param maxReads how many reads of one shard may wait for the barrier
    * @param callTimeoutMs how long a voter's reply is awaited
    */
-  ReadHandler(Messenger messenger, PeerDirectory peers, Replicas groups, NodeClock clock,
+  ReadHandler(Messenger messenger, PeerDirectory peers, Replicas replicas, NodeClock clock,
       RaftMetrics metrics, int maxReads, long callTimeoutMs) {
     this.messenger = messenger;
-    this.groups = groups;
+    this.replicas = replicas;
     this.clock = clock;
     this.metrics = metrics;
     this.barrier = new ReadIndexBarrier(messenger, peers::busIdOf, maxReads, callTimeoutMs, this::serve);
@@ -58,13 +58,13 @@ final class ReadHandler {
 
   void read(Inbound<? extends ShardRead> message) {
     ShardId shard = message.message().shard();
-    Replica group = groups.held(message, shard); // the barrier asks once for many reads whether this node leads
-    if (group == null) {
+    Replica replica = replicas.held(message, shard); // the barrier asks once for many reads whether this node leads
+    if (replica == null) {
       return;
     }
     if (!message.message().local()) {
-      barrier.add(group, message);
-    } else if (group.isClosed()) {
+      barrier.add(replica, message);
+    } else if (replica.isClosed()) {
       message.fail(ErrorCode.UNAVAILABLE.failure("this node's replica of shard " + shard + " has stopped"));
     } else {
       messenger.forward(Service.STORAGE, List.of(message));
@@ -94,11 +94,11 @@ final class ReadHandler {
     if (!(read.message() instanceof ConfirmReads confirm)) {
       return false;
     }
-    Replica group = groups.led(read, confirm.shard());
-    if (group != null && group.role().term() != confirm.term()) {
-      group.refuse(read);
-    } else if (group != null) {
-      read.reply(new ReadsConfirmed(group.batcher().directWrites(confirm.partitions())));
+    Replica replica = replicas.led(read, confirm.shard());
+    if (replica != null && replica.role().term() != confirm.term()) {
+      replica.refuse(read);
+    } else if (replica != null) {
+      read.reply(new ReadsConfirmed(replica.batcher().directWrites(confirm.partitions())));
     }
     return true;
   }
@@ -111,8 +111,8 @@ final class ReadHandler {
     List<LeadershipClaim> claims = message.message().claims();
     List<Boolean> confirmed = new ArrayList<>(claims.size());
     for (LeadershipClaim claim : claims) {
-      Replica group = groups.of(claim.groupId());
-      confirmed.add(group != null && group.isMember() && group.role().term() == claim.term());
+      Replica replica = replicas.of(claim.groupId());
+      confirmed.add(replica != null && replica.isMember() && replica.role().term() == claim.term());
     }
     message.reply(new TermsConfirmed(confirmed, clock.wallMs()));
   }

@@ -21,12 +21,12 @@ import java.util.List;
  * <p>Thread: the event loop.
  */
 final class ReplicaHandler {
-  private final Replicas groups;
+  private final Replicas replicas;
   private final ReplicaStatusQuery survey;
   private boolean retiring; // this node is about to stop
 
-  ReplicaHandler(Replicas groups, ReplicaStatusQuery survey) {
-    this.groups = groups;
+  ReplicaHandler(Replicas replicas, ReplicaStatusQuery survey) {
+    this.replicas = replicas;
     this.survey = survey;
   }
 
@@ -36,39 +36,40 @@ final class ReplicaHandler {
   }
 
   void listGroups(Inbound<GroupsRequest> message) {
-    message.reply(new GroupsReply(groups.all().stream().map(Replica::state).toList()));
+    message.reply(new GroupsReply(replicas.all().stream().map(Replica::state).toList()));
   }
 
   void describeReplica(Inbound<ReplicaRequest> message) {
-    Replica group = groups.held(message, message.message().shard());
-    if (group != null && retiring) {
+    Replica replica = replicas.held(message, message.message().shard());
+    if (replica != null && retiring) {
       message.fail(ErrorCode.STOPPED.failure("this node is about to stop"));
-    } else if (group != null) {
-      message.reply(group.state());
+    } else if (replica != null) {
+      message.reply(replica.state());
     }
   }
 
   void describeShard(Inbound<InfoRequest> message) {
-    Replica group = groups.led(message, message.message().shard());
-    if (group != null) {
-      survey.answer(group, message);
+    Replica replica = replicas.led(message, message.message().shard());
+    if (replica != null) {
+      survey.answer(replica, message);
     }
   }
 
   void digests(Inbound<DigestsRequest> message) {
-    Replica group = groups.of(message.message().groupId());
+    Replica replica = replicas.of(message.message().groupId());
     message.reply(new DigestsReply(
-        group == null || group.isClosed() ? List.of() : group.store().digests()));
+        replica == null || replica.isClosed() ? List.of() : replica.store().digests()));
   }
 
   /** Stops a replica for good if its digest differs from the majority's. Placement then rebuilds it. */
   void replicaDiverged(Inbound<ReplicaDiverged> message) {
     ReplicaDiverged differs = message.message();
-    Replica group = groups.of(differs.groupId());
-    if (group != null && !group.isClosed() && ConsistencyChecker.differs(group.store().digests(),
+    Replica replica = replicas.of(differs.groupId());
+    if (replica != null && !replica.isClosed() && ConsistencyChecker.differs(replica.store().digests(),
         differs.majority())) {
-      group.log().fail("it differs from most replicas", ErrorCode.CORRUPT_DATA.failure(
-          "shard " + group.shard() + " has another digest than most replicas at index " + differs.majority().index()));
+      replica.log().fail("it differs from most replicas", ErrorCode.CORRUPT_DATA.failure(
+          "shard " + replica.shard() + " has another digest than most replicas at index "
+              + differs.majority().index()));
     }
     message.reply(new Ack());
   }

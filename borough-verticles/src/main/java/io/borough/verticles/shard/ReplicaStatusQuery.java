@@ -30,12 +30,12 @@ final class ReplicaStatusQuery {
   }
 
   /** Replies with the state of every replica. A replica that does not answer has a lag of -1. */
-  void answer(Replica group, Inbound<InfoRequest> message) {
-    GroupState own = group.state();
+  void answer(Replica replica, Inbound<InfoRequest> message) {
+    GroupState own = replica.state();
     long waitMs = Math.max(1, Math.min(MAX_WAIT_MS, message.remainingMs() / 2));
     List<Future<ReplicaStatus>> asked = new ArrayList<>();
-    for (String peer : group.peers()) {
-      asked.add(ask(group, peer, own, waitMs));
+    for (String peer : replica.peers()) {
+      asked.add(ask(replica, peer, own, waitMs));
     }
     Future.join(asked).onComplete(all -> {
       List<ReplicaStatus> replicas = new ArrayList<>();
@@ -45,9 +45,9 @@ final class ReplicaStatusQuery {
     });
   }
 
-  private Future<ReplicaStatus> ask(Replica group, String peer, GroupState own, long waitMs) {
+  private Future<ReplicaStatus> ask(Replica replica, String peer, GroupState own, long waitMs) {
     NodeId nodeId = PeerDirectory.nodeIdOf(peer);
-    if (peer.equals(group.self())) {
+    if (peer.equals(replica.self())) {
       return Future.succeededFuture(status(nodeId, own, own));
     }
     ReplicaStatus silent = new ReplicaStatus(nodeId, RaftRole.UNREACHABLE, -1, -1);
@@ -55,7 +55,7 @@ final class ReplicaStatusQuery {
     if (busId == null) {
       return Future.succeededFuture(silent);
     }
-    return messenger.<GroupState>request(busId, new ReplicaRequest(group.shard()), waitMs)
+    return messenger.<GroupState>request(busId, new ReplicaRequest(replica.shard()), waitMs)
         .map(state -> status(nodeId, state, own))
         .otherwise(silent);
   }

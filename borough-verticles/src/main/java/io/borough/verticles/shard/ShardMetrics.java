@@ -33,21 +33,21 @@ final class ShardMetrics implements MetricSource {
   }
 
   /** Notes which shards this node leads, and their replicas. */
-  void poll(Collection<Replica> groups) {
+  void poll(Collection<Replica> replicas) {
     Map<Replica, Quorum> now = new LinkedHashMap<>();
-    groups.stream().filter(group -> group.role().ready())
-        .forEach(group -> now.put(group, group.quorum()));
+    replicas.stream().filter(replica -> replica.role().ready())
+        .forEach(replica -> now.put(replica, replica.quorum()));
     if (now.equals(led)) {
       return;
     }
     led = now;
     Map<List<String>, LongSupplier> ofShards = new HashMap<>();
     Map<List<String>, LongSupplier> ofReplicas = new HashMap<>();
-    now.forEach((group, members) -> {
-      String shard = Integer.toString(group.shard().number());
-      ofShards.put(List.of("shard", shard), () -> bytesOf(group));
+    now.forEach((replica, members) -> {
+      String shard = Integer.toString(replica.shard().number());
+      ofShards.put(List.of("shard", shard), () -> bytesOf(replica));
       members.current().forEach(peer -> ofReplicas.put(
-          List.of("shard", shard, "replica", PeerDirectory.nodeIdOf(peer).text()), () -> lagOf(group, peer)));
+          List.of("shard", shard, "replica", PeerDirectory.nodeIdOf(peer).text()), () -> lagOf(replica, peer)));
     });
     bytes.set(ofShards);
     lags.set(ofReplicas);
@@ -55,22 +55,22 @@ final class ShardMetrics implements MetricSource {
 
   /** Returns the figures of the shards that this node leads. */
   List<ShardFigures> figures() {
-    return led.keySet().stream().filter(group -> group.role().ready())
-        .map(group -> new ShardFigures(group.shard(), bytesOf(group), group.peers().stream()
-            .map(peer -> new ReplicaLag(PeerDirectory.nodeIdOf(peer), lagOf(group, peer))).toList()))
+    return led.keySet().stream().filter(replica -> replica.role().ready())
+        .map(replica -> new ShardFigures(replica.shard(), bytesOf(replica), replica.peers().stream()
+            .map(peer -> new ReplicaLag(PeerDirectory.nodeIdOf(peer), lagOf(replica, peer))).toList()))
         .toList();
   }
 
-  private static long bytesOf(Replica group) {
+  private static long bytesOf(Replica replica) {
     try {
-      return group.store().approximateBytes();
+      return replica.store().approximateBytes();
     } catch (BoroughException e) { // the replica has stopped since the last poll
       return 0;
     }
   }
 
-  private long lagOf(Replica group, String peer) {
-    return group.isClosed() ? -1 : group.lagOf(peer, electionTimeoutMs);
+  private long lagOf(Replica replica, String peer) {
+    return replica.isClosed() ? -1 : replica.lagOf(peer, electionTimeoutMs);
   }
 
   @Override

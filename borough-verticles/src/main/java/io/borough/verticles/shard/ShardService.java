@@ -112,12 +112,12 @@ public final class ShardService implements MetricSource {
   private final FullDisks fullDisks;
   private final LeadershipTracker leadership;
   private final VoterClocks clocks;
-  private final Replicas groups;
+  private final Replicas replicas;
   private final WriteHandler writes;
   private final ReadHandler reads;
   private final DeadlineSweep deadlines;
   private final MembershipChanges changes;
-  private final ReplicaHandler replicas;
+  private final ReplicaHandler replicaHandler;
   private final CheckpointHandler checkpoints;
   private final ConsistencyChecker audit;
   private final IsolatedLeaders isolated;
@@ -161,25 +161,25 @@ public final class ShardService implements MetricSource {
     fullDisks = new FullDisks(messenger, peers, setup.ticker());
     leadership = new LeadershipTracker(setup.nodeId(), messenger, routes);
     clocks = new VoterClocks(messenger, peers, setup.clock());
-    groups = new Replicas(logs, resources, setup, clocks, space, leadership, scheduler, eventLoop, new Events());
-    writes = new WriteHandler(setup, groups, space, fullDisks, metrics);
-    reads = new ReadHandler(messenger, peers, groups, setup.clock(), metrics, options.getMaxQueuedCommands(),
+    replicas = new Replicas(logs, resources, setup, clocks, space, leadership, scheduler, eventLoop, new Events());
+    writes = new WriteHandler(setup, replicas, space, fullDisks, metrics);
+    reads = new ReadHandler(messenger, peers, replicas, setup.clock(), metrics, options.getMaxQueuedCommands(),
         Math.max(200, electionTimeoutMs));
     deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
-    changes = new MembershipChanges(groups, transfers);
-    replicas = new ReplicaHandler(groups, new ReplicaStatusQuery(messenger, peers));
-    checkpoints = new CheckpointHandler(vertx, groups, setup.features(), resources.workers());
+    changes = new MembershipChanges(replicas, transfers);
+    replicaHandler = new ReplicaHandler(replicas, new ReplicaStatusQuery(messenger, peers));
+    checkpoints = new CheckpointHandler(vertx, replicas, setup.features(), resources.workers());
     audit = new ConsistencyChecker(messenger, peers);
     isolated = new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs);
     stepDown = new StepDownOnStop(vertx, messenger, peers, transfers);
-    purges = new ReplicaPurges(vertx, setup, messenger, peers, groups, logs, resources.workers(), eventLoop);
+    purges = new ReplicaPurges(vertx, setup, messenger, peers, replicas, logs, resources.workers(), eventLoop);
     arcs = new ArcProposer(routes, setup.features());
     splits = new SplitDriver(messenger, peers, routes, transfers, scheduler, this::changed);
-    seeds = new SeedHandler(vertx, setup, groups, routes, space, resources);
+    seeds = new SeedHandler(vertx, setup, replicas, routes, space, resources);
     elections = child -> new FirstElection(child, messenger, peers, scheduler);
     routes.onRing(ring -> {
       if (!ring.split().equals(RingSplit.NONE)) { // the moving half waits for the next step
-        eventLoop.execute(() -> groups.all().forEach(splits::poll));
+        eventLoop.execute(() -> replicas.all().forEach(splits::poll));
       }
     });
     lags = new ClockLagProposer(setup.features());
@@ -192,9 +192,9 @@ public final class ShardService implements MetricSource {
   /** Begins the polls. */
   public void start() {
     polls = List.of(
-        vertx.setPeriodic(DueAlarm.pollMs(options), timer -> poll(groups.all())),
-        vertx.setPeriodic(0, SPACE_MS, timer -> space.poll(context, () -> fullDisks.tell(space, groups.all()))),
-        vertx.setPeriodic(options.getAuditMs(), timer -> audit.poll(groups.all())));
+        vertx.setPeriodic(DueAlarm.pollMs(options), timer -> poll(replicas.all())),
+        vertx.setPeriodic(0, SPACE_MS, timer -> space.poll(context, () -> fullDisks.tell(space, replicas.all()))),
+        vertx.setPeriodic(options.getAuditMs(), timer -> audit.poll(replicas.all())));
   }
 
   /** Returns the table of messages, to which the host may add those of its logs. */
@@ -214,7 +214,7 @@ public final class ShardService implements MetricSource {
         .on(ConfirmReads.class, reads::read)
         .on(TimersRequest.class, reads::read)
         .on(PartitionsRequest.class, reads::read)
-        .on(ReleaseDue.class, due -> outboxes.releaseDue(due, groups.led(due, due.message().shard())))
+        .on(ReleaseDue.class, due -> outboxes.releaseDue(due, replicas.led(due, due.message().shard())))
         .on(OutboxRequest.class, reads::read)
         .on(DeadLettersRequest.class, reads::read)
         .on(StoredErasuresRequest.class, reads::read)
@@ -222,20 +222,20 @@ public final class ShardService implements MetricSource {
         .on(PendingRequest.class, reads::read)
         .on(SchedulesRequest.class, reads::read)
         .on(OutboxesRequest.class, reads::read)
-        .on(TasksRequest.class, request -> tasks.list(request, groups))
+        .on(TasksRequest.class, request -> tasks.list(request, replicas))
         .on(ConfirmTerms.class, reads::confirmTerms)
         .on(DiskFull.class, fullDisks::note)
-        .on(OpenGroup.class, groups::open)
-        .on(CloseGroup.class, groups::close)
+        .on(OpenGroup.class, replicas::open)
+        .on(CloseGroup.class, replicas::close)
         .on(ChangeGroup.class, changes::change)
         .on(TransferLeader.class, changes::transfer)
-        .on(GroupsRequest.class, replicas::listGroups)
-        .on(ReplicaRequest.class, replicas::describeReplica)
-        .on(InfoRequest.class, replicas::describeShard)
-        .on(DigestsRequest.class, replicas::digests)
+        .on(GroupsRequest.class, replicaHandler::listGroups)
+        .on(ReplicaRequest.class, replicaHandler::describeReplica)
+        .on(InfoRequest.class, replicaHandler::describeShard)
+        .on(DigestsRequest.class, replicaHandler::digests)
         .on(PurgeRequest.class, purges::report)
         .on(WantEntry.class, purges::logEntry)
-        .on(ReplicaDiverged.class, replicas::replicaDiverged)
+        .on(ReplicaDiverged.class, replicaHandler::replicaDiverged)
         .on(HoldMessages.class, checkpoints::hold)
         .on(CheckpointRequest.class, checkpoints::checkpoint)
         .on(CheckRoom.class, seeds::checkRoom)
@@ -254,7 +254,7 @@ public final class ShardService implements MetricSource {
   }
 
   private void poll(Collection<Replica> open) {
-    groups.poll();
+    replicas.poll();
     metrics.poll(open);
     shards.poll(open);
     clocks.poll(open);
@@ -269,37 +269,38 @@ public final class ShardService implements MetricSource {
   }
 
   /** Polls the duties of a shard's leader, in their order. Each finds out by itself whether the replica leads. */
-  private void pollDuties(Replica group) {
+  private void pollDuties(Replica replica) {
     long electionTimeoutMs = options.getElectionTimeoutMs();
-    changed(group); // a log reports most changes but not all
+    changed(replica); // a log reports most changes but not all
     fullDisks.poll(
-        group.groupId(), group.quorum(), voter -> group.keepsUp(voter, electionTimeoutMs), group.log().footprint());
-    group.checkMajority(electionTimeoutMs);
-    arcs.poll(group);
-    expiries.poll(group);
-    writes.poll(group, routes.isResting());
-    timers.poll(group);
+        replica.groupId(), replica.quorum(), voter -> replica.keepsUp(voter, electionTimeoutMs),
+        replica.log().footprint());
+    replica.checkMajority(electionTimeoutMs);
+    arcs.poll(replica);
+    expiries.poll(replica);
+    writes.poll(replica, routes.isResting());
+    timers.poll(replica);
   }
 
   /** Polls the duties that begin and end at once with a leadership. */
-  private void changed(Replica group) {
-    if (leadership.refresh(group)) {
-      writes.leaderLost(group);
-      reads.barrier().leaderLost(group);
+  private void changed(Replica replica) {
+    if (leadership.refresh(replica)) {
+      writes.leaderLost(replica);
+      reads.barrier().leaderLost(replica);
     }
-    lags.poll(group);
-    if (group.isExpiring()) { // its callers wait for that
-      expiries.poll(group);
+    lags.poll(replica);
+    if (replica.isExpiring()) { // its callers wait for that
+      expiries.poll(replica);
     }
-    if (group.isClosed()) {
-      reads.barrier().closed(group);
+    if (replica.isClosed()) {
+      reads.barrier().closed(replica);
     }
-    if (group.isUntrimmed()) {
-      timers.forget(group);
+    if (replica.isUntrimmed()) {
+      timers.forget(replica);
     }
-    splits.poll(group);
-    outboxes.poll(group);
-    tasks.poll(group);
+    splits.poll(replica);
+    outboxes.poll(replica);
+    tasks.poll(replica);
   }
 
   private void runUnlessStopped(Runnable task) {
@@ -309,7 +310,7 @@ public final class ShardService implements MetricSource {
   }
 
   public Replicas replicas() {
-    return groups;
+    return replicas;
   }
 
   public DiskSpaceGuard space() {
@@ -322,8 +323,8 @@ public final class ShardService implements MetricSource {
 
   /** Returns whether this node serves an open group, and reads of it wait. */
   public boolean readsWait(UUID groupId) {
-    Replica group = groups.of(groupId);
-    return group.servingTerm() != Replica.NO_TERM && reads.barrier().hasReads(group);
+    Replica replica = replicas.of(groupId);
+    return replica.servingTerm() != Replica.NO_TERM && reads.barrier().hasReads(replica);
   }
 
   @Override
@@ -371,8 +372,8 @@ public final class ShardService implements MetricSource {
   public Future<Void> retire(long patienceMs) {
     Promise<Void> retired = Promise.promise();
     context.runOnContext(now -> {
-      replicas.retire();
-      stepDown.of(groups.all(), patienceMs).onComplete(retired);
+      replicaHandler.retire();
+      stepDown.of(replicas.all(), patienceMs).onComplete(retired);
     });
     return environment.timeout(retired.future(), patienceMs).otherwiseEmpty();
   }
@@ -390,36 +391,36 @@ public final class ShardService implements MetricSource {
 
   private final class Events implements Replicas.Observer {
     @Override
-    public void opened(Replica group) {
-      RingShard row = routes.ring() == null ? null : routes.ring().shard(group.shard());
-      if (row != null && row.replicas().get(0).equals(PeerDirectory.nodeIdOf(group.self()))) {
-        elections.apply(group).begin();
+    public void opened(Replica replica) {
+      RingShard row = routes.ring() == null ? null : routes.ring().shard(replica.shard());
+      if (row != null && row.replicas().get(0).equals(PeerDirectory.nodeIdOf(replica.self()))) {
+        elections.apply(replica).begin();
       }
     }
 
     @Override
-    public void changed(Replica group) {
-      ShardService.this.changed(group);
+    public void changed(Replica replica) {
+      ShardService.this.changed(replica);
     }
 
     @Override
-    public void applied(Replica group) {
-      reads.barrier().applied(group);
+    public void applied(Replica replica) {
+      reads.barrier().applied(replica);
     }
 
     @Override
-    public void failed(Replica group) {
+    public void failed(Replica replica) {
       metrics.replicaFailed();
-      reads.barrier().closed(group);
-      group.log().stop();
+      reads.barrier().closed(replica);
+      replica.log().stop();
     }
 
     @Override
-    public void removed(Replica group) {
-      outboxes.remove(group);
-      tasks.remove(group);
-      writes.removed(group);
-      reads.barrier().closed(group);
+    public void removed(Replica replica) {
+      outboxes.remove(replica);
+      tasks.remove(replica);
+      writes.removed(replica);
+      reads.barrier().closed(replica);
     }
   }
 }

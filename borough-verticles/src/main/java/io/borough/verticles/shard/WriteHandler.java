@@ -30,16 +30,16 @@ import java.util.List;
  */
 final class WriteHandler {
   private final RaftConfig config;
-  private final Replicas groups;
+  private final Replicas replicas;
   private final DiskSpaceGuard space;
   private final FullDisks fullDisks;
   private final RaftMetrics metrics;
   private List<Replica> written = new ArrayList<>(); // groups with writes in the current batch of messages
 
-  WriteHandler(RaftConfig config, Replicas groups, DiskSpaceGuard space, FullDisks fullDisks,
+  WriteHandler(RaftConfig config, Replicas replicas, DiskSpaceGuard space, FullDisks fullDisks,
       RaftMetrics metrics) {
     this.config = config;
-    this.groups = groups;
+    this.replicas = replicas;
     this.space = space;
     this.fullDisks = fullDisks;
     this.metrics = metrics;
@@ -47,56 +47,56 @@ final class WriteHandler {
 
   void write(Inbound<WriteRequest> message) {
     ShardId shard = message.message().shard();
-    Replica group = serving(message, shard);
-    if (group == null) {
+    Replica replica = serving(message, shard);
+    if (replica == null) {
       return;
     }
-    BoroughException refusal = refusal(group);
-    if (refusal != null && !makesRoom(group, refusal, message.message())) {
+    BoroughException refusal = refusal(replica);
+    if (refusal != null && !makesRoom(replica, refusal, message.message())) {
       message.fail(refusal);
       return;
     }
-    if (group.isRetiring()) {
+    if (replica.isRetiring()) {
       message.fail(ErrorCode.NOT_LEADER.failure("shard " + shard + " is being handed over"));
       return;
     }
     metrics.wrote();
-    String partition = group.batcher().add(message);
+    String partition = replica.batcher().add(message);
     if (partition != null && !shard.isSystem()) {
       metrics.busy().count(partition, Work.WRITE);
     }
-    noteWritten(group);
+    noteWritten(replica);
   }
 
   /** Returns the group of a shard that this node leads and serves, or fails the message and returns null. */
   private Replica serving(Inbound<?> message, ShardId shard) {
-    Replica group = groups.led(message, shard);
-    if (group != null && group.isExpiring()) {
-      group.refuse(message);
+    Replica replica = replicas.led(message, shard);
+    if (replica != null && replica.isExpiring()) {
+      replica.refuse(message);
       return null;
     }
-    return group;
+    return replica;
   }
 
   /** Returns whether a write passes although disks are full: only removals can empty them. */
-  private boolean makesRoom(Replica group, BoroughException refusal, WriteRequest write) {
+  private boolean makesRoom(Replica replica, BoroughException refusal, WriteRequest write) {
     return refusal.code() == ErrorCode.DISK_FULL && !space.isExhausted() && RemovalCheck.isRemoval(write.command())
-        && !fullDisks.blocksRemovals(group.quorum(),
-            voter -> group.isLive(voter, config.options().getElectionTimeoutMs()));
+        && !fullDisks.blocksRemovals(replica.quorum(),
+            voter -> replica.isLive(voter, config.options().getElectionTimeoutMs()));
   }
 
   /** Returns why a shard that this node leads takes no writes now, or null. */
-  private BoroughException refusal(Replica group) {
-    ShardId shard = group.shard();
-    if (group.isCutOff()) {
+  private BoroughException refusal(Replica replica) {
+    ShardId shard = replica.shard();
+    if (replica.isCutOff()) {
       return ErrorCode.NO_QUORUM.failure("shard " + shard + "'s leader cannot reach a majority");
     } else if (shard.isSystem()) {
       return null; // the ring must stay writable to free space
     } else if (space.isFull()) {
       return ErrorCode.DISK_FULL.failure("the disk of node " + config.nodeId() + " has " + space.bytes()
           + " bytes free, less than storage.minFreeBytes = " + config.minFreeBytes());
-    } else if (fullDisks.hasReports() && fullDisks.blocks(group.quorum(),
-        voter -> group.isLive(voter, config.options().getElectionTimeoutMs()))) {
+    } else if (fullDisks.hasReports() && fullDisks.blocks(replica.quorum(),
+        voter -> replica.isLive(voter, config.options().getElectionTimeoutMs()))) {
       return ErrorCode.DISK_FULL.failure("disks are full, and the replicas of shard " + shard
           + " that have space and can be reached are no majority");
     }
@@ -108,8 +108,8 @@ final class WriteHandler {
    *
    * @param resting whether the cluster was restored and not resumed
    */
-  void poll(Replica group, boolean resting) {
-    group.setWritable(!resting && refusal(group) == null);
+  void poll(Replica replica, boolean resting) {
+    replica.setWritable(!resting && refusal(replica) == null);
   }
 
   /**
@@ -117,74 +117,74 @@ final class WriteHandler {
    * would be refused: what its code does outside would happen again with each attempt.
    */
   void begin(Inbound<BeginTurn> message) {
-    Replica group = serving(message, message.message().shard());
-    if (group == null) {
+    Replica replica = serving(message, message.message().shard());
+    if (replica == null) {
       return;
     }
-    if (group.isRetiring() || group.role().term() != message.message().term()) {
+    if (replica.isRetiring() || replica.role().term() != message.message().term()) {
       message.fail(ErrorCode.NOT_LEADER.failure(
-          "shard " + group.shard() + " has another term, or is being handed over"));
+          "shard " + replica.shard() + " has another term, or is being handed over"));
       return;
     }
-    Arc held = group.store().arc();
+    Arc held = replica.store().arc();
     if (held != null && !held.contains(message.message().partition())) { // it was queued before a split
-      message.fail(ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + group.shard()));
+      message.fail(ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + replica.shard()));
       return;
     }
-    BoroughException refusal = message.message().reads() ? null : refusal(group);
+    BoroughException refusal = message.message().reads() ? null : refusal(replica);
     if (refusal != null) {
       message.fail(refusal);
     } else {
-      group.batcher().begin(message, () -> nowMs(group), () -> group.store().revision());
+      replica.batcher().begin(message, () -> nowMs(replica), () -> replica.store().revision());
     }
   }
 
-  private long nowMs(Replica group) {
-    long clockMs = group.clockMs(); // 0 while a new leader does not know the time of a majority
-    return clockMs == 0 ? Math.max(group.appliedMs(), config.clock().wallMs())
-        : LogEntry.timersMs(clockMs, group.appliedClockLagMs());
+  private long nowMs(Replica replica) {
+    long clockMs = replica.clockMs(); // 0 while a new leader does not know the time of a majority
+    return clockMs == 0 ? Math.max(replica.appliedMs(), config.clock().wallMs())
+        : LogEntry.timersMs(clockMs, replica.appliedClockLagMs());
   }
 
   /** Ends a turn that has written nothing. */
   void end(Inbound<EndTurn> message) {
-    Replica group = groups.led(message, message.message().shard());
-    if (group != null) {
-      group.batcher().end(message, group.role().term());
-      noteWritten(group);
+    Replica replica = replicas.led(message, message.message().shard());
+    if (replica != null) {
+      replica.batcher().end(message, replica.role().term());
+      noteWritten(replica);
     }
   }
 
   /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
   void findHeld(Inbound<HeldWriteRequest> message) {
-    Replica group = groups.led(message, message.message().shard());
-    if (group != null) {
-      group.batcher().findHeld(message);
+    Replica replica = replicas.led(message, message.message().shard());
+    if (replica != null) {
+      replica.batcher().findHeld(message);
     }
   }
 
   /** Tells the outcome of a turn's write, also when this node does not lead the shard any more. */
   void outcome(Inbound<TurnOutcomeRequest> message) {
-    Replica group = groups.held(message, message.message().shard());
-    if (group != null) {
-      group.batcher().outcome(message);
+    Replica replica = replicas.held(message, message.message().shard());
+    if (replica != null) {
+      replica.batcher().outcome(message);
     }
   }
 
   /** Logs a step of the shard's erasures. Its sender has checked the feature level. */
   void logErasureStep(Inbound<LogErasureStep> message) {
-    Replica group = groups.led(message, message.message().shard());
-    if (group != null && !group.mayPropose()) {
-      group.refuse(message);
-    } else if (group != null) {
+    Replica replica = replicas.led(message, message.message().shard());
+    if (replica != null && !replica.mayPropose()) {
+      replica.refuse(message);
+    } else if (replica != null) {
       int level = config.features().level();
-      group.propose(timeMs -> LogEntry.erasure(level, timeMs, message.message().step()),
+      replica.propose(timeMs -> LogEntry.erasure(level, timeMs, message.message().step()),
           () -> message.reply(new Ack()));
     }
   }
 
-  private void noteWritten(Replica group) {
-    if (!written.contains(group)) {
-      written.add(group);
+  private void noteWritten(Replica replica) {
+    if (!written.contains(replica)) {
+      written.add(replica);
     }
   }
 
@@ -192,36 +192,36 @@ final class WriteHandler {
   void flush() {
     List<Replica> due = written;
     written = new ArrayList<>();
-    due.forEach(group -> group.batcher().flush());
+    due.forEach(replica -> replica.batcher().flush());
   }
 
   /** Fails writes at their deadline. */
   void expire() {
-    groups.all().forEach(group -> group.batcher().expire());
+    replicas.all().forEach(replica -> replica.batcher().expire());
   }
 
   /** Returns whether no write waits. */
   boolean isIdle() {
-    return groups.all().stream().allMatch(group -> group.batcher().isIdle());
+    return replicas.all().stream().allMatch(replica -> replica.batcher().isIdle());
   }
 
   /** Refuses the writes of a group that this node has stopped leading, but not those that were proposed. */
-  void leaderLost(Replica group) {
-    group.batcher().failQueued(group::refuse);
+  void leaderLost(Replica replica) {
+    replica.batcher().failQueued(replica::refuse);
   }
 
   /** Fails every write of a group that is not open any more. */
-  void removed(Replica group) {
-    leaderLost(group);
-    group.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure(
-        "the replica of shard " + group.shard() + " was closed before the write was committed"));
+  void removed(Replica replica) {
+    leaderLost(replica);
+    replica.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure(
+        "the replica of shard " + replica.shard() + " was closed before the write was committed"));
   }
 
   /** Fails every write before this node stops. */
   void stop() {
-    for (Replica group : groups.all()) {
-      group.batcher().failQueued(write -> write.fail(ErrorCode.STOPPED.failure("this node is stopping")));
-      group.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure("this node stopped before the write was committed"));
+    for (Replica replica : replicas.all()) {
+      replica.batcher().failQueued(write -> write.fail(ErrorCode.STOPPED.failure("this node is stopping")));
+      replica.batcher().abandon(ErrorCode.LEADERSHIP_LOST.failure("this node stopped before the write was committed"));
     }
   }
 }

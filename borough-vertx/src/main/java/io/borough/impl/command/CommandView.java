@@ -236,7 +236,7 @@ public final class CommandView {
         wire.skip(wire.int32());
         wire.int64();
         setsCron |= kind == Command.SET_CRON;
-        level = Math.max(level, setsCron ? FeatureLevel.MESSAGE_SALTS : FeatureLevel.TIMERS);
+        level = Math.max(level, setsCron ? FeatureLevel.LEVEL_11 : FeatureLevel.TIMERS);
       }
       case Command.REMOVE_TIMER -> {
         wire.skip(wire.int32());
@@ -276,7 +276,7 @@ public final class CommandView {
     }
     erases = kind == Command.ERASE;
     purges = true;
-    level = Math.max(level, FeatureLevel.MESSAGE_SALTS);
+    level = Math.max(level, FeatureLevel.LEVEL_11);
   }
 
   private void checkSessionReply(WireReader wire) {

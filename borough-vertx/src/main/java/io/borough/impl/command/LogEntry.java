@@ -226,7 +226,7 @@ public record LogEntry(int level, int kind, long timeMs, List<CommandView> comma
       case COMMANDS -> FeatureLevel.BASE;
       case EXPIRE, SET_ARC, SET_CLOCK_LAG -> FeatureLevel.ENTRY_KINDS;
       case HOLD -> FeatureLevel.MESSAGES;
-      case SPLIT, TRIM, ERASURE -> FeatureLevel.MESSAGE_SALTS;
+      case SPLIT, TRIM, ERASURE -> FeatureLevel.LEVEL_11;
       default -> Integer.MAX_VALUE;
     };
   }

@@ -19,16 +19,16 @@ public enum Feature {
   BACKUPS(FeatureLevel.MESSAGES, "a backup"),
   EXPORTS(FeatureLevel.MESSAGES, "an export or an import"),
   FEEDS(FeatureLevel.MESSAGES, "a change feed"),
-  ERASURES(FeatureLevel.MESSAGE_SALTS, "an erasure"),
-  VERSIONS(FeatureLevel.MESSAGE_SALTS, "a version of a partition"),
-  SKIPPING_VIEWS(FeatureLevel.MESSAGE_SALTS, "a view that skips an unreadable entry"),
-  MOMENTS(FeatureLevel.MESSAGE_SALTS, "a backup of the log"),
-  SCHEMAS(FeatureLevel.MESSAGE_SALTS, "a remembered schema"),
-  PENDING_WORK(FeatureLevel.MESSAGE_SALTS, "a count of pending work"),
-  TYPED_TASKS(FeatureLevel.MESSAGE_SALTS, "a task of an interface"),
-  SPLITS(FeatureLevel.MESSAGE_SALTS, "a split of a shard"),
-  PRINCIPALS(FeatureLevel.MESSAGE_SALTS, "a request with a principal"),
-  SCHEDULES(FeatureLevel.MESSAGE_SALTS, "a timer by a cron expression");
+  ERASURES(FeatureLevel.LEVEL_11, "an erasure"),
+  VERSIONS(FeatureLevel.LEVEL_11, "a version of a partition"),
+  SKIPPING_VIEWS(FeatureLevel.LEVEL_11, "a view that skips an unreadable entry"),
+  MOMENTS(FeatureLevel.LEVEL_11, "a backup of the log"),
+  SCHEMAS(FeatureLevel.LEVEL_11, "a remembered schema"),
+  PENDING_WORK(FeatureLevel.LEVEL_11, "a count of pending work"),
+  TYPED_TASKS(FeatureLevel.LEVEL_11, "a task of an interface"),
+  SPLITS(FeatureLevel.LEVEL_11, "a split of a shard"),
+  PRINCIPALS(FeatureLevel.LEVEL_11, "a request with a principal"),
+  SCHEDULES(FeatureLevel.LEVEL_11, "a timer by a cron expression");
 
   private final int firstLevel;
   private final String description;

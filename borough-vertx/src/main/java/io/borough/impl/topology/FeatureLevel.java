@@ -52,11 +52,14 @@ public interface FeatureLevel {
    */
   int MESSAGES = 10;
 
-  /** Messages with a salt, which keeps their ids apart from those of other clusters. */
-  int MESSAGE_SALTS = 11;
+  /**
+   * Splits, erasures, log backups, versions of partitions, principals, cron expressions, and the salt that keeps the
+   * ids of messages apart from those of other clusters. {@link Feature} lists what callers may use from it on.
+   */
+  int LEVEL_11 = 11;
 
   /** The highest level that this version reads. */
-  int NEWEST = MESSAGE_SALTS;
+  int NEWEST = LEVEL_11;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();

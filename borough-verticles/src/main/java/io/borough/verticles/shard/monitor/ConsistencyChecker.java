@@ -89,44 +89,44 @@ public final class ConsistencyChecker implements MetricSource {
   }
 
   /** Compares the replicas of each group that this node leads. */
-  public void poll(Collection<Replica> groups) {
-    for (Replica group : groups) {
-      if (group.role().ready() && group.isMember()) {
-        of(group);
+  public void poll(Collection<Replica> replicas) {
+    for (Replica replica : replicas) {
+      if (replica.role().ready() && replica.isMember()) {
+        of(replica);
       }
     }
   }
 
   /** Compares a group's replicas. Completes when the differing ones have replied to the message that stops them. */
-  private Future<?> of(Replica group) {
-    Collection<String> voters = group.peers();
+  private Future<?> of(Replica replica) {
+    Collection<String> voters = replica.peers();
     Map<BusId, List<Digest>> digests = new HashMap<>();
     List<Future<?>> asked = new ArrayList<>();
     for (String voter : voters) {
       BusId busId = peers.busIdOf(voter);
       if (busId != null) {
-        asked.add(messenger.<DigestsReply>request(busId, new DigestsRequest(group.groupId()), WAIT_MS)
+        asked.add(messenger.<DigestsReply>request(busId, new DigestsRequest(replica.groupId()), WAIT_MS)
             .map(reply -> digests.put(busId, reply.digests()))); // the join is told after it
       }
     }
-    return Future.join(asked).transform(all -> report(group, compare(digests, voters.size())));
+    return Future.join(asked).transform(all -> report(replica, compare(digests, voters.size())));
   }
 
-  private Future<?> report(Replica group, Verdict verdict) {
+  private Future<?> report(Replica replica, Verdict verdict) {
     if (verdict == null) {
       return Future.succeededFuture();
     }
     differing++;
     if (verdict.majority() == null) {
       LOG.error("shard {}: the replicas differ at index {} without a majority that agrees: an operator must check",
-          group.shard(), verdict.index());
+          replica.shard(), verdict.index());
       return Future.succeededFuture();
     }
     List<Future<?>> stopped = new ArrayList<>();
     for (BusId busId : verdict.odd()) {
-      LOG.error("shard {}: a replica differs from the others at index {}: {}", group.shard(), verdict.index(), busId);
-      stopped.add(messenger.<Ack>request(busId, new ReplicaDiverged(group.groupId(), verdict.majority()), WAIT_MS)
-          .onFailure(cause -> LOG.warn("shard {}: the replica that differs has not stopped yet: {}", group.shard(),
+      LOG.error("shard {}: a replica differs from the others at index {}: {}", replica.shard(), verdict.index(), busId);
+      stopped.add(messenger.<Ack>request(busId, new ReplicaDiverged(replica.groupId(), verdict.majority()), WAIT_MS)
+          .onFailure(cause -> LOG.warn("shard {}: the replica that differs has not stopped yet: {}", replica.shard(),
               Failures.messageOf(cause))));
     }
     return Future.join(stopped);

@@ -57,17 +57,17 @@ public final class IsolatedLeaders {
   /** Asks the voters, and transfers the shards of which too few have replied. */
   public void poll(Collection<Replica> open) {
     long now = messenger.ticker().nanos();
-    List<Replica> led = open.stream().filter(group -> group.role().ready() && group.isMember()).toList();
+    List<Replica> led = open.stream().filter(replica -> replica.role().ready() && replica.isMember()).toList();
     attempts.keySet().retainAll(open);
     Set<String> voters = new HashSet<>();
-    led.forEach(group -> group.peers().stream().filter(peer -> !peer.equals(group.self()))
+    led.forEach(replica -> replica.peers().stream().filter(peer -> !peer.equals(replica.self()))
         .forEach(voters::add));
     silences.begin(voters, now);
     if (now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs) / 2) {
       askedNanos = now;
       voters.forEach(this::ask);
     }
-    led.stream().filter(group -> isIsolated(group, now)).forEach(group -> transfer(group, now));
+    led.stream().filter(replica -> isIsolated(replica, now)).forEach(replica -> transfer(replica, now));
   }
 
   private void ask(String voter) {
@@ -79,46 +79,46 @@ public final class IsolatedLeaders {
     }
   }
 
-  private boolean isIsolated(Replica group, long now) {
-    Attempts before = attempts.get(group);
-    return group.peers().size() > 2 && !group.isRetiring() && (before == null || before.haveEndedFor(PAUSE_NANOS, now))
-        && !reachesMajority(group, now);
+  private boolean isIsolated(Replica replica, long now) {
+    Attempts before = attempts.get(replica);
+    return replica.peers().size() > 2 && !replica.isRetiring()
+        && (before == null || before.haveEndedFor(PAUSE_NANOS, now)) && !reachesMajority(replica, now);
   }
 
-  private boolean reachesMajority(Replica group, long now) {
-    return group.quorum().isMajority(peer -> peer.equals(group.self()) || hasReplied(peer, now));
+  private boolean reachesMajority(Replica replica, long now) {
+    return replica.quorum().isMajority(peer -> peer.equals(replica.self()) || hasReplied(peer, now));
   }
 
   private boolean hasReplied(String voter, long now) {
     return !silences.hasExpired(voter, now);
   }
 
-  private void transfer(Replica group, long now) {
-    List<String> reached = Successors.withMajority(group.log(), electionTimeoutMs);
+  private void transfer(Replica replica, long now) {
+    List<String> reached = Successors.withMajority(replica.log(), electionTimeoutMs);
     if (reached.isEmpty()) {
       return; // the others elect a leader by themselves, or could neither elect one nor commit
     }
-    Attempts own = attempts.computeIfAbsent(group, first -> new Attempts());
+    Attempts own = attempts.computeIfAbsent(replica, first -> new Attempts());
     own.open = true;
     LeadershipTransfer.toFirstOf(Successors.inTurn(reached, peer -> hasReplied(peer, now), own.last),
-            transferee -> transfer(group, transferee, own))
-        .onFailure(failure -> LOG.warn("Shard {}: this node stays the leader: {}", group.shard(), failure.toString()))
+            transferee -> transfer(replica, transferee, own))
+        .onFailure(failure -> LOG.warn("Shard {}: this node stays the leader: {}", replica.shard(), failure.toString()))
         .onComplete(ended -> {
           own.open = false;
           own.endedNanos = messenger.ticker().nanos();
         });
   }
 
-  private Future<Void> transfer(Replica group, String transferee, Attempts own) {
-    if (!group.role().ready() || reachesMajority(group, messenger.ticker().nanos())) {
+  private Future<Void> transfer(Replica replica, String transferee, Attempts own) {
+    if (!replica.role().ready() || reachesMajority(replica, messenger.ticker().nanos())) {
       return Future.succeededFuture(); // another voter leads after all, or the bus is back
     }
     Probes.reached("a leader that only Raft reaches hands over");
     own.last = transferee;
     LOG.warn("Shard {}: only Raft reaches a majority of the voters, and this node transfers the leadership to {}",
-        group.shard(), own.last);
-    return transfers.to(group, transferee, TRANSFER_MS).onFailure(failure ->
-        LOG.warn("Shard {}: {} does not take the leadership over: {}", group.shard(), transferee,
+        replica.shard(), own.last);
+    return transfers.to(replica, transferee, TRANSFER_MS).onFailure(failure ->
+        LOG.warn("Shard {}: {} does not take the leadership over: {}", replica.shard(), transferee,
             failure.toString()));
   }
 

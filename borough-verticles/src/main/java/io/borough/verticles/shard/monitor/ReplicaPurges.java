@@ -54,11 +54,11 @@ public final class ReplicaPurges {
   private final RaftConfig setup;
   private final Messenger messenger;
   private final PeerDirectory peers;
-  private final Replicas groups;
+  private final Replicas replicas;
   private final ShardLogs logs;
   private final Workers workers;
   private final Executor eventLoop;
-  private final Map<Replica, Progress> replicas = new HashMap<>();
+  private final Map<Replica, Progress> progresses = new HashMap<>();
   private final Set<Progress> waiting = new LinkedHashSet<>();
   private final Set<Replica> proposing = new HashSet<>();
   private Progress advancing; // null while no step runs
@@ -66,7 +66,7 @@ public final class ReplicaPurges {
 
   /** What a replica has purged since it was opened or has installed a snapshot. */
   private static final class Progress {
-    private final Replica group;
+    private final Replica replica;
     private final long installs;
     private long purgedIndex = -1;
     private String pin = "";
@@ -74,33 +74,33 @@ public final class ReplicaPurges {
     private long purgingIndex; // of that purge
     private Deadline rest; // null before the first purge
 
-    Progress(Replica group) {
-      this.group = group;
-      this.installs = group.log().installs();
+    Progress(Replica replica) {
+      this.replica = replica;
+      this.installs = replica.log().installs();
     }
 
     boolean isVoid() {
-      return group.isClosed() || installs != group.log().installs();
+      return replica.isClosed() || installs != replica.log().installs();
     }
   }
 
-  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, Replicas groups,
+  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, Replicas replicas,
       ShardLogs logs, Workers workers, Executor eventLoop) {
     this.vertx = vertx;
     this.setup = setup;
     this.messenger = messenger;
     this.peers = peers;
-    this.groups = groups;
+    this.replicas = replicas;
     this.logs = logs;
     this.workers = workers;
     this.eventLoop = eventLoop;
   }
 
   public void poll(Collection<Replica> open) {
-    replicas.values().removeIf(Progress::isVoid);
-    for (Replica group : open) {
-      if (!group.isClosed()) {
-        Progress progress = replicas.computeIfAbsent(group, Progress::new);
+    progresses.values().removeIf(Progress::isVoid);
+    for (Replica replica : open) {
+      if (!replica.isClosed()) {
+        Progress progress = progresses.computeIfAbsent(replica, Progress::new);
         if (progress.purge != null || begin(progress)) {
           waiting.add(progress);
         }
@@ -111,8 +111,8 @@ public final class ReplicaPurges {
 
   /** Begins a purge if one is due, and returns whether it did. */
   private boolean begin(Progress progress) {
-    long applied = progress.group.appliedIndex();
-    List<OpenErasure> due = progress.group.store().erasures().stream()
+    long applied = progress.replica.appliedIndex();
+    List<OpenErasure> due = progress.replica.store().erasures().stream()
         .filter(each -> each.purgeIndex() > Math.max(0, progress.purgedIndex) && each.purgeIndex() <= applied).toList();
     if (due.isEmpty()) {
       return false;
@@ -124,7 +124,7 @@ public final class ReplicaPurges {
         setup.ticker(), Math.min(MAX_INTERVAL_MS, RECLAIMS_PER_INTERVAL * setup.options().getReclaimMs()));
     progress.pin = WORKING;
     progress.purgingIndex = due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow();
-    progress.purge = thenAwaitSeeds(progress.group.log()
+    progress.purge = thenAwaitSeeds(progress.replica.log()
         .purge(due.stream().map(OpenErasure::partition).distinct().toList(), progress.purgingIndex));
     return true;
   }
@@ -175,7 +175,7 @@ public final class ReplicaPurges {
     if (pin.failed()) {
       progress.purge = null;
       progress.pin = "the purge has failed, and begins again: " + Failures.messageOf(pin.cause());
-      LOG.warn("shard {}: {}", progress.group.shard(), progress.pin);
+      LOG.warn("shard {}: {}", progress.replica.shard(), progress.pin);
     } else if (pin.result() == null) {
       progress.purgedIndex = progress.purgingIndex;
       progress.purge = null;
@@ -190,22 +190,22 @@ public final class ReplicaPurges {
 
   /** A request that fails is sent again after the next poll. */
   private void wantEntry(Progress progress) {
-    String leader = progress.group.role().leader();
+    String leader = progress.replica.role().leader();
     BusId node = leader == null ? null : peers.busIdOf(leader);
     if (node != null) {
-      messenger.request(node, new WantEntry(progress.group.shard()), ENTRY_TIMEOUT_MS);
+      messenger.request(node, new WantEntry(progress.replica.shard()), ENTRY_TIMEOUT_MS);
     }
   }
 
   /** Logs an entry without commands, unless one is in flight. */
   public void logEntry(Inbound<WantEntry> inbound) {
-    Replica group = groups.led(inbound, inbound.message().shard());
-    if (group == null) {
+    Replica replica = replicas.led(inbound, inbound.message().shard());
+    if (replica == null) {
       return;
     }
-    if (group.mayPropose() && proposing.add(group)) {
+    if (replica.mayPropose() && proposing.add(replica)) {
       int level = setup.features().level();
-      group.propose(timeMs -> new CommandBatch(timeMs, List.of()).toBytes(level), () -> proposing.remove(group));
+      replica.propose(timeMs -> new CommandBatch(timeMs, List.of()).toBytes(level), () -> proposing.remove(replica));
     }
     inbound.reply(new Ack());
   }
@@ -213,7 +213,7 @@ public final class ReplicaPurges {
   /** Replies with how far this node has purged a group, also when it has no replica of it. */
   public void report(Inbound<PurgeRequest> inbound) {
     UUID groupId = inbound.message().groupId();
-    Progress progress = replicas.get(groups.of(groupId));
+    Progress progress = progresses.get(replicas.of(groupId));
     if (progress != null && !progress.isVoid()) {
       boolean working = progress == advancing && look.hasPassed();
       inbound.reply(new PurgeState(progress.purgedIndex, working ? WORKING : progress.pin));

@@ -55,13 +55,13 @@ public final class StepDownOnStop {
    *
    * @param patienceMs for both together; all but 5,000 of it for the other voters
    */
-  public Future<Void> of(Collection<Replica> groups, long patienceMs) {
+  public Future<Void> of(Collection<Replica> replicas, long patienceMs) {
     long untilNanos = messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(patienceMs - FOR_TRANSFERS_MS);
     List<Future<Void>> each = new ArrayList<>();
-    groups.stream().filter(group -> !group.isClosed() && group.isMember())
-        .forEach(group -> each.add(awaitOthers(group, -1, untilNanos)
-            .compose(answers -> transfers.awaitOpen(group).map(answers))
-            .compose(answers -> group.role().ready() ? pass(group, Successors.byAppliedIndex(answers.states()))
+    replicas.stream().filter(replica -> !replica.isClosed() && replica.isMember())
+        .forEach(replica -> each.add(awaitOthers(replica, -1, untilNanos)
+            .compose(answers -> transfers.awaitOpen(replica).map(answers))
+            .compose(answers -> replica.role().ready() ? pass(replica, Successors.byAppliedIndex(answers.states()))
                 : Future.succeededFuture())
             .otherwiseEmpty()));
     return Future.join(each).otherwiseEmpty().mapEmpty();
@@ -72,16 +72,16 @@ public final class StepDownOnStop {
    *
    * @param awaited the index that they are to apply; -1 for what is committed now
    */
-  private Future<Answers> awaitOthers(Replica group, long awaited, long untilNanos) {
-    return ask(group).compose(answers -> {
+  private Future<Answers> awaitOthers(Replica replica, long awaited, long untilNanos) {
+    return ask(replica).compose(answers -> {
       Collection<GroupState> states = answers.states().values();
       long index = awaited >= 0 ? awaited : states.stream().mapToLong(GroupState::commitIndex)
-          .reduce(group.state().commitIndex(), Math::max);
-      if (!isWorthWaiting(group.peers().size(), index, states, answers.late())
+          .reduce(replica.state().commitIndex(), Math::max);
+      if (!isWorthWaiting(replica.peers().size(), index, states, answers.late())
           || messenger.ticker().nanos() - untilNanos >= 0) {
         return Future.succeededFuture(answers);
       }
-      return vertx.timer(ASK_AGAIN_MS).compose(later -> awaitOthers(group, index, untilNanos));
+      return vertx.timer(ASK_AGAIN_MS).compose(later -> awaitOthers(replica, index, untilNanos));
     });
   }
 
@@ -110,15 +110,16 @@ public final class StepDownOnStop {
   private record Answers(Map<String, GroupState> states, int late) {}
 
   /** Asks the other voters of a group for their states. */
-  private Future<Answers> ask(Replica group) {
+  private Future<Answers> ask(Replica replica) {
     Map<String, GroupState> states = new HashMap<>();
     AtomicInteger late = new AtomicInteger();
     List<Future<?>> asked = new ArrayList<>();
-    for (String peer : group.peers()) {
+    for (String peer : replica.peers()) {
       BusId busId = peers.busIdOf(peer);
-      if (!peer.equals(group.self()) && busId != null) {
+      if (!peer.equals(replica.self()) && busId != null) {
         // transform: the join is told after it, but perhaps before listeners of the request itself
-        asked.add(messenger.<GroupState>request(busId, new ReplicaRequest(group.shard()), ASK_MS).transform(answer -> {
+        ReplicaRequest request = new ReplicaRequest(replica.shard());
+        asked.add(messenger.<GroupState>request(busId, request, ASK_MS).transform(answer -> {
           if (answer.succeeded()) {
             states.put(peer, answer.result());
           } else if (Failures.of(answer.cause()).code() == ErrorCode.TIMEOUT) {
@@ -131,9 +132,9 @@ public final class StepDownOnStop {
     return Future.join(asked).transform(all -> Future.succeededFuture(new Answers(states, late.get())));
   }
 
-  private Future<Void> pass(Replica group, List<String> transferees) {
-    return LeadershipTransfer.toFirstOf(transferees, transferee -> transfers.to(group, transferee, TRANSFER_MS)
-        .onFailure(failure -> LOG.debug("Shard {}: no transfer of leadership to {}: {}", group.shard(),
+  private Future<Void> pass(Replica replica, List<String> transferees) {
+    return LeadershipTransfer.toFirstOf(transferees, transferee -> transfers.to(replica, transferee, TRANSFER_MS)
+        .onFailure(failure -> LOG.debug("Shard {}: no transfer of leadership to {}: {}", replica.shard(),
             transferee, failure.toString())));
   }
 }

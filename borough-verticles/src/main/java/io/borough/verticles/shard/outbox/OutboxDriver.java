@@ -39,28 +39,28 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
   }
 
   @Override
-  protected ShardOutbox begin(Replica group, long term) {
-    return new ShardOutbox(ledTerm(group, term, LateResults.DROPPED), routes, courier, metrics, eventLoop);
+  protected ShardOutbox begin(Replica replica, long term) {
+    return new ShardOutbox(ledTerm(replica, term, LateResults.DROPPED), routes, courier, metrics, eventLoop);
   }
 
   /**
    * Queues the delayed messages of one sender that are due, ahead of other senders'.
    *
-   * @param group null when the request has been refused
+   * @param replica null when the request has been refused
    */
-  public void releaseDue(Inbound<ReleaseDue> request, Replica group) {
-    if (group == null) {
+  public void releaseDue(Inbound<ReleaseDue> request, Replica replica) {
+    if (replica == null) {
       return;
-    } else if (group.store().nextMessageMs() == ShardStore.NEVER) {
+    } else if (replica.store().nextMessageMs() == ShardStore.NEVER) {
       request.reply(new DueReleased(Integer.MAX_VALUE));
       return;
     }
-    long term = group.servingTerm();
-    if (term == Replica.NO_TERM || group.clockMs() == 0) {
+    long term = replica.servingTerm();
+    if (term == Replica.NO_TERM || replica.clockMs() == 0) {
       request.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
       return;
     }
-    LedTerm led = ledTerm(group, term, LateResults.DELIVERED);
+    LedTerm led = ledTerm(replica, term, LateResults.DELIVERED);
     new DelayedMessages(led).releaseOf(request.message().sender(), led.timersMs())
         .onComplete(ms -> request.reply(new DueReleased(ms)), cause -> request.fail(Failures.of(cause)));
   }

@@ -27,18 +27,18 @@ public final class ArcProposer {
   }
 
   /** Proposes the arc of a group that this node leads, if the group's store does not have it. */
-  public void poll(Replica group) {
+  public void poll(Replica replica) {
     Ring ring = routes.ring();
     int level = features.level();
-    if (ring == null || level < FeatureLevel.ENTRY_KINDS || proposing.contains(group) || group.isRetiring()
-        || !group.role().ready() || group.store().arc() != null) {
+    if (ring == null || level < FeatureLevel.ENTRY_KINDS || proposing.contains(replica) || replica.isRetiring()
+        || !replica.role().ready() || replica.store().arc() != null) {
       return;
     }
-    RingShard row = ring.shard(group.shard());
-    if (row != null && row.groupId().equals(group.groupId())) {
-      Arc arc = ring.arcOf(group.shard());
-      proposing.add(group);
-      group.batcher().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> proposing.remove(group));
+    RingShard row = ring.shard(replica.shard());
+    if (row != null && row.groupId().equals(replica.groupId())) {
+      Arc arc = ring.arcOf(replica.shard());
+      proposing.add(replica);
+      replica.batcher().propose(timeMs -> LogEntry.setArc(level, timeMs, arc), () -> proposing.remove(replica));
     }
   }
 }

@@ -52,20 +52,20 @@ public final class FullDisks {
   }
 
   /** Tells the leaders of these groups when this node's disk is full. */
-  public void tell(DiskSpaceGuard own, Collection<Replica> groups) {
+  public void tell(DiskSpaceGuard own, Collection<Replica> replicas) {
     if (!own.isFull()) {
       return;
     }
     Map<BusId, List<FullReplica>> byLeader = new HashMap<>();
-    for (Replica group : groups) {
-      String leader = group.role().leader();
-      if (leader != null && !leader.equals(group.self())) {
+    for (Replica replica : replicas) {
+      String leader = replica.role().leader();
+      if (leader != null && !leader.equals(replica.self())) {
         byLeader.computeIfAbsent(peers.busIdOf(leader), busId -> new ArrayList<>()).add(
-            new FullReplica(group.groupId(), group.appliedIndex(), group.log().footprint().tableBytes()));
+            new FullReplica(replica.groupId(), replica.appliedIndex(), replica.log().footprint().tableBytes()));
       }
     }
     byLeader.remove(null); // not on the bus
-    byLeader.forEach((leader, replicas) -> messenger.send(leader, new DiskFull(own.bytes(), replicas)));
+    byLeader.forEach((leader, full) -> messenger.send(leader, new DiskFull(own.bytes(), full)));
   }
 
   /** Notes that the disk of the message's sender is full. */

@@ -37,24 +37,24 @@ public final class LeadershipTracker {
    *
    * @return true when the leadership that was noted has ended, also when this node leads again by now
    */
-  public boolean refresh(Replica group) {
-    RoleSnapshot role = group.role();
-    long ledTerm = ledTerms.getOrDefault(group, Replica.NO_TERM);
-    boolean leads = group.role().leads() && !group.isClosed(); // a closing replica keeps its role
+  public boolean refresh(Replica replica) {
+    RoleSnapshot role = replica.role();
+    long ledTerm = ledTerms.getOrDefault(replica, Replica.NO_TERM);
+    boolean leads = replica.role().leads() && !replica.isClosed(); // a closing replica keeps its role
     boolean lost = isOver(ledTerm, role, leads);
     if (role.ready()) {
       if (ledTerm < role.term()) {
-        ledTerms.put(group, role.term());
-        routes.setOwnLeadership(new LeaderHint(group.shard(), nodeId, role.term()));
+        ledTerms.put(replica, role.term());
+        routes.setOwnLeadership(new LeaderHint(replica.shard(), nodeId, role.term()));
       }
       return lost;
     }
     if (lost) {
-      ledTerms.remove(group);
-      routes.removeLeader(group.shard(), nodeId, ledTerm);
+      ledTerms.remove(replica);
+      routes.removeLeader(replica.shard(), nodeId, ledTerm);
     }
-    if (!role.leads() && role.leader() != null && isNewer(group, role)) {
-      readExactly(group);
+    if (!role.leads() && role.leader() != null && isNewer(replica, role)) {
+      readExactly(replica);
     }
     return lost;
   }
@@ -70,19 +70,19 @@ public final class LeadershipTracker {
     return ledTerm != Replica.NO_TERM && (role.ready() ? ledTerm < role.term() : !leads);
   }
 
-  private boolean isNewer(Replica group, RoleSnapshot role) {
-    LeaderHint known = routes.leaderOf(group.shard());
+  private boolean isNewer(Replica replica, RoleSnapshot role) {
+    LeaderHint known = routes.leaderOf(replica.shard());
     return known == null || known.term() < role.term();
   }
 
-  private void readExactly(Replica group) {
-    if (!reading.add(group)) {
+  private void readExactly(Replica replica) {
+    if (!reading.add(replica)) {
       return;
     }
-    group.log().readRole(role -> {
-      reading.remove(group);
-      if (role.leader() != null && !role.leader().equals(group.self()) && isNewer(group, role)) {
-        routes.setLeader(new LeaderHint(group.shard(), PeerDirectory.nodeIdOf(role.leader()), role.term()));
+    replica.log().readRole(role -> {
+      reading.remove(replica);
+      if (role.leader() != null && !role.leader().equals(replica.self()) && isNewer(replica, role)) {
+        routes.setLeader(new LeaderHint(replica.shard(), PeerDirectory.nodeIdOf(role.leader()), role.term()));
       }
     });
   }
@@ -91,17 +91,17 @@ public final class LeadershipTracker {
    * Fails a message because this replica does not lead. Before that, sends the sender a hint to the leader if it is
    * known.
    */
-  void refuse(Replica group, Inbound<?> message) {
-    String leader = group.role().leader();
-    if (leader == null || leader.equals(group.self())) {
-      message.fail(ErrorCode.NO_QUORUM.failure("shard " + group.shard() + " has no leader that is known and ready"));
+  void refuse(Replica replica, Inbound<?> message) {
+    String leader = replica.role().leader();
+    if (leader == null || leader.equals(replica.self())) {
+      message.fail(ErrorCode.NO_QUORUM.failure("shard " + replica.shard() + " has no leader that is known and ready"));
       return;
     }
-    LeaderHint known = routes.leaderOf(group.shard());
+    LeaderHint known = routes.leaderOf(replica.shard());
     NodeId leaderId = PeerDirectory.nodeIdOf(leader);
     if (known != null && known.nodeId().equals(leaderId) && !message.from().equals(messenger.busId())) {
       messenger.send(message.from(), known);
     }
-    message.fail(ErrorCode.NOT_LEADER.failure("shard " + group.shard() + " is led by " + leaderId));
+    message.fail(ErrorCode.NOT_LEADER.failure("shard " + replica.shard() + " is led by " + leaderId));
   }
 }

@@ -58,12 +58,12 @@ public final class LeadershipTransfer {
    * transferee, and later when requests or writes do not end in time, or the transferee does not take over in time.
    * This node then stays the leader.
    */
-  public Future<Void> to(Replica group, String transferee, long timeoutMs) {
-    if (!open.containsKey(group) && !group.log().hasReplied(transferee, electionTimeoutMs)) {
+  public Future<Void> to(Replica replica, String transferee, long timeoutMs) {
+    if (!open.containsKey(replica) && !replica.log().hasReplied(transferee, electionTimeoutMs)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
-          transferee + " does not reply to the leader of shard " + group.shard()));
+          transferee + " does not reply to the leader of shard " + replica.shard()));
     }
-    return endTerm(group, Integer.MAX_VALUE, () -> group.log().transfer(transferee, timeoutMs));
+    return endTerm(replica, Integer.MAX_VALUE, () -> replica.log().transfer(transferee, timeoutMs));
   }
 
   /**
@@ -72,31 +72,31 @@ public final class LeadershipTransfer {
    * @param maxWaitMs the longest wait for open requests, however many transfers they have prevented
    * @param last completes when the term has ended; the shard takes requests again after that, or after its failure
    */
-  public Future<Void> endTerm(Replica group, int maxWaitMs, Supplier<Future<Void>> last) {
-    if (open.containsKey(group)) {
-      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + group.shard() + " is being handed over"));
+  public Future<Void> endTerm(Replica replica, int maxWaitMs, Supplier<Future<Void>> last) {
+    if (open.containsKey(replica)) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + replica.shard() + " is being handed over"));
     }
     Promise<Void> ended = Promise.promise();
-    open.put(group, ended.future());
-    group.batcher().setHurried(true);
-    return pause(group, Math.min(pauseMs(failedPauses.getOrDefault(group, 0)), 2L * maxWaitMs))
-        .onSuccess(idle -> failedPauses.remove(group))
-        .onFailure(busy -> failedPauses.merge(group, 1, Integer::sum))
-        .compose(paused -> drain(group))
+    open.put(replica, ended.future());
+    replica.batcher().setHurried(true);
+    return pause(replica, Math.min(pauseMs(failedPauses.getOrDefault(replica, 0)), 2L * maxWaitMs))
+        .onSuccess(idle -> failedPauses.remove(replica))
+        .onFailure(busy -> failedPauses.merge(replica, 1, Integer::sum))
+        .compose(paused -> drain(replica))
         .compose(idle -> last.get())
         .andThen(done -> {
-          changed.accept(group); // before the pause ends: a request must not begin in a term that has passed
-          group.setRetiring(false);
-          group.batcher().setHurried(false);
-          pause(group, 0);
-          open.remove(group);
+          changed.accept(replica); // before the pause ends: a request must not begin in a term that has passed
+          replica.setRetiring(false);
+          replica.batcher().setHurried(false);
+          pause(replica, 0);
+          open.remove(replica);
           ended.complete();
         });
   }
 
   /** Completes when the group's open transfer has ended, whatever its outcome; at once when it has none. */
-  public Future<Void> awaitOpen(Replica group) {
-    return open.getOrDefault(group, Future.succeededFuture());
+  public Future<Void> awaitOpen(Replica replica) {
+    return open.getOrDefault(replica, Future.succeededFuture());
   }
 
   /**
@@ -128,34 +128,34 @@ public final class LeadershipTransfer {
    * Pauses a shard's new requests for a time; 0 ends the pause. Fails only when requests are still open. A node without
    * handlers has no requests.
    */
-  private Future<Void> pause(Replica group, long forMs) {
-    return messenger.<Ack>request(messenger.busId(), new PauseRequests(group.shard(), forMs),
+  private Future<Void> pause(Replica replica, long forMs) {
+    return messenger.<Ack>request(messenger.busId(), new PauseRequests(replica.shard(), forMs),
             Math.max(forMs, PAUSE_MS))
         .<Void>mapEmpty()
         .recover(cause -> Failures.of(cause).code() == ErrorCode.UNAVAILABLE
             ? Future.failedFuture(cause) : Future.succeededFuture());
   }
 
-  private Future<Void> drain(Replica group) {
-    pause(group, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
-    group.setRetiring(true);
-    group.log().hurry();
-    group.batcher().endTurns(group::refuse); // they have written nothing, and are sent to the next leader
-    if (group.awaitsTime()) { // a retiring leader records no lag, so these writes would wait in vain
-      group.batcher().failQueued(group::refuse);
+  private Future<Void> drain(Replica replica) {
+    pause(replica, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
+    replica.setRetiring(true);
+    replica.log().hurry();
+    replica.batcher().endTurns(replica::refuse); // they have written nothing, and are sent to the next leader
+    if (replica.awaitsTime()) { // a retiring leader records no lag, so these writes would wait in vain
+      replica.batcher().failQueued(replica::refuse);
     }
     Promise<Void> idle = Promise.promise();
-    awaitIdle(group, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
+    awaitIdle(replica, messenger.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MS), idle);
     return idle.future();
   }
 
-  private void awaitIdle(Replica group, long untilNanos, Promise<Void> idle) {
-    if (group.batcher().isIdle()) {
+  private void awaitIdle(Replica replica, long untilNanos, Promise<Void> idle) {
+    if (replica.batcher().isIdle()) {
       idle.complete();
     } else if (messenger.ticker().nanos() - untilNanos >= 0) {
-      idle.fail(ErrorCode.UNAVAILABLE.failure("writes of shard " + group.shard() + " have not ended yet"));
+      idle.fail(ErrorCode.UNAVAILABLE.failure("writes of shard " + replica.shard() + " have not ended yet"));
     } else {
-      vertx.setTimer(LOOK_MS, poll -> awaitIdle(group, untilNanos, idle));
+      vertx.setTimer(LOOK_MS, poll -> awaitIdle(replica, untilNanos, idle));
     }
   }
 }

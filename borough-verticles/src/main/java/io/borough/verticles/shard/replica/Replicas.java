@@ -67,21 +67,21 @@ public final class Replicas {
    * Returns this node's group of a shard, even one whose replica has stopped. Fails the message when there is none.
    */
   public Replica held(Inbound<?> message, ShardId shard) {
-    Replica group = byShard.get(shard);
-    if (group == null) {
+    Replica replica = byShard.get(shard);
+    if (replica == null) {
       message.fail(ErrorCode.STALE_EPOCH.failure("this node has no replica of shard " + shard));
     }
-    return group;
+    return replica;
   }
 
   /** Returns a shard's group if this node leads it and may serve it; otherwise fails the message. */
   public Replica led(Inbound<?> message, ShardId shard) {
-    Replica group = held(message, shard);
-    if (group != null && !group.role().ready()) {
-      group.refuse(message);
+    Replica replica = held(message, shard);
+    if (replica != null && !replica.role().ready()) {
+      replica.refuse(message);
       return null;
     }
-    return group;
+    return replica;
   }
 
   /** Returns the group with an id, or null. */
@@ -170,31 +170,31 @@ public final class Replicas {
   /** Closes a group to which this node does not belong any more, and deletes the replica's folder. */
   public void close(Inbound<CloseGroup> message) {
     UUID groupId = message.message().groupId();
-    Replica group = byId.get(groupId);
+    Replica replica = byId.get(groupId);
     if (tasks.isBusy(groupId)) {
       message.fail(ErrorCode.UNAVAILABLE.failure("group " + groupId + " is being opened or deleted"));
       return;
     }
-    if (group != null && group.role().ready() && group.isMember()) {
+    if (replica != null && replica.role().ready() && replica.isMember()) {
       message.fail(ErrorCode.UNAVAILABLE.failure("group " + groupId + " is led by this node"));
       return;
     }
-    tasks.start(groupId, () -> discard(message, group), () -> { });
+    tasks.start(groupId, () -> discard(message, replica), () -> { });
   }
 
   /**
    * Runs on the task's thread. A leader may have added the replica since the sender asked it. The group is closed
    * before that is checked, so that the replica acknowledges nothing between the check and the deletion.
    *
-   * @param group null when the group is not open
+   * @param replica null when the group is not open
    */
-  private Runnable discard(Inbound<CloseGroup> message, Replica group) {
+  private Runnable discard(Inbound<CloseGroup> message, Replica replica) {
     CloseGroup request = message.message();
     UUID groupId = request.groupId();
     try {
       logs.close(groupId);
-      if (group != null && request.term() > 0 && isMemberAfter(group, request)) {
-        return keep(message, group);
+      if (replica != null && request.term() > 0 && isMemberAfter(replica, request)) {
+        return keep(message, replica);
       }
       seeds.delete(groupId);
       logs.delete(groupId, request.term(), request.index());
@@ -202,10 +202,10 @@ public final class Replicas {
       return () -> message.fail(Failures.of(e));
     }
     return () -> {
-      if (group != null) {
-        byId.remove(groupId, group);
-        byShard.remove(group.shard(), group);
-        observer.removed(group);
+      if (replica != null) {
+        byId.remove(groupId, replica);
+        byShard.remove(replica.shard(), replica);
+        observer.removed(replica);
       }
       reopening.forget(groupId);
       message.reply(new Ack());
@@ -213,20 +213,21 @@ public final class Replicas {
   }
 
   /** Returns whether a replica has a configuration with itself in it that is later than the request's entry. */
-  private static boolean isMemberAfter(Replica group, CloseGroup request) {
-    Quorum conf = group.quorum();
-    return group.role().term() >= request.term() && conf.index() > request.index() && conf.all().contains(group.self());
+  private static boolean isMemberAfter(Replica replica, CloseGroup request) {
+    Quorum conf = replica.quorum();
+    return replica.role().term() >= request.term() && conf.index() > request.index()
+        && conf.all().contains(replica.self());
   }
 
   /** Runs on the task's thread. Opens a voter again, unless it has failed: its group may need it for a majority. */
-  private Runnable keep(Inbound<CloseGroup> message, Replica group) {
-    BoroughException refusal = ErrorCode.UNAVAILABLE.failure("this node is a voter of group " + group.groupId());
-    if (group.log().hasFailed()) {
+  private Runnable keep(Inbound<CloseGroup> message, Replica replica) {
+    BoroughException refusal = ErrorCode.UNAVAILABLE.failure("this node is a voter of group " + replica.groupId());
+    if (replica.log().hasFailed()) {
       return () -> message.fail(refusal);
     }
-    Runnable opened = openNow(new OpenGroup(group.shard(), group.groupId(), List.of()), false);
+    Runnable opened = openNow(new OpenGroup(replica.shard(), replica.groupId(), List.of()), false);
     return () -> {
-      opening.put(group.groupId(), new ArrayList<>()); // nobody waits for the opening
+      opening.put(replica.groupId(), new ArrayList<>()); // nobody waits for the opening
       opened.run();
       message.fail(refusal);
     };
@@ -238,28 +239,28 @@ public final class Replicas {
       logs.close(request.groupId()); // also what an opening has left that ended half-way
       Events events = new Events(request.shard());
       events.log = logs.open(seeds.publish(request), failed, events);
-      Replica group =
+      Replica replica =
           new Replica(request.shard(), request.groupId(), events.log, leadership, setup, clocks, gatherings.get());
-      return () -> opened(group);
+      return () -> opened(replica);
     } catch (RuntimeException | Error e) {
       BoroughException failure = Failures.of(e);
       return () -> opening.remove(request.groupId()).forEach(message -> message.fail(failure));
     }
   }
 
-  private void opened(Replica group) {
-    Replica before = byShard.put(group.shard(), group);
-    byId.put(group.groupId(), group);
+  private void opened(Replica replica) {
+    Replica before = byShard.put(replica.shard(), replica);
+    byId.put(replica.groupId(), replica);
     if (before != null) {
       observer.removed(before);
     }
-    new Events(group.shard()).changed(); // reports during the opening found no group
-    opening.remove(group.groupId()).forEach(message -> message.reply(new Ack()));
-    if (group.log().hasFailed()) {
-      observer.failed(group);
+    new Events(replica.shard()).changed(); // reports during the opening found no group
+    opening.remove(replica.groupId()).forEach(message -> message.reply(new Ack()));
+    if (replica.log().hasFailed()) {
+      observer.failed(replica);
     } else {
-      group.log().begin();
-      observer.opened(group);
+      replica.log().begin();
+      observer.opened(replica);
     }
   }
 
@@ -285,18 +286,18 @@ public final class Replicas {
     @Override
     public void failed(String what, Throwable cause) {
       LOG.error("shard {}: this replica stops: {}", shard, what, cause);
-      pass(group -> {
-        if (group.log() == log) { // not the group that is being opened again
-          observer.failed(group);
+      pass(replica -> {
+        if (replica.log() == log) { // not the group that is being opened again
+          observer.failed(replica);
         }
       });
     }
 
     private void pass(Consumer<Replica> event) {
       eventLoop.execute(() -> {
-        Replica group = byShard.get(shard);
-        if (group != null) { // otherwise it is being opened, and opened() checks it
-          event.accept(group);
+        Replica replica = byShard.get(shard);
+        if (replica != null) { // otherwise it is being opened, and opened() checks it
+          event.accept(replica);
         }
       });
     }
@@ -305,18 +306,18 @@ public final class Replicas {
   /** Acts on what happens to the groups that are open on this node. Called on the event loop. */
   public interface Observer {
     /** The group has been opened, and runs. */
-    void opened(Replica group);
+    void opened(Replica replica);
 
     /** The group's role, term, leader or configuration may have changed. */
-    void changed(Replica group);
+    void changed(Replica replica);
 
     /** The store has applied the index that was awaited. */
-    void applied(Replica group);
+    void applied(Replica replica);
 
     /** The group's replica has failed and must be closed. */
-    void failed(Replica group);
+    void failed(Replica replica);
 
     /** The group is not among the open groups any more: its replica was deleted, or opened again as another group. */
-    void removed(Replica group);
+    void removed(Replica replica);
   }
 }

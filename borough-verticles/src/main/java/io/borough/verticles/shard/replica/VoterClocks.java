@@ -41,11 +41,11 @@ public final class VoterClocks {
   }
 
   /** Asks the voters of these groups for their clocks, each once in a while. */
-  public void poll(Collection<Replica> groups) {
+  public void poll(Collection<Replica> replicas) {
     Set<String> wanted = new HashSet<>();
-    for (Replica group : groups) {
-      wanted.addAll(group.peers());
-      wanted.remove(group.self());
+    for (Replica replica : replicas) {
+      wanted.addAll(replica.peers());
+      wanted.remove(replica.self());
     }
     distances.keySet().retainAll(wanted);
     askedNanos.keySet().retainAll(wanted);

@@ -35,7 +35,7 @@ public final class SeedHandler {
 
   private final Vertx vertx;
   private final RaftConfig setup;
-  private final Replicas groups;
+  private final Replicas replicas;
   private final RoutingTable routes;
   private final DiskSpaceGuard space;
   private final ShardResources resources;
@@ -48,11 +48,11 @@ public final class SeedHandler {
   }
 
   /** Creates the handler of a node. */
-  public SeedHandler(Vertx vertx, RaftConfig setup, Replicas groups, RoutingTable routes, DiskSpaceGuard space,
+  public SeedHandler(Vertx vertx, RaftConfig setup, Replicas replicas, RoutingTable routes, DiskSpaceGuard space,
       ShardResources resources) {
     this.vertx = vertx;
     this.setup = setup;
-    this.groups = groups;
+    this.replicas = replicas;
     this.routes = routes;
     this.space = space;
     this.resources = resources;
@@ -61,9 +61,9 @@ public final class SeedHandler {
 
   /** Declines without direct memory for another group, or without the disk for both halves to rewrite their files. */
   public void checkRoom(Inbound<CheckRoom> inbound) {
-    int replicas = groups.all().size();
-    if (replicas >= ShardResources.maxReplicas(setup.options(), resources.directBytes())) {
-      inbound.fail(ErrorCode.OVERLOADED.failure("its direct memory has room for no more than its " + replicas
+    int count = replicas.all().size();
+    if (count >= ShardResources.maxReplicas(setup.options(), resources.directBytes())) {
+      inbound.fail(ErrorCode.OVERLOADED.failure("its direct memory has room for no more than its " + count
           + " replicas: raise -Xmx or -XX:MaxDirectMemorySize, or lower raft.maxEntryBytes"));
       return;
     }
@@ -79,11 +79,11 @@ public final class SeedHandler {
   /** Prepares the seed, as soon as this node's replica has made it. */
   public void prepare(Inbound<PrepareSeed> inbound) {
     PrepareSeed request = inbound.message();
-    whenApplied(inbound, request.split().parent(), request.index(), parent -> groups.seeds().prepare(request));
+    whenApplied(inbound, request.split().parent(), request.index(), parent -> replicas.seeds().prepare(request));
   }
 
   private void whenApplied(Inbound<?> inbound, ShardId shard, long index, DiskWork work) {
-    Replica parent = groups.held(inbound, shard);
+    Replica parent = replicas.held(inbound, shard);
     if (parent == null) {
       return;
     } else if (parent.isClosed()) {
@@ -109,7 +109,7 @@ public final class SeedHandler {
     }
     sweeping = true;
     resources.workers().call(vertx, () -> {
-      groups.seeds().sweep(ring, setup.nodeId());
+      replicas.seeds().sweep(ring, setup.nodeId());
       return null;
     }).onComplete(swept -> {
       sweeping = false;

@@ -73,80 +73,81 @@ public final class SplitDriver {
   }
 
   /** Begins the next step of a shard, if this node leads it. */
-  public void poll(Replica group) {
+  public void poll(Replica replica) {
     Ring ring = routes.ring();
-    if (ring == null || !Feature.SPLITS.isAvailable(ring.featureLevel()) || group.shard().isSystem()
-        || busy.contains(group) || !group.mayPropose()) {
+    if (ring == null || !Feature.SPLITS.isAvailable(ring.featureLevel()) || replica.shard().isSystem()
+        || busy.contains(replica) || !replica.mayPropose()) {
       return;
     }
-    RingShard row = ring.shard(group.shard());
-    Untrimmed untrimmed = group.store().untrimmed();
-    Arc held = group.store().arc();
-    if (held == null || row == null || !row.groupId().equals(group.groupId())) {
+    RingShard row = ring.shard(replica.shard());
+    Untrimmed untrimmed = replica.store().untrimmed();
+    Arc held = replica.store().arc();
+    if (held == null || row == null || !row.groupId().equals(replica.groupId())) {
       return;
     }
-    SplitStep step = SplitStep.of(ring, group.shard(), held, untrimmed, group.role().term());
+    SplitStep step = SplitStep.of(ring, replica.shard(), held, untrimmed, replica.role().term());
     if (step != SplitStep.NONE) {
-      long applied = group.appliedIndex();
-      busy.add(group);
-      take(step, group, ring, held, untrimmed).onComplete(done -> {
+      long applied = replica.appliedIndex();
+      busy.add(replica);
+      take(step, replica, ring, held, untrimmed).onComplete(done -> {
         if (done.failed()) {
-          LOG.debug("Shard {}, {} of its split, tries again: {}", group.shard(), step, done.cause().toString());
+          LOG.debug("Shard {}, {} of its split, tries again: {}", replica.shard(), step, done.cause().toString());
         }
-        boolean hasAdvanced = done.succeeded() && (step == SplitStep.DECIDE || group.appliedIndex() > applied);
+        boolean hasAdvanced = done.succeeded() && (step == SplitStep.DECIDE || replica.appliedIndex() > applied);
         scheduler.after(hasAdvanced ? PAUSE_MS : AGAIN_MS, () -> {
-          busy.remove(group);
-          stepped.accept(group);
+          busy.remove(replica);
+          stepped.accept(replica);
         });
       });
     }
   }
 
-  private Future<?> take(SplitStep step, Replica group, Ring ring, Arc held, Untrimmed untrimmed) {
+  private Future<?> take(SplitStep step, Replica replica, Ring ring, Arc held, Untrimmed untrimmed) {
     int level = routes.featureLevel();
-    Arc wanted = untrimmed != null && untrimmed.decided() ? held : ring.arcOf(group.shard());
+    Arc wanted = untrimmed != null && untrimmed.decided() ? held : ring.arcOf(replica.shard());
     if (step == SplitStep.WIDEN) {
       Probes.reached("a shard takes its arc back after an abandoned split");
-      return log(group, timeMs -> LogEntry.setArc(level, timeMs, wanted));
+      return log(replica, timeMs -> LogEntry.setArc(level, timeMs, wanted));
     } else if (step == SplitStep.TRIM) {
       int records = Probes.limit("the records of a trim's entry", TRIM_RECORDS, 4);
-      return log(group, timeMs -> LogEntry.trim(level, timeMs, wanted, records));
+      return log(replica, timeMs -> LogEntry.trim(level, timeMs, wanted, records));
     } else if (outcome != null && outcome.number() == ring.split().number()) {
       return report(outcome);
     } else if (step == SplitStep.END_TERM) {
-      return transfers.endTerm(group, WAIT_MS, () -> group.log().stand());
+      return transfers.endTerm(replica, WAIT_MS, () -> replica.log().stand());
     }
-    return step == SplitStep.CUT ? cut(group, ring, level) : decide(group, ring, untrimmed);
+    return step == SplitStep.CUT ? cut(replica, ring, level) : decide(replica, ring, untrimmed);
   }
 
   /** A replica that declines does so before the shard pauses. */
-  private Future<?> cut(Replica group, Ring ring, int level) {
+  private Future<?> cut(Replica replica, Ring ring, int level) {
     RingSplit split = ring.split();
-    return askAll(votersOf(group, ring), new CheckRoom(group.shard(), group.appliedIndex()), ROOM_MS)
-        .compose(room -> transfers.awaitOpen(group).compose(idle -> drainAndCut(group, split, level)),
+    return askAll(votersOf(replica, ring), new CheckRoom(replica.shard(), replica.appliedIndex()), ROOM_MS)
+        .compose(room -> transfers.awaitOpen(replica).compose(idle -> drainAndCut(replica, split, level)),
             cause -> abandon(split, cause));
   }
 
-  private Future<Void> drainAndCut(Replica group, RingSplit split, int level) {
-    if (!group.mayPropose() || !routes.ring().split().isOpen(split.number())) {
+  private Future<Void> drainAndCut(Replica replica, RingSplit split, int level) {
+    if (!replica.mayPropose() || !routes.ring().split().isOpen(split.number())) {
       return Future.succeededFuture();
     }
     return transfers
-        .endTerm(group, WAIT_MS, () -> log(group, timeMs -> LogEntry.split(level, timeMs, split))
-            .compose(ended -> group.isUntrimmed() ? group.log().stand().otherwiseEmpty() : Future.succeededFuture()))
+        .endTerm(replica, WAIT_MS, () -> log(replica, timeMs -> LogEntry.split(level, timeMs, split))
+            .compose(ended ->
+                replica.isUntrimmed() ? replica.log().stand().otherwiseEmpty() : Future.succeededFuture()))
         .recover(cause -> abandon(split, cause));
   }
 
-  private Future<Void> decide(Replica group, Ring ring, Untrimmed untrimmed) {
+  private Future<Void> decide(Replica replica, Ring ring, Untrimmed untrimmed) {
     RingSplit split = ring.split();
-    List<RingNode> voters = votersOf(group, ring);
+    List<RingNode> voters = votersOf(replica, ring);
     return askAll(voters, new PrepareSeed(split, untrimmed.term(), untrimmed.index(), voters), WAIT_MS).compose(
         prepared -> report(new EndSplit(split.number(), voters.stream().map(RingNode::nodeId).toList(), "")),
         cause -> abandon(split, cause));
   }
 
-  private static List<RingNode> votersOf(Replica group, Ring ring) {
-    return ring.shard(group.shard()).replicas().stream().map(ring::node).toList();
+  private static List<RingNode> votersOf(Replica replica, Ring ring) {
+    return ring.shard(replica.shard()).replicas().stream().map(ring::node).toList();
   }
 
   /** Fails as soon as one node does, and names that node. */
@@ -171,7 +172,7 @@ public final class SplitDriver {
   }
 
   /** Completes when the entry was applied or has failed. The store tells which. */
-  private static Future<Void> log(Replica group, LongFunction<byte[]> entry) {
-    return Future.future(ended -> group.propose(entry, ended::complete));
+  private static Future<Void> log(Replica replica, LongFunction<byte[]> entry) {
+    return Future.future(ended -> replica.propose(entry, ended::complete));
   }
 }

@@ -48,8 +48,8 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
 
   /** Attempts that have begun go on after their term. Their outcomes are ignored, but they release their slots. */
   @Override
-  protected ShardTasks begin(Replica group, long term) {
-    return new ShardTasks(ledTerm(group, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop);
+  protected ShardTasks begin(Replica replica, long term) {
+    return new ShardTasks(ledTerm(replica, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop);
   }
 
   @Override
@@ -62,24 +62,24 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   }
 
   /** Lists tasks of a partition. Only the leader answers, because it knows which run and which have a function. */
-  public void list(Inbound<TasksRequest> inbound, Replicas groups) {
+  public void list(Inbound<TasksRequest> inbound, Replicas replicas) {
     TasksRequest request = inbound.message();
     BoroughException bad = TaskRules.refusalOfList(request.after(), request.limit());
     if (bad != null || !inbound.mayTakeLargeReply()) {
       inbound.fail(bad != null ? bad : ByteBudget.exhausted());
       return;
     }
-    Replica group = groups.led(inbound, request.shard());
-    if (group == null) {
+    Replica replica = replicas.led(inbound, request.shard());
+    if (replica == null) {
       return;
     }
     ask(inbound, ReadRequest.confirmLeadership(request.shard(), request.partition()))
         .compose(current -> this.<StoredTasks>ask(inbound, new StoredTasksRequest(request)))
         .onFailure(cause -> inbound.fail(Failures.of(cause)))
         .onSuccess(page -> {
-          ShardTasks led = workOf(group);
+          ShardTasks led = workOf(replica);
           if (led == null) {
-            group.refuse(inbound);
+            replica.refuse(inbound);
           } else {
             inbound.reply(new TasksPage(
                 page.tasks().stream().map(task -> new ListedTask(task, led.stateOf(task))).toList(), page.more()));

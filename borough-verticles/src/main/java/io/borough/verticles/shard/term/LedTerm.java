@@ -25,7 +25,7 @@ public final class LedTerm {
   private static final long LOCAL_MS = 10_000;
   private static final Backoff AGAIN = new Backoff(50, 1_000); // after a write has failed
 
-  private final Replica group;
+  private final Replica replica;
   private final long term;
   private final Messenger messenger;
   private final Scheduler scheduler;
@@ -41,8 +41,8 @@ public final class LedTerm {
     DELIVERED
   }
 
-  LedTerm(Replica group, long term, LateResults late, Messenger messenger, Scheduler scheduler, long pollMs) {
-    this.group = group;
+  LedTerm(Replica replica, long term, LateResults late, Messenger messenger, Scheduler scheduler, long pollMs) {
+    this.replica = replica;
     this.term = term;
     this.messenger = messenger;
     this.scheduler = scheduler;
@@ -51,7 +51,7 @@ public final class LedTerm {
   }
 
   public ShardId shard() {
-    return group.shard();
+    return replica.shard();
   }
 
   long term() {
@@ -59,17 +59,17 @@ public final class LedTerm {
   }
 
   public ShardStore store() {
-    return group.store();
+    return replica.store();
   }
 
   /** Returns the time by which timers run. */
   public long timersMs() {
-    return group.timersMs();
+    return replica.timersMs();
   }
 
   /** Returns the time by which timers run, and at least that of the last entry: what it has started is due. */
   public long tasksMs() {
-    return Math.max(group.timersMs(), LogEntry.timersMs(group.appliedMs(), group.appliedClockLagMs()));
+    return Math.max(replica.timersMs(), LogEntry.timersMs(replica.appliedMs(), replica.appliedClockLagMs()));
   }
 
   public long nanos() {
@@ -90,7 +90,7 @@ public final class LedTerm {
 
   /** Returns whether an attempt or a turn may begin: as far as this node knows, it can store what comes of it. */
   public boolean mayBegin() {
-    return current && !group.isClosed() && group.servingTerm() == term && group.mayWrite();
+    return current && !replica.isClosed() && replica.servingTerm() == term && replica.mayWrite();
   }
 
   public void after(long delayMs, Runnable task) {

@@ -43,20 +43,20 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   }
 
   /** Returns the work of a term that begins. */
-  protected abstract W begin(Replica group, long term);
+  protected abstract W begin(Replica replica, long term);
 
   /** Returns whether this node does none of the work for now, even for the shards that it leads. */
   protected boolean isHeld() {
     return false;
   }
 
-  protected final LedTerm ledTerm(Replica group, long term, LedTerm.LateResults late) {
-    return new LedTerm(group, term, late, messenger, scheduler, pollMs);
+  protected final LedTerm ledTerm(Replica replica, long term, LedTerm.LateResults late) {
+    return new LedTerm(replica, term, late, messenger, scheduler, pollMs);
   }
 
   /** Returns the work for a shard, or null. */
-  protected final W workOf(Replica group) {
-    return shards.get(group);
+  protected final W workOf(Replica replica) {
+    return shards.get(replica);
   }
 
   protected final Collection<W> allWork() {
@@ -64,20 +64,20 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   }
 
   /** Begins or ends the work for a shard, as its leadership is now, and does what is due. */
-  public final void poll(Replica group) {
-    boolean rests = group.isClosed() || group.shard().isSystem() || isHeld() || group.isUntrimmed();
-    long term = rests ? Replica.NO_TERM : group.servingTerm();
-    if (shards.containsKey(group) && shards.get(group).led().term() != term) {
-      remove(group);
+  public final void poll(Replica replica) {
+    boolean rests = replica.isClosed() || replica.shard().isSystem() || isHeld() || replica.isUntrimmed();
+    long term = rests ? Replica.NO_TERM : replica.servingTerm();
+    if (shards.containsKey(replica) && shards.get(replica).led().term() != term) {
+      remove(replica);
     }
     if (term != Replica.NO_TERM) {
-      shards.computeIfAbsent(group, led -> begin(led, term)).poll();
+      shards.computeIfAbsent(replica, led -> begin(led, term)).poll();
     }
   }
 
   /** Ends the work for a shard. */
-  public final void remove(Replica group) {
-    W former = shards.remove(group);
+  public final void remove(Replica replica) {
+    W former = shards.remove(replica);
     if (former != null) {
       former.led().end();
       former.end();

@@ -49,7 +49,7 @@ class MutationTest {
 
   @Test
   void withoutTheNewTermActorsOutliveASplit() throws Exception {
-    replace("shard/split/SplitDriver.java", "group.isUntrimmed() ? group.log().stand()", "false ? group.log().stand()");
+    replace("shard/split/SplitDriver.java", "replica.isUntrimmed() ? replica.log()", "false ? replica.log()");
     replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
     assertThat(failure("Sleepers")).contains("outlives its term or a split");
   }

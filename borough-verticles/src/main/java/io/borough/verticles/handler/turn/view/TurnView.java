@@ -713,7 +713,7 @@ public final class TurnView extends ReadView
     long maxMessages = origin.isMigration() ? MIGRATION_OUTBOX : (long) outboxes * rules.maxOutbox();
     Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), maxTasks);
     return outbox == null ? written : outbox.addTo(written, maxMessages,
-        featureLevel.getAsInt() < FeatureLevel.MESSAGE_SALTS ? 0 : salt); // an earlier node would show another id
+        featureLevel.getAsInt() < FeatureLevel.LEVEL_11 ? 0 : salt); // an earlier node would show another id
   }
 
   /** Returns the turn's command, which is proposed now, with the partition's version if that is to be stored. */
