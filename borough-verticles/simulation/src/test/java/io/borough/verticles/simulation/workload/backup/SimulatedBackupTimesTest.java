@@ -34,7 +34,7 @@ class SimulatedBackupTimesTest {
     node.skew(60_000);
     cluster.runUntil("the lag's rise", () -> store.clockLagMs() > 50_000);
 
-    node.life().block(Set.of("backup-upload"));
+    node.life().block(Set.of("backup-disk")); // a checkpoint waits for its folder
     Future<BackupInfo> backup = node.call(borough -> borough.admin().backup());
     cluster.runUntil("the cut", () -> store.hold().step() == 1);
     node.skew(0);
