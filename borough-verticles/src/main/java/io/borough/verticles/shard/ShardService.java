@@ -89,7 +89,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Runs the shards of a node on given logs: connects its replicas with the handlers of their messages, and polls the
@@ -132,6 +134,7 @@ public final class ShardService implements MetricSource {
   private final TimerDriver timers;
   private final OutboxDriver outboxes;
   private final TaskDriver tasks;
+  private final List<Duty> duties;
   private List<Long> polls = List.of(); // the ids of their timers
   private boolean stopped;
 
@@ -187,6 +190,7 @@ public final class ShardService implements MetricSource {
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
     tasks = new TaskDriver(messenger, functions, scheduler, eventLoop, pollMs);
+    duties = duties(electionTimeoutMs);
   }
 
   /** Begins the polls. */
@@ -258,7 +262,7 @@ public final class ShardService implements MetricSource {
     metrics.poll(open);
     shards.poll(open);
     clocks.poll(open);
-    open.forEach(this::pollDuties);
+    open.forEach(replica -> duties.forEach(duty -> duty.poll().accept(replica)));
     fullDisks.retain(open.stream().map(Replica::groupId));
     timers.measure(open);
     outboxes.measure();
@@ -268,39 +272,39 @@ public final class ShardService implements MetricSource {
     seeds.poll();
   }
 
-  /** Polls the duties of a shard's leader, in their order. Each finds out by itself whether the replica leads. */
-  private void pollDuties(Replica replica) {
-    long electionTimeoutMs = options.getElectionTimeoutMs();
-    changed(replica); // a log reports most changes but not all
-    fullDisks.poll(
-        replica.groupId(), replica.quorum(), voter -> replica.keepsUp(voter, electionTimeoutMs),
-        replica.log().footprint());
-    replica.checkMajority(electionTimeoutMs);
-    arcs.poll(replica);
-    expiries.poll(replica);
-    writes.poll(replica, routes.isResting());
-    timers.poll(replica);
+  /** Returns the duties of a replica, in the order of their polls. Each finds out itself whether the replica leads. */
+  private List<Duty> duties(long electionTimeoutMs) {
+    return List.of(
+        Duty.atChange(this::noteLeadership),
+        Duty.atChange(lags::poll),
+        Duty.atChange(expiries::poll).onlyIf(Replica::isExpiring), // a new leader's callers wait for that expiry
+        Duty.atChange(reads.barrier()::closed).onlyIf(Replica::isClosed),
+        Duty.atChange(timers::forget).onlyIf(Replica::isUntrimmed),
+        Duty.atChange(splits::poll),
+        Duty.atChange(outboxes::poll),
+        Duty.atChange(tasks::poll),
+        Duty.periodic(replica -> fullDisks.poll(replica.groupId(), replica.quorum(),
+            voter -> replica.keepsUp(voter, electionTimeoutMs), replica.log().footprint())),
+        Duty.periodic(replica -> replica.checkMajority(electionTimeoutMs)),
+        Duty.periodic(arcs::poll),
+        Duty.periodic(expiries::poll),
+        Duty.periodic(replica -> writes.poll(replica, routes.isResting())),
+        Duty.periodic(timers::poll));
   }
 
-  /** Polls the duties that begin and end at once with a leadership. */
   private void changed(Replica replica) {
+    for (Duty duty : duties) {
+      if (duty.followsChanges()) {
+        duty.poll().accept(replica);
+      }
+    }
+  }
+
+  private void noteLeadership(Replica replica) {
     if (leadership.refresh(replica)) {
       writes.leaderLost(replica);
       reads.barrier().leaderLost(replica);
     }
-    lags.poll(replica);
-    if (replica.isExpiring()) { // its callers wait for that
-      expiries.poll(replica);
-    }
-    if (replica.isClosed()) {
-      reads.barrier().closed(replica);
-    }
-    if (replica.isUntrimmed()) {
-      timers.forget(replica);
-    }
-    splits.poll(replica);
-    outboxes.poll(replica);
-    tasks.poll(replica);
   }
 
   private void runUnlessStopped(Runnable task) {
@@ -387,6 +391,29 @@ public final class ShardService implements MetricSource {
     tasks.stop();
     writes.stop();
     reads.barrier().stop();
+  }
+
+  /**
+   * Work that is polled for each replica. Every duty is polled periodically, because a log does not report all changes.
+   *
+   * @param followsChanges whether it is also polled at once when the replica's role or state changes
+   */
+  private record Duty(boolean followsChanges, Consumer<Replica> poll) {
+    static Duty atChange(Consumer<Replica> poll) {
+      return new Duty(true, poll);
+    }
+
+    static Duty periodic(Consumer<Replica> poll) {
+      return new Duty(false, poll);
+    }
+
+    Duty onlyIf(Predicate<Replica> condition) {
+      return new Duty(followsChanges, replica -> {
+        if (condition.test(replica)) {
+          poll.accept(replica);
+        }
+      });
+    }
   }
 
   private final class Events implements Replicas.Observer {

@@ -53,7 +53,7 @@ final class Leaks {
       // Estimates, gauges and tables of a fixed size.
       "RecentReads", "ReplyForecast", "ActorTurns.peakUnapplied", "CommandBatcher.(riderSweeps|allowedLevel)",
       "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
-      "ShardService.polls",
+      "ShardService.(polls|duties)",
       // A view always has a poll open, and a scan whose page was lost stays open until it is idle for too long.
       "WaitingPolls", "OpenPoll", "FeedServer.open", "ScanRegistry.open", "(Scan|Export|FeedSnapshot)Cursor",
       "PartitionWalk", "GuardedRocksDb.snapshots");
