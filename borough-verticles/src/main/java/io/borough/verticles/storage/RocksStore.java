@@ -158,7 +158,7 @@ final class RocksStore implements ShardStore {
       if (!Objects.equals(before, arc())) {
         history.arcChanged();
       }
-      if (decoded.hold() != null) {
+      if (decoded instanceof LogEntry.Hold) {
         holdEnd = Deadline.after(settings.ticker(), Math.max(0, hold().untilMs() - timeMs()));
       }
       buffers.applied(entry.length);

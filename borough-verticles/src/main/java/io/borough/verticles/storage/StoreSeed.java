@@ -99,7 +99,7 @@ public final class StoreSeed implements AutoCloseable {
     List<AppliedWrite> writes = new ArrayList<>();
     List<FeedRecord.Expired> expired = new ArrayList<>();
     long revision = revision();
-    store.divertHistory(decoded.kind() == LogEntry.EXPIRE ? record -> expired.addAll(record.expired()) : null);
+    store.divertHistory(decoded instanceof LogEntry.Expire ? record -> expired.addAll(record.expired()) : null);
     List<CommandResult> results = store.apply(term, index, entry);
     store.divertHistory(null);
     for (int i = 0; i < decoded.commands().size(); i++) {
@@ -127,7 +127,7 @@ public final class StoreSeed implements AutoCloseable {
   public long timeAfter(long index, byte[] entry) {
     LogEntry decoded = EntryApplier.decode(shard, index, entry);
     return LogEntry.timersMs(Math.max(store.timeMs(), decoded.timeMs()),
-        decoded.kind() == LogEntry.SET_CLOCK_LAG ? decoded.clockLagMs() : store.clockLagMs());
+        decoded instanceof LogEntry.SetClockLag set ? set.lagMs() : store.clockLagMs());
   }
 
   /** Passes on the lines of a partition's export, from the header to the end. */

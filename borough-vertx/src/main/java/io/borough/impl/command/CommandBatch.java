@@ -5,7 +5,7 @@ import io.borough.impl.wire.WireWriter;
 import java.util.List;
 
 /**
- * The content of a log entry of the kind {@link LogEntry#COMMANDS}: the commands that were gathered into it, each
+ * The content of a log entry of the kind {@link LogEntry.Commands}: the commands that were gathered into it, each
  * beside its write's id.
  *
  * <p>After the header of the entry, which {@link LogEntry} describes, come the number of commands (4), then for each
@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record CommandBatch(long timeMs, List<Item> commands) {
   /** The most bytes of the entry's own fields, before the first command. */
-  public static final int HEADER_BYTES = LogEntry.HEADER_BYTES + Integer.BYTES;
+  public static final int HEADER_BYTES = EntryCodec.HEADER_BYTES + Integer.BYTES;
 
   private static final int ITEM_BYTES = 5;
 
@@ -54,7 +54,7 @@ public record CommandBatch(long timeMs, List<Item> commands) {
     for (Item item : commands) {
       size += item.length();
     }
-    return LogEntry.encode(LogEntry.COMMANDS, level, timeMs, size, this::writeCommands);
+    return EntryCodec.encode(LogEntry.Kind.COMMANDS, level, timeMs, size, this::writeCommands);
   }
 
   private void writeCommands(WireWriter wire) {

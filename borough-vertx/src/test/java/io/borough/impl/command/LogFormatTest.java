@@ -140,8 +140,7 @@ class LogFormatTest {
   void anEntryThatExpiresIsTheseBytes() {
     byte[] bytes = hex("03 01 01 0000018bcfe56800 00000100");
     assertThat(LogEntry.expire(1, 1_700_000_000_000L, 256)).isEqualTo(bytes);
-    assertThat(LogEntry.of(bytes))
-        .isEqualTo(new LogEntry(1, LogEntry.EXPIRE, 1_700_000_000_000L, List.of(), 256, null, 0));
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.Expire(1, 1_700_000_000_000L, 256));
     assertThatThrownBy(() -> LogEntry.expire(0, 1, 1)).isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -151,14 +150,14 @@ class LogFormatTest {
     byte[] bytes = hex("03 03 01 0000000000000007 01 0000000000000001 0000000000000102 0000000000000003"
         + "00000000 00000000");
     assertThat(LogEntry.setArc(1, 7, arc)).isEqualTo(bytes);
-    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry(1, LogEntry.SET_ARC, 7, List.of(), 0, arc, 0));
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.SetArc(1, 7, arc));
   }
 
   @Test
   void anEntryThatSetsTheClocksLagIsTheseBytes() {
     byte[] bytes = hex("03 04 01 0000000000000007 fffffffffffffffe");
     assertThat(LogEntry.setClockLag(1, 7, -2)).isEqualTo(bytes);
-    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry(1, LogEntry.SET_CLOCK_LAG, 7, List.of(), 0, null, -2));
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.SetClockLag(1, 7, -2));
   }
 
   @Test
@@ -166,8 +165,8 @@ class LogFormatTest {
     MessageHold hold = new MessageHold(9, 1, 10_000);
     byte[] bytes = LogEntry.hold(10, 7, hold);
     assertThat(bytes).isEqualTo(hex("03 05 0a 0000000000000007 4c6685b0 0000000000000009 00000001 00002710"));
-    assertThat(LogEntry.of(bytes).hold()).isEqualTo(hold);
-    assertThat(LogEntry.of(LogEntry.hold(9, 7, hold)).kind()).isEqualTo(LogEntry.UNSUPPORTED);
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.Hold(10, 7, hold));
+    assertThat(LogEntry.of(LogEntry.hold(9, 7, hold)).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
   }
 
   @Test
@@ -176,15 +175,15 @@ class LogFormatTest {
     byte[] bytes = LogEntry.split(11, 7, split);
     assertThat(bytes).isEqualTo(hex("03 02 0b 0000000000000007 f592e731 0000000000000009 00000001 0000000000000102"
         + "00000004 00000000000000050000000000000006 00000004 4f50454e 00000000"));
-    assertThat(LogEntry.of(bytes).split()).isEqualTo(split);
-    assertThat(LogEntry.of(LogEntry.split(10, 7, split)).kind()).isEqualTo(LogEntry.UNSUPPORTED);
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.Split(11, 7, split));
+    assertThat(LogEntry.of(LogEntry.split(10, 7, split)).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
 
     Arc arc = new Arc(1, 257, 10, List.of(), List.of());
     byte[] trim = hex("03 06 0b 0000000000000007 07d85a87 01 0000000000000001 0000000000000101 000000000000000a"
         + "00000000 00000000 00000100");
     assertThat(LogEntry.trim(11, 7, arc, 256)).isEqualTo(trim);
-    assertThat(LogEntry.of(trim)).isEqualTo(new LogEntry(11, LogEntry.TRIM, 7, List.of(), 256, arc, 0));
-    assertThat(LogEntry.of(LogEntry.trim(11, 7, arc, 0)).kind()).isEqualTo(LogEntry.MALFORMED);
+    assertThat(LogEntry.of(trim)).isEqualTo(new LogEntry.Trim(11, 7, arc, 256));
+    assertThat(LogEntry.of(LogEntry.trim(11, 7, arc, 0)).kind()).isEqualTo(LogEntry.Kind.MALFORMED);
   }
 
   @Test
@@ -209,7 +208,7 @@ class LogFormatTest {
   /** Every replica refuses it alike, and none stops: the same entry stops no later version either. */
   @Test
   void whatAnEntrysLevelDoesNotHaveIsToldApart() {
-    assertThat(LogEntry.of(hex("03 09 01 0000018bcfe56800 ffff")).kind()).isEqualTo(LogEntry.UNSUPPORTED);
+    assertThat(LogEntry.of(hex("03 09 01 0000018bcfe56800 ffff")).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
     String unknown = "01 00 00000001 70 00000000 00000002 02 00000001 6b 63 ffff";
     byte[] entry = hex("03 00 01 0000000000000000 00000002" + beside(unknown) + beside(PUT_BYTES));
     List<CommandView> read = LogEntry.of(entry).commands();
@@ -300,7 +299,8 @@ class LogFormatTest {
   /** A replica that refused what others of a later version apply would differ from them. */
   @Test
   void anEntryOfALaterLevelIsNotRead() {
-    for (String later : List.of("04", "03 00 0c 0000000000000000 00000000", "03 09 0c 0000000000000000")) {
+    String next = "%02x 0000000000000000".formatted(FeatureLevel.NEWEST + 1);
+    for (String later : List.of("04", "03 00 " + next + " 00000000", "03 09 " + next)) {
       assertThatThrownBy(() -> LogEntry.of(hex(later))).as(later).isInstanceOfSatisfying(RejectedException.class,
           e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     }

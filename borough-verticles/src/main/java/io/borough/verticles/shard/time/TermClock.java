@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  *       had been down, the clock is behind by as much: what expires lives longer.
  *   <li>Only a replica that has received no entry since it was opened asks for the time of day, as after a night
  *       without a cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock
- *       was behind that median ({@link io.borough.impl.command.LogEntry#SET_CLOCK_LAG}), so that this error is not
+ *       was behind that median ({@link io.borough.impl.command.LogEntry.SetClockLag}), so that this error is not
  *       taken for time that has passed. Neither the lag nor the median is exact, so the leader withholds up to
  *       {@link #START_ERROR_MS} if an entry could otherwise expire early.
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives

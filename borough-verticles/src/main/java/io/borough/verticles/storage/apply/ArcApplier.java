@@ -67,7 +67,7 @@ final class ArcApplier {
    *
    * @return whether the store holds the entry's arc
    */
-  boolean trim(RawWriteBatch batch, LogEntry entry, long term, long index, TrimApplier records)
+  boolean trim(RawWriteBatch batch, LogEntry.Trim entry, long term, long index, TrimApplier records)
       throws RocksDBException {
     Arc next = entry.arc();
     if (arc == null || next.epoch() < arc.epoch()) {

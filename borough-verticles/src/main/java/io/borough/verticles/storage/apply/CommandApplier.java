@@ -284,8 +284,8 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     return batch;
   }
 
-  /** Returns the changes, including those of the sessions. The caller may add metadata. */
-  RawWriteBatch finish() {
+  /** Adds the changed sessions, outboxes and tasks to the {@link #batch}. */
+  void finish() {
     sessions.finish(batch);
     sessionReplies.finish(batch);
     if (outboxes != null) {
@@ -294,7 +294,6 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     if (tasks != null) {
       tasks.finish();
     }
-    return batch;
   }
 
   /** Returns what the entry has done to outboxes, or null when it does not concern them. */

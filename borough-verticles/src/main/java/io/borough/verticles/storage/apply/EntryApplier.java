@@ -48,6 +48,7 @@ import org.slf4j.Logger;
  */
 public final class EntryApplier {
   private static final Logger LOG = EscapingLogger.of(EntryApplier.class);
+  private static final List<CommandResult> APPLIED = only(Status.APPLIED);
 
   private final WriteOptions writes;
   private final SessionTable sessions;
@@ -124,7 +125,7 @@ public final class EntryApplier {
   public static LogEntry decode(ShardId shard, long index, byte[] entry) {
     try {
       LogEntry decoded = LogEntry.of(entry);
-      if (decoded.kind() == LogEntry.MALFORMED || decoded.commands().stream().anyMatch(CommandView::isMalformed)) {
+      if (decoded instanceof LogEntry.Malformed || decoded.commands().stream().anyMatch(CommandView::isMalformed)) {
         LOG.warn("shard {}: entry {} is undamaged, but its leader wrote something into it that no replica can read; "
             + "every replica refuses that and goes on", shard, index);
       }
@@ -237,50 +238,38 @@ public final class EntryApplier {
     long before = applied.revision();
     FeedRecord.Builder recorded = history.isRecording() ? new FeedRecord.Builder(before, commands.size()) : null;
     applier.recordIn(recorded);
-    List<CommandResult> outcomes = new ArrayList<>(Math.max(1, commands.size()));
-    for (CommandView command : commands) {
-      outcomes.add(applier.add(command, timeMs < hold.untilMs()));
-    }
-    boolean holds = decoded.hold() != null && hold.admits(decoded.hold(), timeMs);
-    switch (decoded.kind()) {
-      case LogEntry.COMMANDS -> { }
-      case LogEntry.EXPIRE -> outcomes.add(applier.expire(decoded.limit(), decoded.level()));
-      case LogEntry.SET_ARC, LogEntry.SET_CLOCK_LAG, LogEntry.ERASURE ->
-          outcomes.add(new CommandResult(Status.APPLIED, 0));
-      case LogEntry.HOLD -> outcomes.add(resultOf(holds));
-      case LogEntry.SPLIT -> outcomes.add(resultOf(arcs.split(applier.batch(), decoded.split(), term, index)));
-      case LogEntry.TRIM -> outcomes.add(
-          resultOf(arcs.trim(applier.batch(), decoded, term, index, new TrimApplier(db, applier, indexes))));
-      case LogEntry.MALFORMED -> outcomes.add(new CommandResult(Status.MALFORMED, 0));
-      default -> outcomes.add(new CommandResult(Status.UNSUPPORTED, 0));
-    }
+    RawWriteBatch changes = applier.batch();
+    long changedBefore = changedIndex;
+    changedIndex = index;
+    List<CommandResult> outcomes = switch (decoded.kind()) {
+      case COMMANDS -> applyCommands(applier, commands, timeMs);
+      case EXPIRE -> List.of(applier.expire(((LogEntry.Expire) decoded).limit(), decoded.level()));
+      case SPLIT -> appliedIf(arcs.split(changes, ((LogEntry.Split) decoded).split(), term, index));
+      case SET_ARC -> {
+        arcs.set(changes, ((LogEntry.SetArc) decoded).arc());
+        yield APPLIED;
+      }
+      case SET_CLOCK_LAG -> {
+        clockLagMs = ((LogEntry.SetClockLag) decoded).lagMs();
+        changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(clockLagMs));
+        yield APPLIED;
+      }
+      case HOLD -> {
+        changedIndex = changedBefore; // a step of a hold changes no data
+        yield applyHold(changes, entry, ((LogEntry.Hold) decoded).step(), term, index, timeMs);
+      }
+      case TRIM -> applyTrim(db, applier, (LogEntry.Trim) decoded, term, index);
+      case ERASURE -> {
+        erasures.apply(db, changes, indexes, ((LogEntry.Erasure) decoded).step());
+        yield APPLIED;
+      }
+      case UNSUPPORTED -> only(Status.UNSUPPORTED);
+      case MALFORMED -> only(Status.MALFORMED);
+    };
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
     AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
-    RawWriteBatch changes = applier.finish();
+    applier.finish();
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
-    if (decoded.kind() == LogEntry.SET_ARC) {
-      arcs.set(changes, decoded.arc());
-    }
-    if (decoded.kind() == LogEntry.SET_CLOCK_LAG) {
-      changes.put(KeyLayout.CLOCK_LAG_KEY, KeyLayout.int64(decoded.clockLagMs()));
-      clockLagMs = decoded.clockLagMs();
-    }
-    if (decoded.kind() != LogEntry.HOLD) {
-      changedIndex = index;
-    }
-    if (holds) {
-      MessageHold step = decoded.hold();
-      heldAt = new MessageHold.Position(term, index, next.revision(), digest, LogEntry.timersMs(timeMs, clockLagMs),
-          changedIndex);
-      hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
-      changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
-    }
-    if (decoded.kind() == LogEntry.TRIM && arcs.ends()) {
-      erasures.trimmed(changes, arcs.arc());
-    }
-    if (decoded.erasure() != null) {
-      erasures.apply(db, changes, indexes, decoded.erasure());
-    }
     if (format < KeyLayout.FORMAT && decoded.level() >= FeatureLevel.ENTRY_KINDS) {
       changes.put(KeyLayout.FORMAT_KEY, KeyLayout.format(KeyLayout.FORMAT));
       format = KeyLayout.FORMAT;
@@ -290,7 +279,7 @@ public final class EntryApplier {
     }
     rangeDeletions += changes.rangeDeletions();
     timers().written(db);
-    if (decoded.kind() == LogEntry.TRIM) {
+    if (decoded instanceof LogEntry.Trim) { // it removes pointers and records that are also kept in memory
       indexes.entries().written(db);
       delayedMessages().written(db);
       outboxRecords.clear();
@@ -318,8 +307,44 @@ public final class EntryApplier {
     return outcomes;
   }
 
-  private static CommandResult resultOf(boolean counts) {
-    return new CommandResult(counts ? Status.APPLIED : Status.REFUSED, 0);
+  private List<CommandResult> applyCommands(CommandApplier applier, List<CommandView> commands, long timeMs)
+      throws RocksDBException {
+    List<CommandResult> outcomes = new ArrayList<>(commands.size());
+    for (CommandView command : commands) {
+      outcomes.add(applier.add(command, timeMs < hold.untilMs()));
+    }
+    return outcomes;
+  }
+
+  private List<CommandResult> applyHold(RawWriteBatch changes, byte[] entry, MessageHold step, long term, long index,
+      long timeMs) {
+    if (!hold.admits(step, timeMs)) {
+      return only(Status.REFUSED);
+    }
+    long digest = AppliedDigestChain.next(applied.digest(), index, entry, APPLIED);
+    heldAt = new MessageHold.Position(term, index, applied.revision(), digest, LogEntry.timersMs(timeMs, clockLagMs),
+        changedIndex);
+    hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
+    changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
+    return APPLIED;
+  }
+
+  private List<CommandResult> applyTrim(RocksDB db, CommandApplier applier, LogEntry.Trim trim, long term, long index)
+      throws RocksDBException {
+    boolean counts = arcs.trim(applier.batch(), trim, term, index, new TrimApplier(db, applier, indexes));
+    if (arcs.ends()) {
+      erasures.trimmed(applier.batch(), arcs.arc());
+    }
+    return appliedIf(counts);
+  }
+
+  private static List<CommandResult> appliedIf(boolean counts) {
+    return counts ? APPLIED : only(Status.REFUSED);
+  }
+
+  /** Returns the results of an entry that has no commands and takes no revision. */
+  private static List<CommandResult> only(Status status) {
+    return List.of(new CommandResult(status, 0));
   }
 
   private void outboxesWritten(RocksDB db, OutboxApplier changes, Consumer<List<NewMessage>> onMessages)

@@ -20,7 +20,8 @@ class ClockLagProposerTest {
     shard.lagMs = 3_600_000L;
     proposer.poll(shard);
     proposer.poll(shard);
-    assertThat(shard.proposed).extracting(LogEntry::clockLagMs).containsExactly(3_600_000L);
+    assertThat(shard.proposed).map(LogEntry.SetClockLag.class::cast).map(LogEntry.SetClockLag::lagMs)
+        .containsExactly(3_600_000L);
     shard.appliedLagMs = 3_600_000;
     shard.apply();
     for (long near : new long[] {3_600_249, 3_599_001}) {

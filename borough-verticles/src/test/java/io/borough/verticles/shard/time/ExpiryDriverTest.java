@@ -34,6 +34,10 @@ class ExpiryDriverTest {
     due.run();
   }
 
+  private List<Integer> limits() {
+    return shard.proposed.stream().map(entry -> ((LogEntry.Expire) entry).limit()).toList();
+  }
+
   @Test
   void anEntryIsRemovedAtItsTimeAndNotBefore() {
     driver.poll(shard);
@@ -46,7 +50,7 @@ class ExpiryDriverTest {
     assertThat(pauses).containsExactly(70L);
     assertThat(shard.proposed).isEmpty();
     fire();
-    assertThat(shard.proposed).extracting(LogEntry::limit).containsExactly(ExpiryDriver.FIRST_LIMIT);
+    assertThat(limits()).containsExactly(ExpiryDriver.FIRST_LIMIT);
     shard.nextExpiryMs = ShardStore.NEVER;
     shard.apply();
     driver.poll(shard);
@@ -62,7 +66,7 @@ class ExpiryDriverTest {
       shard.apply();
       fire();
     }
-    assertThat(shard.proposed).extracting(LogEntry::limit).startsWith(256, 512, 1_024, 2_048, 2_048)
+    assertThat(limits()).startsWith(256, 512, 1_024, 2_048, 2_048)
         .allMatch(limit -> limit <= ExpiryDriver.LAST_LIMIT);
     assertThat(pauses).startsWith(100L, 100L, 100L, 100L, 50L, 25L, 12L, 6L, 3L, 3L);
 
@@ -71,7 +75,7 @@ class ExpiryDriverTest {
     fire();
     shard.apply();
     fire();
-    assertThat(shard.proposed.get(13).limit()).as("it has caught up").isEqualTo(ExpiryDriver.FIRST_LIMIT);
+    assertThat(limits().get(13)).as("it has caught up").isEqualTo(ExpiryDriver.FIRST_LIMIT);
   }
 
   @Test
@@ -80,7 +84,7 @@ class ExpiryDriverTest {
     shard.expiring = true;
     driver.poll(shard);
     shard.apply();
-    assertThat(shard.proposed).extracting(LogEntry::limit).containsExactly(ExpiryDriver.LAST_LIMIT);
+    assertThat(limits()).containsExactly(ExpiryDriver.LAST_LIMIT);
     assertThat(pauses).containsExactly(ExpiryDriver.SHORTEST_PAUSE_MS);
   }
 

@@ -106,7 +106,7 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   }
 
   private void noteIfUndated(LogEntry entry, Proposer proposer) {
-    if ((entry.kind() == LogEntry.COMMANDS || entry.kind() == LogEntry.HOLD)
+    if ((entry instanceof LogEntry.Commands || entry instanceof LogEntry.Hold)
         && proposer instanceof Replica replica && !replica.shard().isSystem()
         && (entry.timeMs() == 0 || replica.appliedClockLagMs() == LogEntry.UNKNOWN_LAG_MS)) {
       host.logs.noteUndatedEntry();

@@ -109,7 +109,9 @@ public final class FolderVerifier {
       if (index == appliedTerm[0]) {
         appliedTerm[1] = term;
       }
-      note(commands == null ? null : LogEntry.of(commands).arc());
+      if (commands != null) {
+        noteArcOf(LogEntry.of(commands));
+      }
     }));
     log.files().forEach(this::isNew); // they are read, and count
     List<StoppedGroup.Snapshot> snapshots = attempt(root, List.of(), () -> files.snapshots());
@@ -135,6 +137,14 @@ public final class FolderVerifier {
   }
 
   /** Keeps the newest arc. The entry of a split has none, since it deletes nothing. */
+  private void noteArcOf(LogEntry entry) {
+    if (entry instanceof LogEntry.SetArc set) {
+      note(set.arc());
+    } else if (entry instanceof LogEntry.Trim trim) {
+      note(trim.arc());
+    }
+  }
+
   private void note(Arc found) {
     if (found != null && (arc == null || found.epoch() > arc.epoch())) {
       arc = found;

@@ -87,10 +87,10 @@ public final class DriversWalk {
     after(POLL_MS, this::poll);
   }
 
-  private LogEntry awaitEntry(long atMs) {
+  private LogEntry.Expire awaitEntry(long atMs) {
     world.runUntil(() -> !shard.proposed.isEmpty(), Duration.ofMinutes(2));
     assertThat(shard.nowMs).as("the time of a removal of expired entries").isEqualTo(atMs);
-    return shard.proposed.remove(0);
+    return (LogEntry.Expire) shard.proposed.remove(0);
   }
 
   private void expire(int term) {
