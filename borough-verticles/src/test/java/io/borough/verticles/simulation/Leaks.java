@@ -58,7 +58,7 @@ final class Leaks {
       "WaitingPolls", "OpenPoll", "FeedServer.open", "ScanRegistry.open", "(Scan|Export|FeedSnapshot)Cursor",
       "PartitionWalk", "GuardedRocksDb.snapshots");
   private static final Pattern ONE_PER_REPLICA = anyOf("Replicas.(byId|byShard)", "RocksStores", "WriteBuffers",
-      "FeedWindows.windows", "FeedLogs.open", "TermDriver", "ReplicaPurges.replicas", "ShardMetrics.led",
+      "FeedWindows.windows", "FeedLogs.open", "TermDriver", "ReplicaPurges.progresses", "ShardMetrics.led",
       "IsolatedLeaders.attempts");
   private static final Pattern ONE_PER_SHARD =
       anyOf("ActiveQueues.destinations", "CurrentTerms", "RequestGate", "ReopenBackoff");
