@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -27,8 +28,10 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.stream.PullStream;
 import io.borough.junit5.BoroughTest;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.cli.BoroughCommand;
+import io.vertx.core.VerticleBase;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.List;
@@ -40,8 +43,6 @@ import org.junit.jupiter.api.Test;
 /** Imports point one way. A rule that is broken once is broken for ever, so the build holds them. */
 @UnitTest
 class ArchitectureTest {
-  private static final List<String> VERTICLE_PACKAGES =
-      List.of("ring", "raft", "storage", "placement", "handler", "gateway", "backup");
   private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.junit5"};
 
   private static JavaClasses classes;
@@ -56,15 +57,26 @@ class ArchitectureTest {
         .as("a class of each module").allMatch(classes::contain);
   }
 
-  /** Verticles meet in messages; an import between them would be a way round the bus. */
+  /**
+   * Verticles meet in messages; an import between them would be a way round the bus. The one exception shares no state:
+   * erasures are recorded in the target of backups, and the erasures' verticle has a ledger of its own for that.
+   */
   @Test
   void verticlePackagesNeverImportEachOther() {
-    for (String one : VERTICLE_PACKAGES) {
-      String[] others = VERTICLE_PACKAGES.stream().filter(each -> !each.equals(one))
-          .map(each -> "io.borough.verticles." + each + "..").toArray(String[]::new);
-      noClasses().that().resideInAPackage("io.borough.verticles." + one + "..")
-          .should().dependOnClassesThat().resideInAnyPackage(others).check(classes);
-    }
+    List<String> packages = verticlePackages();
+    assertThat(packages).contains("raft", "erasure", "backup");
+    slices().matching("io.borough.verticles.(*)..")
+        .that(describe("have a verticle", slice -> packages.contains(slice.getNamePart(1))))
+        .should().notDependOnEachOther()
+        .ignoreDependency(resideInAPackage("io.borough.verticles.erasure"), equivalentTo(ErasureLedger.class))
+        .check(classes);
+  }
+
+  /** Returns the packages right below {@code io.borough.verticles} in or below which a node has a verticle. */
+  private static List<String> verticlePackages() {
+    return classes.that(assignableTo(VerticleBase.class).and(resideInAPackage("io.borough.verticles.*.."))
+            .and(not(resideInAnyPackage(TOOLS))))
+        .stream().map(verticle -> verticle.getPackageName().split("\\.")[3]).distinct().toList();
   }
 
   @Test
@@ -85,7 +97,7 @@ class ArchitectureTest {
   /** So a shard runs on any log, such as the simulation's. Other verticles reach it by messages. */
   @Test
   void aShardKnowsNoVerticleAndOnlyRaftHostsIt() {
-    for (String verticle : VERTICLE_PACKAGES) {
+    for (String verticle : verticlePackages()) {
       String packages = "io.borough.verticles." + verticle + "..";
       noClasses().that().resideInAPackage("io.borough.verticles.shard..")
           .should().dependOnClassesThat().resideInAPackage(packages).check(classes);

@@ -1,5 +1,5 @@
 /**
- * The status of the cluster: each node's figures, their gathering by a gateway, and the judgement of what needs an
- * operator. Nothing here runs until a client of a gateway asks.
+ * The status of the cluster: a gateway gathers each node's figures ({@link ClusterSurvey}), and judges what needs an
+ * operator ({@link Attention}). Nothing here runs until a client of a gateway asks.
  */
 package io.borough.verticles.status;

@@ -21,6 +21,7 @@ import io.borough.info.NodeState;
 import io.borough.options.BackupOptions;
 import io.borough.options.StreamOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.figures.StatusVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,4 +1,4 @@
-package io.borough.verticles.status;
+package io.borough.verticles.figures;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
