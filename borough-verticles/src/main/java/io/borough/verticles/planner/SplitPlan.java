@@ -1,6 +1,8 @@
 package io.borough.verticles.planner;
 
+import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -109,6 +111,7 @@ public final class SplitPlan {
     long pauseLeftMs = abandonedInARow == 0 ? 0 : pauseMs() - msSince(abandonedNanos, nowNanos);
     Optional<NodeId> absent = ring.nodes().stream().filter(node -> isMissed(ring, shard, node, live))
         .map(RingNode::nodeId).findFirst();
+    Activity obstacle = Job.SPLIT.obstacle(Activity.in(ring));
     if (shardCount(ring) >= maxShards) {
       return new Step(shard, Wait.MAX_SHARDS, maxShards == 0 ? "Automatic splits are off: placement.maxShards is 0."
           : waits + "for a higher placement.maxShards than " + maxShards + ".");
@@ -127,9 +130,9 @@ public final class SplitPlan {
     } else if (absent.isPresent()) {
       return new Step(shard, Wait.NODE, waits + "until node " + absent.get()
           + (ring.hasTombstone(shard, absent.get()) ? " is UP or removed." : " is UP or holds no replica."));
-    } else if (ring.shards().stream().anyMatch(row -> row.move() != null)) {
+    } else if (obstacle == Activity.MOVE) {
       return new Step(shard, Wait.MOVE, waits + "for the moves of replicas.");
-    } else if (ring.backups().isWanted()) {
+    } else if (obstacle != null) { // next() has dealt with an open split
       return new Step(shard, Wait.BACKUP, waits + "for the end of a backup.");
     }
     return new Step(shard, Wait.NOTHING, "Shard " + shard + " is split next, since " + upCount(ring)

@@ -9,6 +9,8 @@ import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.SplitMessages.EndSplit;
 import io.borough.impl.message.StatusMessages.SplitFigures;
+import io.borough.impl.topology.Activity;
+import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -279,8 +281,10 @@ public final class RingVerticle extends VerticleBase {
       return;
     }
     long now = node.ticker().nanos();
-    if (ring.split().isOpen()) { // no move begins beside it
+    if (ring.split().isOpen()) {
       limitSplit(ring.split().number(), now);
+    }
+    if (Job.MOVE.obstacle(Activity.in(ring)) != null) {
       return;
     }
     PlanInput input = new PlanInput(ring, live, failureDetector.expired(ring, live, now), failedTargets.at(now),

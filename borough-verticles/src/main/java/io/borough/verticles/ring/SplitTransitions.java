@@ -2,13 +2,16 @@ package io.borough.verticles.ring;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.SplitMessages.EndSplit;
+import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
@@ -60,12 +63,9 @@ final class SplitTransitions {
 
   /** Returns what a shard's split must wait for, as a clause; null when it may begin. */
   private static String obstacle(Ring ring, RingShard parent, Set<NodeId> live) {
-    if (ring.split().isOpen()) {
-      return "shard " + ring.split().parent() + " is being split";
-    } else if (parent.move() != null) {
-      return "one of its replicas moves";
-    } else if (ring.backups().isWanted()) {
-      return "a backup runs";
+    Activity activity = Job.SPLIT.obstacle(Activity.in(ring, List.of(parent)));
+    if (activity != null) {
+      return activity.clause(ring);
     }
     return parent.replicas().stream().filter(nodeId -> !ring.isUp(nodeId) || !live.contains(nodeId)).findFirst()
         .map(nodeId -> "its node " + nodeId + " is not up or not reachable").orElse(null);

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What the ring knows of moments: the cuts of all shards up to which their logs are in the target of backups. Moments
- * and backups share one sequence of numbers, and the attempt at a backup makes the moment of its own number.
+ * What the ring knows of log backups, which the formats call moments. Log backups and backups share one sequence of
+ * numbers, and an attempt at a backup also makes the log backup of its own number.
  *
- * @param begun the number of the last attempt at a moment without a backup
- * @param first the chain of moments begins at this number or later; earlier ones must not be continued
- * @param ended the last moment that was completed or has failed for good
- * @param complete the last moment that was completed
+ * @param begun the number of the last attempt at a log backup that is not part of a backup
+ * @param first the chain begins at this number or later; earlier log backups must not be continued
+ * @param ended the last log backup that was completed or has failed for good
+ * @param complete the last log backup that was completed
  * @param marks how far the target has each log
- * @param changes how many epochs of the ring the moments have taken
+ * @param changes how often log backups have raised the ring's epoch. A restore also raises the epoch, by a large
+ *     amount, and {@link Ring#mayBeRestored} subtracts this count to tell the two apart
  */
 public record RingMoments(long begun, long first, Outcome ended, Outcome complete, List<Mark> marks, long changes)
     implements RecordMessage {
@@ -25,39 +26,40 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
   /** The last entry of a group that the backup does not need any more. */
   public record Mark(UUID groupId, long index) {}
 
-  /** Returns whether there is a moment that the next one may continue. */
+  /** Returns whether there is a log backup that the next one may continue. */
   public boolean hasChain() {
     return complete.number() >= first;
   }
 
-  /** Returns whether the chain has a complete backup, without which none of its moments can be restored. */
+  /** Returns whether the chain has a complete backup, without which none of its log backups can be restored. */
   public boolean hasBase(RingBackups backups) {
     return hasChain() && backups.complete().number() >= first;
   }
 
-  /** Returns how old the last moment that can be restored is, in milliseconds; -1 while the chain has none. */
+  /** Returns the age of the last log backup that can be restored, in milliseconds; -1 while the chain has none. */
   public long ageMs(RingBackups backups, long nowMs) {
     return hasBase(backups) ? Math.max(0, nowMs - complete.timeMs()) : -1;
   }
 
   /**
-   * Gives the next number to an attempt at a moment. Ends the chain if a shard was split since its last moment, because
-   * no backup has the child.
+   * Gives the next number to an attempt at a log backup. Ends the chain if a shard was split since the last log backup,
+   * because no backup has the child.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} while a split is open
    */
   public static Ring begin(Ring ring) {
-    requireNoOpenSplit(ring);
+    requireNoObstacle(Job.LOG_BACKUP, ring);
     RingMoments now = ring.moments();
     long number = ring.lastAttempt() + 1;
     return ring.withMoments(new RingMoments(number, lacksShards(ring) ? number + 1 : now.first, now.ended, now.complete,
         now.marks, now.changes + 1));
   }
 
-  /** A cut could not tell whether the parent still has the upper half. */
-  private static void requireNoOpenSplit(Ring ring) {
-    if (ring.split().isOpen()) {
-      throw ErrorCode.STALE_EPOCH.failure("shard " + ring.split().parent() + " is being split");
+  /** The coordinator has asked the same question of its copy of the ring, which may have been old. */
+  private static void requireNoObstacle(Job job, Ring ring) {
+    Activity obstacle = job.obstacle(Activity.in(ring));
+    if (obstacle != null) {
+      throw ErrorCode.STALE_EPOCH.failure(obstacle.clause(ring));
     }
   }
 
@@ -73,7 +75,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
    *     split is open
    */
   public static Ring beginBackup(Ring ring, long number) {
-    requireNoOpenSplit(ring);
+    requireNoObstacle(Job.BACKUP, ring);
     RingMoments now = ring.moments();
     if (number <= now.begun) {
       throw ErrorCode.STALE_EPOCH.failure("the number of backup " + number + " was taken by a moment");
@@ -84,7 +86,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
   }
 
   /**
-   * Ends the moment of the last attempt.
+   * Ends the log backup of the last attempt.
    *
    * @param first where the chain begins from now on
    * @param marks ignored after a failure
