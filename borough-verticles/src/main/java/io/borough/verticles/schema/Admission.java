@@ -119,7 +119,8 @@ final class Admission {
   /** Checks a candidate, and returns whether the cluster has remembered it too. */
   private Future<Boolean> ask(Candidate candidate, boolean isStart, DigestList served, Deadline deadline, int retries) {
     return store.histories(candidate, Consistency.LINEARIZABLE)
-        .recover(cause -> store.histories(candidate, Consistency.LOCAL).compose(stale -> // enough to recognise code
+        // Without a quorum, a stale history still suffices for a candidate that it already contains.
+        .recover(cause -> store.histories(candidate, Consistency.LOCAL).compose(stale ->
             changed(candidate, served, stale).isEmpty() ? Future.succeededFuture(stale) : Future.failedFuture(cause)))
         .compose(histories -> changed(candidate, served, histories).isEmpty() ? Future.succeededFuture(false)
             : objections(candidate, served, histories)
@@ -161,7 +162,10 @@ final class Admission {
             .otherwiseEmpty()).toList()).map(met);
   }
 
-  /** A cluster that cannot store a harmless schema still runs its code, which may be what frees the disk. */
+  /**
+   * Stores the schemas of a candidate without objections, and returns whether they were stored. A full disk does not
+   * keep the candidate from serving, because its code may be what frees the space.
+   */
   private Future<Boolean> rememberNow(Candidate candidate, Map<String, SchemaStore.History> histories) {
     return metData(candidate, histories, host.savedRing() != null) // a new cluster's start waits for no further shard
         .compose(met -> store.remember(candidate, histories, met)).map(true)

@@ -30,8 +30,8 @@ final class RememberedSchemas {
   /**
    * The schemas of a pattern, read at or after a revision of its history.
    *
-   * @param uncheckedVersion the migrations up to it were accepted without a check, and stay accepted: no bytes tell a
-   *     field that they have rightly dropped from one that they have missed
+   * @param uncheckedVersion the highest version that was deployed without the check of migrations. Lower versions are
+   *     not compared, because stored values do not show whether a migration dropped a field on purpose or missed it
    */
   private record Remembered(long revision, List<ActorSchema> schemas, int uncheckedVersion) {
     List<ActorSchema> checked() {

@@ -77,7 +77,11 @@ final class Review {
         .compose(counted -> withWaysBack(subjects));
   }
 
-  /** Puts first what code must do that has written a pattern's data before the cluster remembered any schema. */
+  /**
+   * Returns the objections, preceded by advice if the candidate may be a rollback. Old code writes a pattern's data
+   * while the cluster remembers no schema. New code then stores the first schema. When the old code returns, it looks
+   * like an unsafe change, and the usual remedies would misread its data.
+   */
   private Future<List<String>> withWaysBack(List<String> subjects) {
     List<String> lines = new ArrayList<>();
     List<String> refused = subjects.stream().filter(subject -> !subject.equals(Candidate.OUTLINE)
@@ -123,7 +127,10 @@ final class Review {
     }
   }
 
-  /** Returns whether a method gives way to a new one. The running code then had no other to call. */
+  /**
+   * Returns whether a method is replaced in one step, as by a rename. Nodes that still run the previous code then know
+   * only the old method, and may go on calling it.
+   */
   private static boolean isReplaced(String method, ActorSchema last, ActorSchema now) {
     return last.methods().containsKey(method) && (now.methods().containsKey(method)
         ? now.methods().get(method).size() >= last.methods().get(method).size()
@@ -131,8 +138,9 @@ final class Review {
   }
 
   /**
-   * Compares names with those of this node's previous start. Nodes may differ in what they deploy, so a new node is
-   * compared with one that shares a pattern, and lacks a name only when it brings another that no node has had.
+   * Compares the outline with this node's previous one. A new node has none, and is compared with the last outline that
+   * shares a pattern with it. Nodes may deploy different things, so a name that a new node lacks counts as removed only
+   * if that node also brings a name which no outline has had.
    */
   private Future<Void> compareOutline(List<Outline> earlier) {
     Outline now = candidate.outline();

@@ -59,7 +59,13 @@ public final class SchemaGate {
     this.registry = registry;
   }
 
-  /** Notes a caller's deployments. When callers bring different ones, chance decides which the node starts with. */
+  /**
+   * Notes that a caller starts the node with deployments. Two verticles may do that on a shared node: the start runs
+   * the deployments of the first, and those of the second follow after the start. The next run may have the other
+   * order, and the first one's names would seem removed. So a start with different callers has no {@link Outline}.
+   *
+   * @param beginsStart whether this caller is the first
+   */
   public synchronized void startsWith(Supplier<?> deployments, boolean beginsStart) {
     if (beginsStart) {
       atStart = null;
@@ -68,8 +74,9 @@ public final class SchemaGate {
   }
 
   /**
-   * Notes a start without deployments. Only the names that the node has now belong to it, since later ones race with
-   * it. On a shared node all names race, because any verticle may be the first to start it.
+   * Notes a start without deployments, and takes the names that are deployed so far as its {@link Outline}. A name that
+   * the application deploys during the start is left out: the next run might deploy it a little later, and it would
+   * seem removed. A shared node has no outline, because any verticle may start it before the others deploy.
    */
   public synchronized void startsBare(boolean shared) {
     atStart = shared ? Outline.EMPTY : names();
@@ -85,7 +92,7 @@ public final class SchemaGate {
    * Releases held actors when their schema is accepted.
    *
    * @param deployed completes when their verticles run
-   * @return completes when they serve, or when a start is left to decide that
+   * @return completes when they serve; before a start, when their schema is known, since the start then checks it
    */
   public synchronized Future<Void> check(Actors actors, ActorOptions settings, Future<?> deployed) {
     Future<ActorSchema> described = deployed.compose(running -> describe(actors, settings))
@@ -113,7 +120,7 @@ public final class SchemaGate {
     return Future.all(List.copyOf(later.values())).mapEmpty();
   }
 
-  /** Returns the schema of actors, or null when they are not checked. Creates one where the others are created. */
+  /** Returns the schema of actors, or null when they are not checked. Creates an actor for that, on their context. */
   private Future<ActorSchema> describe(Actors actors, ActorOptions settings) {
     if (options.getSchemaCheck() == SchemaCheck.OFF) {
       return Future.succeededFuture();
@@ -171,7 +178,7 @@ public final class SchemaGate {
   }
 
   private synchronized void release(Set<Actors> admitted) {
-    whole = false; // a further start also finds what was deployed after this one
+    whole = false; // at a restart, the registry also has the deployments that followed this start
     waiting.keySet().removeAll(admitted);
     admitted.forEach(registry::release);
     registry.setHeld(false);
@@ -214,7 +221,10 @@ public final class SchemaGate {
           : remembered.formsOf(actors, partition, origin, context);
     }
 
-    /** Asks once for each pattern. A view does not know the versions of its partitions. */
+    /**
+     * Returns the old forms of the partitions that a view reads. A view does not know the versions of these partitions,
+     * so one look-up serves all partitions of a pattern.
+     */
     private Future<Map<String, OldForms>> sourceForms(Set<String> partitions, Context context) {
       Map<String, Future<OldForms>> byPattern = new TreeMap<>();
       Map<String, Future<OldForms>> byPartition = new HashMap<>();

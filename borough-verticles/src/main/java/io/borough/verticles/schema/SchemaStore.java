@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 
 /**
  * The schemas that a cluster remembers, in the entries of one partition: {@code history/SUBJECT} is a {@link
- * DigestList}, and {@code schema/DIGEST} is JSON. The list {@code met/PATTERN} has the pattern's first schema if that
- * met existing partitions, is empty if it met none, and is absent if that is not known. The empty entry {@code
- * checked/DIGEST} marks a schema whose migrations are checked; the release with feature level 11 writes none.
+ * DigestList}, and {@code schema/DIGEST} is JSON. The list {@code met/PATTERN} tells whether the pattern had partitions
+ * before its first schema was stored: it names that schema if so, is empty if not, and is absent if that is not known.
+ * The empty entry {@code checked/DIGEST} marks a schema whose migrations are checked; the release with feature level 11
+ * writes none.
  *
  * <p>Thread: any; futures complete on the caller's context.
  */

@@ -25,7 +25,10 @@ import java.util.List;
  * that the compiler finds a forgotten one.
  */
 public sealed interface LogEntry {
-  /** Stands for a clock's lag that no leader knows: so large that the next start adds nothing. */
+  /**
+   * The lag that a leader logs when it does not know the voters' time. After an outage, the log's clock jumps to the
+   * voters' time minus the lag; this lag is so large that the clock does not jump.
+   */
   long UNKNOWN_LAG_MS = 1L << 50;
 
   /** Names an entry's record. Each kind has its number in the format, and the first feature level that has it. */

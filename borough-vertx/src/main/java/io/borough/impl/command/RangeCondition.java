@@ -9,8 +9,8 @@ import io.vertx.core.buffer.Buffer;
 /**
  * The condition that a range of keys is as a scan has found it: no entry was added, changed or removed.
  *
- * <p>The number of entries and their newest revision say that. Whatever was written since the scan has a newer
- * revision, or is gone again; and then the entries are the same, unless one is missing.
+ * <p>The number of entries and their newest revision prove that. An entry that was written after the scan has a newer
+ * revision. If the range has no such entry, only removals can have changed it, and they lower the number.
  *
  * <p>In a command it is a {@link Condition} with the revision {@link Condition#UNCHANGED}, whose key holds the fields.
  *

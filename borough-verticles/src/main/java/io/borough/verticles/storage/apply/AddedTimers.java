@@ -14,8 +14,9 @@ import java.util.Map;
  * Notes the timers that are set for a time which the reader of due timers has passed. So the reader finds them without
  * going through a backlog again. Only in memory: it changes nothing that a replica stores.
  *
- * <p>The reader names its time before it reads, and the writer compares with that time after it has written. So each
- * timer is read, or noted here, or both.
+ * <p>The reader first gives {@link #take} the time up to which it will read, and then reads the store. The applier
+ * first writes a timer, and then compares the timer with that time. If the write precedes {@code take}, the reader can
+ * find the timer in the store. Otherwise the applier sees the reader's time, and notes the timer here.
  *
  * <p>Threads: the one that applies entries, and the reader's. Bound: {@link #MAX_PARTITIONS}.
  */

@@ -19,8 +19,12 @@ import org.rocksdb.RocksDBException;
  * <p>Threads: one at a time applies; {@link #arc} and {@link #untrimmed} may be asked from any.
  */
 final class ArcApplier {
-  private volatile Arc arc; // changes before the write: a read checks the arc after it has read
-  private volatile Untrimmed untrimmed; // ends after the write: then the leader reads timers, messages and tasks
+  // The applier changes the arc, and then writes the batch. A reader reads the store, and then checks the arc. So a
+  // reader that misses records which a trim has removed also finds that their partition has left.
+  private volatile Arc arc;
+  // The applier writes the last trim, and then sets this to null. The leader waits for null, and then reads timers,
+  // messages and tasks. So it finds none of the other half.
+  private volatile Untrimmed untrimmed;
   private boolean ends; // whether the entry that is being applied leaves no foreign records
 
   ArcApplier(Arc arc, Untrimmed untrimmed) {
@@ -62,8 +66,8 @@ final class ArcApplier {
   }
 
   /**
-   * Takes a part of what the store has as its arc, and removes some of the other records. A store that has missed its
-   * split, such as a recovered one, begins here.
+   * Takes a part of what the store has as its arc, and removes some of the other records. A store that has never
+   * applied the split's entry, such as a recovered one, becomes untrimmed by its first trim.
    *
    * @return whether the store holds the entry's arc
    */

@@ -254,7 +254,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     revision++;
     current = command;
     command.forEach(this);
-    if (recorded != null) { // here and not by the results: a repeated write has its first result
+    if (recorded != null) { // not from the results, in which a repeated write is APPLIED a second time
       recorded.applied(command, revision);
     }
     return new CommandResult(CommandResult.Status.APPLIED, revision);

@@ -364,8 +364,8 @@ public final class EntryApplier {
   }
 
   /**
-   * Skips so many revisions, and forgets the hold of messages. Only for a store that is the first copy of a new group:
-   * no log says it.
+   * Skips so many revisions, and forgets the hold of messages. No log entry records that, so it is only for the store
+   * that all replicas of a new group copy.
    */
   public void leap(RocksDB db, long revisions) throws RocksDBException {
     applied = new AppliedState(applied.term(), applied.index(), Math.addExact(applied.revision(), revisions),

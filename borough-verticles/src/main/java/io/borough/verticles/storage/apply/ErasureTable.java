@@ -81,7 +81,11 @@ public final class ErasureTable {
         .mapToLong(OpenErasure::revision).max().orElse(0);
   }
 
-  /** Returns whether a sweep has work. Those that await no replies wait for the others, to share a purge. */
+  /**
+   * Returns whether a sweep is due. If unswept erasures await replies, it is due when the replies before the oldest of
+   * them have gone; the other erasures wait as well, so that replicas purge once for all. Otherwise any unswept erasure
+   * makes it due.
+   */
   public boolean isSweepDue() {
     List<OpenErasure> waiting = open.stream().filter(each -> !each.isSwept()).toList();
     return waiting.stream().filter(OpenErasure::awaitsReplies).map(OpenErasure::index).min(Long::compare)
@@ -93,12 +97,18 @@ public final class ErasureTable {
     timersMs = entryTimersMs;
   }
 
-  /** Returns whether another erasure may begin. Each kind has its own bound, since one waits for the other. */
+  /**
+   * Returns whether another erasure may begin. Those that drop and those that only purge have separate bounds, because
+   * an erasure that drops waits for purges of the views, and must not take their room.
+   */
   boolean hasRoom(boolean drops) {
     return !bounded || byRevision.values().stream().filter(each -> each.drops() == drops).count() < maxOpen(drops);
   }
 
-  /** Admits any number of erasures. Only for a store that is the first copy of a new group: no log says it. */
+  /**
+   * Admits any number of erasures. No log entry records that, so it is only for the store that all replicas of a new
+   * group copy.
+   */
   public void liftBound() {
     bounded = false;
   }

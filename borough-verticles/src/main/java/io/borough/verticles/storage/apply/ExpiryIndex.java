@@ -97,7 +97,10 @@ public final class ExpiryIndex {
     return Arrays.equals(pointerValue, LEASE);
   }
 
-  /** Returns a key before which there is no pointer: who begins there passes over no removed ones. Any thread. */
+  /**
+   * Returns a key before which there is no pointer. An iterator that begins there does not have to skip RocksDB's
+   * tombstones of removed pointers. Any thread.
+   */
   public byte[] from() {
     return from;
   }

@@ -43,7 +43,7 @@ public final class ReplyTable {
   /** The most records of all sessions, and so the most sessions. */
   public static final int MAX_RECORDS = 4_096;
 
-  private static final long EXPIRY_STEP_MS = 1_000; // so that all sessions are passed once a second at most
+  private static final long EXPIRY_STEP_MS = 1_000; // so that expire walks the sessions at most once a second
 
   private final Map<UUID, ReplySession> byId = new HashMap<>();
   private final List<ReplySession> opened = new ArrayList<>(); // by the entry that is being applied
@@ -136,7 +136,7 @@ public final class ReplyTable {
   synchronized boolean add(UUID id, ReplyRecord.Reply reply, long firstOpen, long expiresMs) {
     ReplySession session = byId.get(id);
     if (session == null || !session.isOpen()) {
-      boolean releases = session != null && session.releasesOldest(firstOpen); // which pays for the new record
+      boolean releases = session != null && session.releasesOldest(firstOpen); // then the new record replaces one
       boolean isFull = records >= Probes.limit("the records of a reply table", MAX_RECORDS, 2);
       if (!releases && (isFull || !takes(reply))) {
         return false;

@@ -82,7 +82,8 @@ public final class WriteSession {
     answers.put(sequence, outcome);
     added.add(new Numbered(sequence, outcome));
     while (answers.size() > most) {
-      // No search as a rule: while one write waits for a turn, the others of its session keep the table full.
+      // The lowest number is usually firstOpen, which saves a search. That matters while one write waits for a turn:
+      // the session's later writes then fill the table, and each of them comes here.
       forgetBelow((answers.containsKey(firstOpen) ? firstOpen : Collections.min(answers.keySet())) + 1);
     }
   }
