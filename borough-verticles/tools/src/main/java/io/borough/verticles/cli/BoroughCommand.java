@@ -3,6 +3,7 @@ package io.borough.verticles.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.borough.Borough;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.cli.data.EntryCommands;
 import io.borough.verticles.cli.data.ExportCommands;
 import io.borough.verticles.cli.data.HistoryCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.ParseResult;
     description = "Replicated, durable partitions that live where their handlers run.",
     footer = {
       "", "'borough COMMAND --help' describes a command.",
+      "'borough --version' prints the version, and on a second line the highest feature level that it supports.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
       "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until and the --from of export"
@@ -201,12 +203,14 @@ public final class BoroughCommand implements Supplier<Console> {
         : at.getCommandSpec().exitCodeOnExecutionException();
   }
 
-  /** Reads the version from the jar's manifest. */
+  /** Names the version in the jar's manifest, and the feature level, which tells releases of one version apart. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
       String version = BoroughCommand.class.getPackage().getImplementationVersion();
-      return new String[] {"borough " + (version == null ? "(not from a jar)" : version)};
+      return new String[] {
+        "borough " + (version == null ? "(not from a jar)" : version), "feature level " + FeatureLevel.NEWEST
+      };
     }
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,8 +39,10 @@ class CommandLineTest {
   }
 
   @Test
-  void theVersionIsPrinted() {
-    assertThat(Run.of("--version").out()).startsWith("borough ").hasLineCount(1);
+  void theVersionIsPrintedAboveTheFeatureLevel() {
+    assertThat(Run.of("--version").out().lines()).satisfiesExactly(
+        first -> assertThat(first).startsWith("borough "),
+        second -> assertThat(second).isEqualTo("feature level " + FeatureLevel.NEWEST));
   }
 
   /** Exit code 1 means absent: a typo in a script must not read as that. */
