@@ -86,11 +86,6 @@ public final class ActorCalls {
       return keys == null ? Declarations.keyOf("value", name, "") : Declarations.keyOf("table", name, "/");
     }
 
-    /** {@return the stored keys of the value, or of the rows} */
-    public KeyRange range() {
-      return keys == null ? KeyRange.all().gte(storedKey()).lte(storedKey()) : KeyRange.prefix(storedKey());
-    }
-
     @Override
     public String toString() {
       return Declarations.describe(keys == null ? "value" : "table", name);

@@ -24,13 +24,13 @@ import java.util.function.Supplier;
 /**
  * A node: one process's part of a cluster. It holds replicas (role DATA) or only asks (role CLIENT).
  *
+ * <p>An application deploys its services on every data node, and calls them from any node. Here {@code Counter} is an
+ * interface of the application, and {@code CounterActor} is a {@link ServiceActor} that implements it:
+ *
  * <pre>{@code
  * Borough borough = Borough.create(vertx, new BoroughOptions().setDataDir("data"));
- * borough.requestHandler(request ->
- *     request.partition().put(Buffer.buffer("greeting"), request.payload().body())
- *         .map(revision -> Payload.of(new JsonObject().put("revision", revision))));
- * borough.start()
- *     .compose(started -> borough.request("visitors", Payload.of(Buffer.buffer("hello"))));
+ * borough.start(() -> borough.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions()))
+ *     .compose(started -> borough.service(Counter.class, "counter/visitors").add(1));
  * }</pre>
  *
  * <p>Thread: any. Futures complete on the caller's context; every failure is a {@link

@@ -1,8 +1,45 @@
 /**
- * Borough's API: partitions, small ordered durable key-value stores that live where their request handlers run.
+ * Borough's API: durable objects, whose code runs next to their data.
  *
- * <p>Start reading at {@link io.borough.Borough}, a node, then {@link io.borough.Partition}, what it stores, and {@link
- * io.borough.RequestVerticle}, what answers requests for a partition.
+ * <p>Start reading at {@link Borough}, a node, and then at {@link ServiceActor}. A <i>service</i> is an interface of
+ * the application with one durable object, an <i>actor</i>, behind each name. The actor keeps its state in the
+ * <i>partition</i> of that name, and each call runs as a {@link Turn}. These are the package's types, by task:
+ *
+ * <dl>
+ *   <dt>Services</dt>
+ *   <dd>{@link Borough}, {@link ServiceActor}, {@link Turn}, {@link ReadTurn}, {@link Shared}, {@link Internal},
+ *       {@link Call}, {@link Deactivation}</dd>
+ *   <dt>State</dt>
+ *   <dd>{@link Value}, {@link Table}, {@link TableRange}, {@link Page}, {@link StateDeclaration},
+ *       {@link ValueDeclaration}, {@link TableDeclaration}</dd>
+ *   <dt>Timers and schedules</dt>
+ *   <dd>{@link Timer}, {@link Cron}</dd>
+ *   <dt>Messages</dt>
+ *   <dd>{@link OutgoingMessage}, {@link OutboxMessage}, {@link OutboxSummary}, {@link DeadLetter}</dd>
+ *   <dt>Tasks</dt>
+ *   <dd>{@link Task}, {@link StartedTask}, {@link TaskFailure}, {@link TaskResult}, {@link TaskInfo}</dd>
+ *   <dt>Subscriptions</dt>
+ *   <dd>{@link Subscribers}, {@link Subscription}</dd>
+ *   <dt>Change feeds</dt>
+ *   <dd>{@link ChangeOptions}, {@link ChangeCursor}, {@link TypedChangeStream}, {@link TypedChange},
+ *       {@link ChangeStream}, {@link Change}</dd>
+ *   <dt>Views</dt>
+ *   <dd>{@link View}, {@link ViewFunction}, {@link ViewRow}, {@link ViewPage}</dd>
+ *   <dt>Changing an application</dt>
+ *   <dd>{@link MethodName}, {@link AddedParameter}, {@link Migration}</dd>
+ *   <dt>Identity and interceptors</dt>
+ *   <dd>{@link Principal}, {@link Interceptor}, {@link Invocation}</dd>
+ *   <dt>Operating a cluster</dt>
+ *   <dd>{@link Admin}</dd>
+ *   <dt>Keys and values without an actor</dt>
+ *   <dd>{@link Partition}, {@link TypedPartition}, {@link Entry}, {@link TypedEntry}, {@link WriteBatch},
+ *       {@link Transaction}, {@link BlobStream}, {@link ScanOptions}, {@link KeyRange}, {@link Listing},
+ *       {@link EntryStream}, {@link TypedEntryStream}, {@link EntryIterator}</dd>
+ *   <dt>Actors and tasks without an interface</dt>
+ *   <dd>{@link PartitionActor}, {@link Payload}, {@link TypedTurn}, {@link TypedReadTurn}, {@link TaskFunction}</dd>
+ *   <dt>Request handlers, which run without turns</dt>
+ *   <dd>{@link RequestVerticle}, {@link Request}</dd>
+ * </dl>
  *
  * <p>The implementation is in {@code io.borough.impl} (the calling side) and, in the module borough-verticles, in
  * {@code io.borough.verticles} (what a data node runs). The page {@code docs/internals/source-map.md} of the source is

@@ -2,6 +2,7 @@ package io.borough.impl.schema;
 
 import io.borough.ActorCalls.DeclaredState;
 import io.borough.Entry;
+import io.borough.KeyRange;
 import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
 import io.borough.error.Failures;
@@ -33,6 +34,12 @@ public final class OldForms {
     this.now = now;
     this.changes = new WaivedChanges(history, now);
     this.changed = state.stream().filter(each -> changes.concerns(WaivedChanges.keyOf(each))).toList();
+  }
+
+  /** Returns the stored key of a value, or those of a table's rows. */
+  public static KeyRange rangeOf(DeclaredState state) {
+    Buffer key = state.storedKey();
+    return state.keys() == null ? KeyRange.all().gte(key).lte(key) : KeyRange.prefix(key);
   }
 
   /** Returns the values and tables whose entries may have another form. */
@@ -100,7 +107,7 @@ public final class OldForms {
    */
   public <R> Loss lossFor(Entry entry, R result, Function<Buffer, R> function) {
     for (DeclaredState state : changed) {
-      if (state.range().contains(entry.key())) {
+      if (rangeOf(state).contains(entry.key())) {
         for (Loss loss : lossesOf(state, entry.value())) {
           R without = tryOn(jsonOf(state, entry.value()).change(loss, false), function);
           R moved = tryOn(jsonOf(state, entry.value()).change(loss, true), function);

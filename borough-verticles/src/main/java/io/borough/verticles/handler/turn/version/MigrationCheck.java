@@ -133,7 +133,7 @@ public final class MigrationCheck implements DecodedEntries {
 
   private Future<Void> inspect(DeclaredState state) {
     int rows = Probes.limit("the rows of a page of a migration's check", PAGE_ROWS, 1);
-    return list(state.range().gt(lastKeys.get(state.storedKey())), rows).compose(entries -> {
+    return list(OldForms.rangeOf(state).gt(lastKeys.get(state.storedKey())), rows).compose(entries -> {
       for (Entry entry : entries) {
         String problem = forms.problemOf(state, entry);
         if (problem != null) {
