@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
+import { showDiagrams } from './diagrams.js';
 import { PAGES, ROOT, SITE, TARGET, pageOf, targetOf } from './paths.js';
 import { anchorRows, searchOptions } from './search.js';
 
@@ -32,6 +33,7 @@ export default defineConfig({
     attrs: { disable: true },
     config(markdown) {
       anchorRows(markdown);
+      showDiagrams(markdown);
       const { rules } = markdown.renderer;
       for (const name of ['text', 'code_inline']) {
         const render = rules[name];

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join, posix } from 'node:path';
+import { checkDiagrams, copyMermaid } from './diagrams.js';
 import { JAVADOC, PAGES, ROOT, isExternal, isFolder, pageOf, targetOf } from './paths.js';
 
 const CODE_OR_LINK = /(`+)[^]+?\1|(?<=\]\()[^)\s]+|(?<=^\[[^\]\n]+\]: )\S+/gm;
@@ -64,8 +65,11 @@ function sourcePage(file) {
 
 rmSync(PAGES, { recursive: true, force: true });
 cpSync(JAVADOC, join(PAGES, 'public/api'), { recursive: true, dereference: true, filter: path => existsSync(path) });
+copyMermaid();
 for (const path of wanted) { // also visits what is added meanwhile
   const page = join(PAGES, pageOf(path));
   mkdirSync(dirname(page), { recursive: true });
-  writeFileSync(page, isFolder(path) ? folderPage(path) : path.endsWith('.md') ? markdownPage(path) : sourcePage(path));
+  const text = isFolder(path) ? folderPage(path) : path.endsWith('.md') ? markdownPage(path) : sourcePage(path);
+  await checkDiagrams(path, text);
+  writeFileSync(page, text);
 }
