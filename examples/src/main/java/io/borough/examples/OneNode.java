@@ -27,14 +27,12 @@ public final class OneNode {
   public static <T> T run(Function<Borough, Future<T>> program) throws IOException {
     Path folder = Files.createTempDirectory("borough-example");
     try {
-      // snippet: one-node
       Borough borough = Borough.create(new BoroughOptions().setDataDir(folder.toString()));
       try {
         return borough.start().compose(started -> program.apply(borough)).await();
       } finally {
         borough.stop().await();
       }
-      // end
     } finally {
       delete(folder);
     }

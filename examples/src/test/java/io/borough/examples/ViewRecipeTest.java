@@ -4,10 +4,8 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.PartitionActor;
-import io.borough.Payload;
 import io.borough.ScanOptions;
-import io.borough.Turn;
+import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.ValueDeclaration;
 import io.borough.View;
@@ -35,20 +33,25 @@ class ViewRecipeTest {
 
   record Order(String status, String customer, long cents) {}
 
-  /** Places an order for the customer that it is sent. */
-  public static final class OrderActor extends PartitionActor {
+  /** An order that a customer places. */
+  public interface Ordering {
+    Future<Void> place(String customer);
+  }
+
+  /** Keeps the order in the value that the view reads. */
+  public static final class OrderActor extends ServiceActor implements Ordering {
     private final Value<Order> order = declareValue(ORDER);
 
     @Override
-    public Future<Payload> turn(Turn turn) {
-      order.set(new Order("open", turn.payload().body(), 450));
-      return Future.succeededFuture(Payload.of("placed"));
+    public Future<Void> place(String customer) {
+      order.set(new Order("open", customer, 450));
+      return Future.succeededFuture();
     }
   }
 
   @Test
   void anOrderIsFoundByItsStatus(Borough borough, BoroughCluster cluster) {
-    await(borough.deployActor("order/*", OrderActor::new, new DeploymentOptions()));
+    await(borough.deployService("order/*", Ordering.class, OrderActor::new, new DeploymentOptions()));
     // snippet: view-declare
     borough.view("by-status", 1, "order/*", ViewFunction.ofValue(ORDER,
         (partition, order) -> List.of(ViewRow.of(order.status(), order))));
@@ -56,7 +59,7 @@ class ViewRecipeTest {
     cluster.awaitDrained();
     // snippet: view-list
     View byStatus = borough.view("by-status");
-    Future<ViewPage> open = borough.request("order/17", Payload.of("ada"))
+    Future<ViewPage> open = borough.service(Ordering.class, "order/17").place("ada")
         .compose(placed -> byStatus.awaitCurrent(Duration.ofSeconds(30))) // only to see this very order
         .compose(current -> byStatus.list(new ScanOptions().setPrefix(ViewRow.keyOf("open")).setLimit(50)));
     // end

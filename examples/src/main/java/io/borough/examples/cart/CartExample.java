@@ -4,7 +4,7 @@ import io.borough.Borough;
 import io.borough.examples.OneNode;
 import io.borough.examples.cart.Cart.Item;
 import io.borough.examples.cart.Cart.Order;
-import io.vertx.core.DeploymentOptions;
+import io.borough.options.ActorOptions;
 import io.vertx.core.Future;
 import java.io.IOException;
 
@@ -24,17 +24,18 @@ public final class CartExample {
   /**
    * Runs the example.
    *
-   * @param borough a node that serves
+   * @param borough a node, which may have started already
    * @return the order
    */
   public static Future<Order> run(Borough borough) {
     // snippet: cart-calls
-    return borough.deployService("cart/*", Cart.class, CartActor::new, new DeploymentOptions()).compose(deployed -> {
-      Cart cart = borough.service(Cart.class, "cart/ada"); // on any node, also on a CLIENT
-      return cart.add(new Item("tea", 2))
-          .compose(content -> cart.add(new Item("milk", 1)))
-          .compose(content -> cart.checkOut("order-17"));
-    });
+    return borough.start(() -> borough.deployService("cart/*", Cart.class, CartActor::new, new ActorOptions()))
+        .compose(started -> {
+          Cart cart = borough.service(Cart.class, "cart/ada"); // on any node, also on a CLIENT
+          return cart.add(new Item("tea", 2))
+              .compose(content -> cart.add(new Item("milk", 1)))
+              .compose(content -> cart.checkOut("order-17"));
+        });
     // end
   }
 }

@@ -59,14 +59,12 @@ final class EchoStreams {
     return send("canyon-" + requests).compose(echoed -> send(requests - 1));
   }
 
-  // snippet: stream
   private Future<Void> send(String partition) {
     return vertx.fileSystem().open(file.toString(), new OpenOptions().setWrite(false))
         .compose(opened -> borough.request(
             partition, Payload.of("listen").stream("file", opened), new RequestOptions().setTimeoutMs(TIMEOUT_MS)))
         .compose(reply -> compare(partition, reply.stream("file")));
   }
-  // end
 
   private Future<Void> compare(String partition, ReadStream<Buffer> echo) {
     Promise<Void> done = Promise.promise();

@@ -32,7 +32,6 @@ public final class CounterExample {
    * @return the highest count
    */
   public static Future<Long> run(Borough borough) {
-    // snippet: requests
     return borough.deploy(CounterVerticle::new, new DeploymentOptions().setInstances(2)).compose(deployed -> {
       List<Future<Long>> counts = new ArrayList<>();
       for (int i = 0; i < REQUESTS; i++) {
@@ -41,6 +40,5 @@ public final class CounterExample {
       }
       return Future.all(counts).map(all -> counts.stream().mapToLong(Future::result).max().orElseThrow());
     });
-    // end
   }
 }

@@ -17,7 +17,6 @@ public final class CounterVerticle extends RequestVerticle {
   /** 1,000: at each try somebody else has counted, so this many concurrent writers are needed to use them up. */
   private static final int MAX_TRIES = 1_000;
 
-  // snippet: counter
   @Override
   protected Future<Payload> handle(Request request) {
     return increment(request.partition().as(Codec.string(), Codec.int64()), MAX_TRIES)
@@ -37,5 +36,4 @@ public final class CounterVerticle extends RequestVerticle {
   private static boolean isRevisionMismatch(Throwable failure) {
     return failure instanceof RejectedException rejected && rejected.code() == ErrorCode.REVISION_MISMATCH;
   }
-  // end
 }

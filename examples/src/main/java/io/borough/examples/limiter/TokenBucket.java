@@ -4,7 +4,6 @@ import io.borough.ServiceActor;
 import io.borough.error.HandlerException;
 import io.vertx.core.Future;
 
-// snippet: limiter
 /** Lets one call a second pass, and twenty after a pause. Writes nothing: another node begins with a full bucket. */
 public final class TokenBucket extends ServiceActor implements Limiter {
   private static final double SIZE = 20; // full again before an actor without calls is evicted
@@ -34,4 +33,3 @@ public final class TokenBucket extends ServiceActor implements Limiter {
     return Math.min(SIZE, tokens + passedMs / 1e3 * TOKENS_PER_SECOND);
   }
 }
-// end

@@ -27,7 +27,6 @@ public final class OrderSearch {
   /** A page of orders, sorted by their partitions; {@code next} is the cursor of the next page, or null. */
   public record Hits(List<Hit> hits, String next) {}
 
-  // snippet: shop-view
   /** Declares the view. Every node of the shop does so, and one of them keeps it. */
   public OrderSearch(Borough borough) {
     view = borough.view("orders-by-status", 1, "order/*", ViewFunction.ofValue(Order.SUMMARY,
@@ -45,7 +44,6 @@ public final class OrderSearch {
         .map(page -> new Hits(page.rows().stream().map(row -> row.valueAs(Hit.class)).toList(),
             page.more() ? page.cursor() : null));
   }
-  // end
 
   /** Returns the name by which {@link #find} finds the orders of a status. */
   private static String groupOf(Status status) {
