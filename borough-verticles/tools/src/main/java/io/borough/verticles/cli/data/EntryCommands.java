@@ -37,7 +37,7 @@ public final class EntryCommands {
     private TextEncoding encoding = TextEncoding.UTF8;
 
     @Option(names = "--blob", description = {
-      "The key has bytes of any length, which are streamed: no entry, but what Partition.putBlob stores."
+      "Streams a blob, a value of any length, as Partition.putBlob stores it."
     })
     private boolean blob;
 

@@ -139,7 +139,7 @@ public final class ExportCommands {
 
   /** Writes a partition as lines of JSON. */
   @Command(name = "export", description = {
-    "Writes a partition's entries, blobs and timers as lines of JSON, all of one moment.",
+    "Writes a partition's entries, blobs and timers as lines of JSON, from one snapshot.",
     "Messages and tasks are not included; a warning counts them. FILE is replaced only by a complete export."
   })
   public static final class Export extends FileCommand {

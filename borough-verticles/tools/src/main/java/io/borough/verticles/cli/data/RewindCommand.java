@@ -39,8 +39,9 @@ import picocli.CommandLine.Option;
  * end, and the import replaces only that export, so the plan and the undo file cover what the import removes.
  */
 @Command(name = "rewind", description = {
-  "Puts a partition's entries, blobs and timers back to a time. It first shows the changes, and saves the present.",
-  "It undoes nothing outside the partition, so messages, tasks and overdue timers need --force.",
+  "Puts a partition's entries, blobs and timers back to a time.",
+  "It first shows the changes, and exports the present state. It undoes nothing outside the partition,",
+  "so it needs --force if there were messages or tasks since that time, or a timer would be overdue.",
   "Give one of --at, --before and --backup. --timeout-ms is 60000 by default."
 })
 public final class RewindCommand extends PartitionCommand {

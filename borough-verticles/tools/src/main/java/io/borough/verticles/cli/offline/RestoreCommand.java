@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     description = {
       "Makes the data folder of the first node of a new cluster from a backup. Start that node without --base, and let",
       "empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if interrupted.",
-      "If the target has a log, the cluster is that of its last moment, unless --at or --backup chooses another.",
+      "If the target has log backups, it restores the last one, unless --at or --backup chooses another state.",
       "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the folder."
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -43,7 +43,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private BackupChoice choice;
 
   @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class, description = {
-    "Restores the log's last moment at or before this time, " + TimeFlag.FORMS + ".",
+    "Restores the last log backup at or before this time, " + TimeFlag.FORMS + ".",
     "--backup then only chooses the cluster."
   })
   private Long atMs;

@@ -127,7 +127,7 @@ public final class BackupCommands {
 
   /** Lists the backups of a cluster, or all that a target has. */
   @Command(name = "backups", description = {
-    "Lists a cluster's complete backups and the times that its log reaches, and says how far the last backup is.",
+    "Lists a cluster's complete backups and the periods that log backups cover, and shows a backup's progress.",
     "With --from it needs no cluster, and lists those of all clusters in that target. --timeout-ms is 60000 by default."
   })
   public static final class Backups extends ClientCommand {
