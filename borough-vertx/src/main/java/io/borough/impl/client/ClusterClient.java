@@ -150,7 +150,7 @@ public final class ClusterClient {
    * @param all false for those alone that need attention
    */
   public Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit, long timeoutMs) {
-    return new OutboxSearch(state, prefix, all, limit, timeoutMs).after(after);
+    return OutboxSearch.list(state, prefix, all, after, limit, timeoutMs);
   }
 
   /** Sends a request to a partition's handler. */

@@ -9,6 +9,9 @@ import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.call.NumberedWrite;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.client.sweep.ShardWalk;
+import io.borough.impl.client.sweep.ShardWalk.Page;
+import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CompleteErasure;
@@ -24,7 +27,6 @@ import io.borough.impl.topology.ShardId;
 import io.borough.info.ErasureInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
@@ -34,7 +36,6 @@ import java.util.stream.Stream;
 public final class ErasureClient {
   private static final long PATIENCE_MS = 60_000; // of each question while an erasure is awaited
   private static final Backoff POLLS = new Backoff(50, 1_000);
-  private static final long LAST_HASH = -1; // hashes are unsigned
 
   private final ClientState state;
   private final long timeoutMs;
@@ -72,7 +73,10 @@ public final class ErasureClient {
         : write(partition, new Mutation.Erase());
   }
 
-  /** Returns why a partition must stay, or null. Without the list of views, later erasures would miss their rows. */
+  /**
+   * Returns why a partition cannot be erased, or null when it can. For example, erasures find the views that hold rows
+   * of a partition in the cluster's list of views, so later erasures would miss those rows if that list were erased.
+   */
   public static String refusalOf(String partition) {
     return OwnPartitions.VIEWS.prefix().equals(partition) || OwnPartitions.SCHEMAS.prefix().equals(partition)
         ? "the partition " + partition + " is the cluster's own, and cannot be erased" : null;
@@ -114,10 +118,12 @@ public final class ErasureClient {
   }
 
   /**
-   * Returns a sentence for each shard whose files may have bytes that a split has left of one shard's partitions.
+   * Returns a sentence for each shard whose files may still hold bytes of the given shard's partitions. A split copies
+   * a shard's files to the new shard, so both have bytes of the other half until they have purged them.
    *
-   * <p>By a ring without splits the shard has no ancestor. That ring may be old, so only the shard's own store can tell
-   * that it has no child either, by still having its whole arc. Then no other shard is asked.
+   * <p>Usually all shards are asked. If this node's ring records no split and no restore, the shard has no parent. The
+   * ring may be out of date, however, so this method asks the shard whether it has a child. If the shard's store has
+   * the whole arc that the ring gives it and is not being split, it has none, and no other shard is asked.
    */
   public Future<List<String>> unpurgedSplits(ShardId shard) {
     Ring ring = state.parts().routes().ring();
@@ -125,7 +131,7 @@ public final class ErasureClient {
       return unpurgedSplits();
     }
     Arc arc = ring.arcOf(shard);
-    return guarded(() -> listAt(arc.first(), false)).compose(own ->
+    return guarded(() -> walkFrom(arc.first(), false).next(1)).map(page -> page.get(0)).compose(own ->
         !own.splitting() && own.last() == arc.last() ? Future.succeededFuture(List.of()) : unpurgedSplits());
   }
 
@@ -142,20 +148,14 @@ public final class ErasureClient {
   }
 
   private Future<List<ErasureList>> ofAllShards(boolean drops) {
-    return guarded(() -> listFrom(0, drops, new ArrayList<>()));
+    return guarded(() -> walkFrom(0, drops).list(Integer.MAX_VALUE, CallerContext.promise(state.parts().vertx())));
   }
 
-  /** Follows the stores' own arcs, so that a split meanwhile makes it neither skip nor repeat a point. */
-  private Future<List<ErasureList>> listFrom(long point, boolean drops, List<ErasureList> found) {
-    return listAt(point, drops).compose(list -> {
-      found.add(list);
-      return list.last() != LAST_HASH ? listFrom(list.last() + 1, drops, found) : Future.succeededFuture(found);
-    });
-  }
-
-  private Future<ErasureList> listAt(long point, boolean drops) {
-    return state.parts().router().<ErasureList>callAt(point, (shard, busId) -> request(shard, null, 0, drops, point),
-        RetryPolicy.LONG_READ, timeoutMs).map(answer -> answer.reply());
+  /** Returns a walk in which each shard answers with one page, whose only item is the shard's list. */
+  private ShardWalk<Void, ErasureList> walkFrom(long point, boolean drops) {
+    return new ShardWalk<>(new Position<>(point, null), (from, limit) -> ShardWalk.ask(state, from.point(),
+        (shard, busId) -> request(shard, null, 0, drops, from.point()), RetryPolicy.LONG_READ, timeoutMs,
+        (ErasureList list) -> new Page<>(List.of(list), null, list.last())));
   }
 
   private Future<List<ErasureInfo>> ask(String partition, long revision, boolean drops) {

@@ -2,9 +2,10 @@ package io.borough.impl.client.admin;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.client.admin.PartitionNames.Page;
-import io.borough.impl.client.admin.PartitionNames.Position;
 import io.borough.impl.client.call.ClientState;
+import io.borough.impl.client.sweep.ShardWalk;
+import io.borough.impl.client.sweep.ShardWalk.Page;
+import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +17,11 @@ import java.util.List;
 /**
  * Searches the names of partitions for a limited time, and returns a cursor at which another search continues.
  *
- * <p>A cursor must not reveal names without the prefix, and the hash of a short name can be inverted. So a search ends
- * only behind a name that it returns, at the beginning of a shard, or at one of 65,536 fixed points of the ring; the
- * next search examines the few names behind that point again. A search outlasts its time until it has reached such a
- * place, so that each one makes progress.
+ * <p>A cursor must not reveal a name without the prefix, which the caller may not be allowed to see. It must not hold
+ * the hash of such a name either, because a short name can be guessed from its hash. So a search ends only behind a
+ * name that it returns, at the beginning of a shard, or at one of 65,536 fixed points of the ring. If it has examined
+ * names behind that point, the next search examines them again. A search continues beyond its time until it has reached
+ * such a place, so that each search makes progress.
  *
  * <p>Thread: the caller's context.
  */
@@ -30,12 +32,12 @@ public final class PartitionSearch {
   private static final char AT_POINT = 'p';
   private static final char AFTER_NAME = 'n';
 
-  private final Pages pages;
+  private final ShardWalk<String, String> walk;
   private final int limit;
   private final Deadline searchEnd;
-  private final Position start;
+  private final Position<String> start;
   private final List<String> names = new ArrayList<>();
-  private Position resumable; // the furthest place at which the search may end; null while there is none
+  private Position<String> resumable; // the furthest place at which the search may end; null while there is none
 
   /**
    * What a search has found.
@@ -47,11 +49,11 @@ public final class PartitionSearch {
 
   /** Reads a page from one shard, as {@link PartitionNames#page} does. */
   interface Pages {
-    Future<Page> read(Position from, int limit, long searchMs);
+    Future<Page<String, String>> read(Position<String> from, int limit, long searchMs);
   }
 
-  PartitionSearch(Pages pages, Position start, int limit, Deadline searchEnd) {
-    this.pages = pages;
+  PartitionSearch(Pages pages, Position<String> start, int limit, Deadline searchEnd) {
+    this.walk = new ShardWalk<>(start, (from, most) -> read(pages, from, most));
     this.start = start;
     this.limit = limit;
     this.searchEnd = searchEnd;
@@ -62,7 +64,7 @@ public final class PartitionSearch {
     return AFTER_NAME + Base64.getUrlEncoder().withoutPadding().encodeToString(name.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String cursorOf(Position position) {
+  private static String cursorOf(Position<String> position) {
     return position.after() != null ? cursorAfter(position.after())
         : AT_POINT + HexFormat.of().toHexDigits(position.point());
   }
@@ -72,24 +74,24 @@ public final class PartitionSearch {
    *
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the cursor is malformed
    */
-  static Position positionOf(String cursor) {
+  static Position<String> positionOf(String cursor) {
     if (cursor == null) {
-      return Position.FIRST;
+      return Position.first();
     }
-    Position position = parse(cursor);
+    Position<String> position = parse(cursor);
     if (position == null || !cursorOf(position).equals(cursor)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the cursor is not one that a search of partitions has returned");
     }
     return position;
   }
 
-  private static Position parse(String cursor) {
+  private static Position<String> parse(String cursor) {
     if (cursor.length() < 2) {
       return null;
     }
     try {
       if (cursor.charAt(0) == AT_POINT) {
-        return new Position(HexFormat.fromHexDigitsToLong(cursor.substring(1)), null);
+        return new Position<>(HexFormat.fromHexDigitsToLong(cursor.substring(1)), null);
       }
       byte[] name = Base64.getUrlDecoder().decode(cursor.substring(1));
       return name.length > PartitionHash.MAX_NAME_BYTES ? null
@@ -107,38 +109,40 @@ public final class PartitionSearch {
         positionOf(cursor), limit, Deadline.after(state.ticker(), searchMs)).run();
   }
 
-  /** Searches. Fails only when it has made no progress: otherwise the next search meets the failure, if it lasts. */
+  /**
+   * Searches. When a page fails or is late after the search has made progress, the search returns what it has found. If
+   * the failure lasts, the next search fails with it.
+   */
   Future<Found> run() {
-    return read(start);
+    return walk.next(limit - names.size()).compose(this::take,
+        failure -> resumable == null ? Future.failedFuture(failure) : Future.succeededFuture(found()));
   }
 
-  private Future<Found> read(Position from) {
+  private Future<Page<String, String>> read(Pages pages, Position<String> from, int most) {
     long leftMs = Math.max(MIN_PAGE_MS, searchEnd.remainingMs());
-    Future<Page> page = pages.read(from, limit - names.size(), leftMs);
-    return resumable == null ? page.compose(this::take)
-        : searchEnd.ticker().environment().timeout(page, leftMs + LATE_PAGE_MS)
-            .compose(this::take, failure -> Future.succeededFuture(found()));
+    Future<Page<String, String>> page = pages.read(from, most, leftMs);
+    return resumable == null ? page : searchEnd.ticker().environment().timeout(page, leftMs + LATE_PAGE_MS);
   }
 
-  private Future<Found> take(Page page) {
-    names.addAll(page.names());
-    if (page.next() == null) {
+  private Future<Found> take(List<String> page) {
+    names.addAll(page);
+    if (walk.position() == null) {
       return Future.succeededFuture(new Found(names, null, 1));
     }
-    resumable = resumableBefore(page.next());
+    resumable = resumableBefore(walk.position());
     boolean ends = names.size() >= limit || resumable != null && searchEnd.remainingMs() < MIN_PAGE_MS;
-    return ends ? Future.succeededFuture(found()) : read(page.next());
+    return ends ? Future.succeededFuture(found()) : run();
   }
 
   /** Returns the furthest place up to a position that a cursor may show; null when it would be no progress. */
-  private Position resumableBefore(Position next) {
+  private Position<String> resumableBefore(Position<String> next) {
     if (next.after() == null) {
       return next; // the beginning of a shard
     }
-    Position behindFound = names.isEmpty() ? null : Position.after(names.get(names.size() - 1));
+    Position<String> behindFound = names.isEmpty() ? null : Position.after(names.get(names.size() - 1));
     long fixed = next.point() & FIXED_POINTS;
     boolean further = Long.compareUnsigned(fixed, (behindFound == null ? start : behindFound).point()) > 0;
-    return further ? new Position(fixed, null) : behindFound;
+    return further ? new Position<>(fixed, null) : behindFound;
   }
 
   private Found found() {

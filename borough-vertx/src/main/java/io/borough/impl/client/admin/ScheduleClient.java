@@ -13,7 +13,9 @@ import io.borough.impl.client.request.ScheduleState;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.client.routing.RetryPolicy;
-import io.borough.impl.client.sweep.ScheduleWalk;
+import io.borough.impl.client.sweep.ShardWalk;
+import io.borough.impl.client.sweep.ShardWalk.Page;
+import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.message.ScheduleMessages.CronTimer;
 import io.borough.impl.message.ScheduleMessages.SchedulesPage;
 import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
@@ -21,6 +23,7 @@ import io.borough.impl.message.ScheduleMessages.TimerPlace;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.OwnPartitions;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.info.ScheduleInfo;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -68,10 +71,10 @@ public final class ScheduleClient {
       if (bad != null) {
         throw bad;
       }
-      TimerPlace place = after == null ? null : placeOf(after);
-      ScheduleWalk.Pages pages = (point, from, most) -> wanted.getAsBoolean() ? page(point, from, prefix, most)
-          : state.failed(ErrorCode.STOPPED.failure("nobody waits for the list"));
-      return new ScheduleWalk(pages, state::pause, limit + 1, CallerContext.promise(state.parts().vertx())).run(place)
+      ShardWalk<TimerPlace, CronTimer> walk = new ShardWalk<>(after == null ? Position.first() : behind(placeOf(after)),
+          (from, most) -> wanted.getAsBoolean() ? page(from, prefix, most)
+              : state.failed(ErrorCode.STOPPED.failure("nobody waits for the list")));
+      return walk.paced(state::pause).list(limit + 1, CallerContext.promise(state.parts().vertx()))
           .compose(timers -> Future.all(timers.stream().limit(limit).map(this::infoOf).toList())
               .map(all -> new Listing<>(all.<ScheduleInfo>list(), timers.size() > limit)));
     } catch (BoroughException e) {
@@ -89,16 +92,16 @@ public final class ScheduleClient {
     }
   }
 
-  private Future<SchedulesPage> page(long point, TimerPlace after, String prefix, int limit) {
-    ClientState.Parts parts = state.parts();
-    return parts.router().<SchedulesPage>callAt(point, (shard, busId) -> {
-      Feature.SCHEDULES.require(parts.routes().featureLevel());
-      return new SchedulesRequest(shard, point, after, prefix, limit);
-    }, RetryPolicy.LONG_READ, timeoutMs).map(answer -> {
-      SchedulesPage page = answer.reply();
-      return page.end() != null ? page : new SchedulesPage(page.shard(), page.timers(), page.last(),
-          PartitionNames.endOf(page.shard(), parts.routes().ring()));
-    });
+  private static Position<TimerPlace> behind(TimerPlace timer) {
+    return new Position<>(PartitionHash.of(timer.partition()), timer);
+  }
+
+  private Future<Page<TimerPlace, CronTimer>> page(Position<TimerPlace> from, String prefix, int limit) {
+    return ShardWalk.ask(state, from.point(), (shard, busId) -> {
+      Feature.SCHEDULES.require(state.parts().routes().featureLevel());
+      return new SchedulesRequest(shard, from.point(), from.after(), prefix, limit);
+    }, RetryPolicy.LONG_READ, timeoutMs, (SchedulesPage page) ->
+        new Page<>(page.timers(), page.last() == null ? null : behind(page.last()), page.end()));
   }
 
   private Future<ScheduleInfo> infoOf(CronTimer timer) {
@@ -106,7 +109,8 @@ public final class ScheduleClient {
       return Future.succeededFuture(infoOf(timer, timer.lastFailure(), null));
     }
     Partition partition = partition(timer.place().partition());
-    // The task first: a run that ends between the two reads has left its failure in the entry.
+    // A run that ends removes its task and writes its failure to the entry. The task is read first, so that a run which
+    // ends between the two reads is seen in the entry. In the other order, both reads would miss its failure.
     return partition.tasks(null, 1).compose(tasks -> partition.get(ScheduleState.key())
         .map(stored -> infoOfCluster(timer, tasks.isEmpty() ? null : tasks.get(0), stored)));
   }

@@ -13,11 +13,15 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.sweep.PacedVisits;
-import io.borough.impl.client.sweep.PendingWalk;
+import io.borough.impl.client.sweep.PendingSum;
+import io.borough.impl.client.sweep.ShardWalk;
+import io.borough.impl.client.sweep.ShardWalk.Page;
+import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.MigrateReply;
 import io.borough.impl.message.HandlerMessages.MigrateRequest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.PendingMessages.PendingCount;
 import io.borough.impl.message.PendingMessages.PendingPage;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.topology.Feature;
@@ -88,28 +92,29 @@ public final class SweepClient {
       prefixOf(pattern);
       ClientState.Parts parts = state.parts();
       List<String> all = Stream.concat(patterns.stream(), parts.membership().patterns().stream()).distinct().toList();
-      return new PendingWalk((point, from) -> wanted.getAsBoolean() ? page(point, from, pattern, all, timeoutMs)
-          : state.failed(ErrorCode.STOPPED.failure("nobody waits for the count")),
-          state::pause, CallerContext.promise(parts.vertx())).run();
+      ShardWalk<Buffer, PendingCount> walk = new ShardWalk<>(Position.first(), (from, limit) -> wanted.getAsBoolean()
+          ? page(parts, from, pattern, all, timeoutMs)
+          : state.failed(ErrorCode.STOPPED.failure("nobody waits for the count")));
+      return walk.paced(state::pause).sum(PendingSum.NONE, PendingSum::plus, CallerContext.promise(parts.vertx()))
+          .map(PendingSum::toWork);
     } catch (BoroughException e) {
       return state.failed(e);
     }
   }
 
-  private Future<PendingPage> page(long point, Buffer from, String pattern, List<String> patterns, long timeoutMs) {
-    ClientState.Parts parts = state.parts();
-    return parts.router().<PendingPage>callAt(point, (shard, busId) -> {
-      // Nothing is stored, so only the receiver must know the message: a starting node asks before the level rises.
+  /** Reads a page. That can take long, because the store may pass over millions of removed messages. */
+  private Future<Page<Buffer, PendingCount>> page(ClientState.Parts parts, Position<Buffer> from, String pattern,
+      List<String> patterns, long timeoutMs) {
+    return ShardWalk.ask(state, from.point(), (shard, busId) -> {
+      // A starting node counts pending work before the cluster's feature level has risen. The count stores nothing,
+      // so it is enough that the leader which receives the message knows it.
       NodeAnnouncement leader = parts.membership().byBusId(busId);
       if (leader == null || !Feature.PENDING_WORK.isAvailable(leader.node().featureLevel())) {
         Feature.PENDING_WORK.require(parts.routes().featureLevel());
       }
-      return new PendingRequest(shard, point, from, pattern, patterns);
-    }, RetryPolicy.LONG_READ, timeoutMs).map(answer -> { // a page may pass over millions of removed messages
-      PendingPage page = answer.reply();
-      return page.end() != null ? page : new PendingPage(page.shard(), page.counts(), page.next(),
-          PartitionNames.endOf(page.shard(), parts.routes().ring()));
-    });
+      return new PendingRequest(shard, from.point(), from.after(), pattern, patterns);
+    }, RetryPolicy.LONG_READ, timeoutMs, (PendingPage page) ->
+        new Page<>(page.counts(), page.next() == null ? null : new Position<>(from.point(), page.next()), page.end()));
   }
 
   /** Runs a whole sweep: see {@link io.borough.Admin#migrate(String, SweepOptions, Predicate)}. */
@@ -162,7 +167,8 @@ public final class SweepClient {
     PacedVisits visits = new PacedVisits(ofActors(pattern, found.names()),
         name -> options.isCountOnly() ? storedVersion(name, deadline) : migratedVersion(name, deadline),
         options.getRate(), Deadline.after(state.ticker(), Math.min(STEP_MS, deadline.remainingMs() / 2)), state::pause);
-    // A search that finds few names is followed by few visits, and must not keep a shard busy either.
+    // The step also pauses for as long as it has searched. Otherwise, steps that find few names to visit would follow
+    // each other at once, and their searches would keep a shard busy.
     long searchedMs = options.getTimeoutMs() - deadline.remainingMs();
     return Future.all(state.pause(1 + Math.min(SEARCH_MS, searchedMs)), visits.run()).map(ended -> {
       String last = visits.cutAfter();
@@ -172,7 +178,7 @@ public final class SweepClient {
     });
   }
 
-  /** Returns the names that the actors of a pattern serve. Those of another deployment count other versions. */
+  /** Returns the names that the actors of a pattern serve. Other deployments number their versions separately. */
   private List<String> ofActors(String pattern, List<String> names) {
     Membership membership = state.parts().membership();
     if (membership.turnsOf(pattern) == null) {

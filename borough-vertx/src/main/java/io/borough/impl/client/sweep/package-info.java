@@ -1,6 +1,6 @@
 /**
- * Paced walks over the whole cluster, which count pending work and migrate partitions. Only the caller has their state.
+ * Walks over all shards, for listings, counts of pending work and migrations. Only the caller has a walk's state.
  *
- * <p>Thread: the context on which a walk has begun. Start reading at {@code SweepClient}, in the parent package.
+ * <p>Thread: the context on which a walk has begun. Start reading at {@code ShardWalk}.
  */
 package io.borough.impl.client.sweep;

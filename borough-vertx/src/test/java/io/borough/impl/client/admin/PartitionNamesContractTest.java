@@ -1,8 +1,8 @@
 package io.borough.impl.client.admin;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.client.admin.PartitionNames.Page;
-import io.borough.impl.client.admin.PartitionNames.Position;
+import io.borough.impl.client.sweep.ShardWalk;
+import io.borough.impl.client.sweep.ShardWalk.Page;
 import io.borough.testing.FailingPullStreamContract;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -14,14 +14,15 @@ import java.util.stream.IntStream;
 class PartitionNamesContractTest extends FailingPullStreamContract<String> {
   @Override
   protected ReadStream<String> stream(int count, BoroughException failure) {
-    return new PartitionNames(vertx.getOrCreateContext(), from -> {
+    return new PartitionNames(vertx.getOrCreateContext(), (from, limit) -> {
       int first = (int) from.point();
       if (first == count) {
-        return failure == null ? Future.succeededFuture(new Page(List.of(), null)) : Future.failedFuture(failure);
+        return failure == null ? Future.succeededFuture(new Page<>(List.of(), null, ShardWalk.LAST_HASH))
+            : Future.failedFuture(failure);
       }
       int end = Math.min(count, first + 2);
       List<String> names = IntStream.range(first, end).mapToObj(String::valueOf).toList();
-      return Future.succeededFuture(new Page(names, new Position(end, null)));
+      return Future.succeededFuture(new Page<>(names, null, end - 1L));
     });
   }
 }

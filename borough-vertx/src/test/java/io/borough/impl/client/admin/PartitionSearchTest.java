@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.client.admin.PartitionNames.Page;
-import io.borough.impl.client.admin.PartitionNames.Position;
+import io.borough.impl.client.sweep.ShardWalk;
+import io.borough.impl.client.sweep.ShardWalk.Page;
+import io.borough.impl.client.sweep.ShardWalk.Position;
 import io.borough.impl.topology.PartitionHash;
-import io.borough.impl.topology.ShardId;
 import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
@@ -30,7 +30,7 @@ class PartitionSearchTest {
       .sorted(Comparator.comparing(PartitionHash::of, Long::compareUnsigned)).toList();
 
   /** Examines so many names, as a shard does that has all of them. */
-  private static Future<Page> page(Position from, int limit, int examined) {
+  private static Future<Page<String, String>> page(Position<String> from, int limit, int examined) {
     List<String> found = new ArrayList<>();
     int at = 0;
     while (at < NAMES.size() && Long.compareUnsigned(PartitionHash.of(NAMES.get(at)), from.point()) < 0) {
@@ -39,12 +39,12 @@ class PartitionSearchTest {
     at += from.after() == null ? 0 : 1;
     for (int end = at + examined; at < end && found.size() < limit; at++) {
       if (at == NAMES.size()) {
-        return Future.succeededFuture(new Page(found, null));
+        return Future.succeededFuture(Page.upTo(null, found, ShardWalk.LAST_HASH));
       } else if (NAMES.get(at).startsWith("own/")) {
         found.add(NAMES.get(at));
       }
     }
-    return Future.succeededFuture(new Page(found, Position.after(NAMES.get(at - 1))));
+    return Future.succeededFuture(Page.upTo(NAMES.get(at - 1), found, ShardWalk.LAST_HASH));
   }
 
   private static Future<PartitionSearch.Found> search(PartitionSearch.Pages pages, String cursor, long searchMs) {
@@ -63,7 +63,7 @@ class PartitionSearchTest {
       names.addAll(found.names());
       cursor = found.cursor();
       assertThat(cursors.add(cursor)).isTrue();
-      Position shown = PartitionSearch.positionOf(cursor);
+      Position<String> shown = PartitionSearch.positionOf(cursor);
       if (shown.after() == null) {
         assertThat(shown.point() << 16).isZero();
       } else {
@@ -75,21 +75,15 @@ class PartitionSearchTest {
 
   @Test
   void aShardThatFailsOrIsLateEndsASearchThatHasMadeProgressAndFailsTheNext() {
-    Position second = new Position(Long.MIN_VALUE, null);
-    Future<Page> failed = Future.failedFuture(ErrorCode.NO_QUORUM.failure("no majority"));
-    for (Future<Page> bad : List.of(failed, Promise.<Page>promise().future())) {
-      PartitionSearch.Found found = await(search((from, limit, ms) ->
-          from.equals(second) ? bad : Future.succeededFuture(new Page(List.of("a"), second)), null, 50));
+    Position<String> second = new Position<>(Long.MIN_VALUE, null);
+    Future<Page<String, String>> failed = Future.failedFuture(ErrorCode.NO_QUORUM.failure("no majority"));
+    for (Future<Page<String, String>> bad : List.of(failed, Promise.<Page<String, String>>promise().future())) {
+      PartitionSearch.Found found = await(search((from, limit, ms) -> from.equals(second) ? bad
+          : Future.succeededFuture(Page.upTo(null, List.of("a"), second.point() - 1)), null, 50));
       assertThat(found.names()).containsExactly("a");
       assertThat(found.searched()).isEqualTo(0.5);
       assertThat(PartitionSearch.positionOf(found.cursor())).isEqualTo(second);
       assertThat(search((from, limit, ms) -> failed, found.cursor(), 50).cause()).isSameAs(failed.cause());
     }
-  }
-
-  @Test
-  void aNameBeyondTheEndOfItsShardDoesNotSkipTheBeginningOfTheNext() {
-    long end = PartitionHash.of("left over") - 1_000;
-    assertThat(PartitionNames.next(null, ShardId.of(1), "left over", end)).isEqualTo(new Position(end + 1, null));
   }
 }
