@@ -1,21 +1,12 @@
 package io.borough.verticles.node;
 
 import io.borough.ActorCalls.DeclaredState;
-import io.borough.Admin;
-import io.borough.ChangeOptions;
-import io.borough.ChangeStream;
-import io.borough.Entry;
-import io.borough.OutboxSummary;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
-import io.borough.impl.client.admin.ErasureClient;
-import io.borough.impl.client.admin.PartitionSearch;
-import io.borough.impl.client.admin.ScheduleClient;
-import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.client.service.ServiceDescription;
 import io.borough.impl.membership.Membership;
@@ -26,7 +17,6 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.view.Views;
-import io.borough.info.ExportInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -44,7 +34,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -103,24 +92,18 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
+  public ClusterClient cluster() {
+    return cluster;
+  }
+
+  @Override
   public Partition partition(String name, long timeoutMs) {
     return cluster.partition(name, timeoutMs);
   }
 
   @Override
-  public Future<ExportInfo> replace(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs) {
-    return cluster.replace(name, sha256, in, timeoutMs);
-  }
-
-  @Override
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
     return cluster.partitions(prefix, after, limit, timeoutMs);
-  }
-
-  @Override
-  public Future<PartitionSearch.Found> searchPartitions(String prefix, String cursor, int limit, long searchMs,
-      long timeoutMs) {
-    return cluster.searchPartitions(prefix, cursor, limit, searchMs, timeoutMs);
   }
 
   @Override
@@ -142,11 +125,6 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
-  public ChangeStream changes(String prefix, ChangeOptions options) {
-    return cluster.changes(prefix, options);
-  }
-
-  @Override
   public DeclaredState declaredState(String partitions, boolean byPrefix, String name, boolean isTable) {
     return deployments.declaredStates().find(partitions, byPrefix, name, isTable);
   }
@@ -155,16 +133,6 @@ final class GatewayNodeView implements GatewayNode {
   public int shards() {
     Ring known = network.routes().ring();
     return known == null ? 1 : Math.max(1, known.shards().size() - 1); // without the system shard
-  }
-
-  @Override
-  public Future<List<OutboxSummary>> outboxes(String prefix, boolean all, String after, int limit, long timeoutMs) {
-    return cluster.outboxes(prefix, all, after, limit, timeoutMs);
-  }
-
-  @Override
-  public Future<List<Entry>> entries(String partition, List<Buffer> keys, long timeoutMs) {
-    return cluster.partition(partition, timeoutMs).getEntries(keys);
   }
 
   @Override
@@ -258,26 +226,6 @@ final class GatewayNodeView implements GatewayNode {
   public Future<Void> leave(String leaver) {
     BusId self = network.messenger().busId();
     return network.messenger().request(self, new LeaveRequest(new NodeId(leaver)), LEAVE_TIMEOUT_MS).mapEmpty();
-  }
-
-  @Override
-  public Admin admin(long timeoutMs) {
-    return cluster.admin(timeoutMs);
-  }
-
-  @Override
-  public ErasureClient erasures(long timeoutMs) {
-    return cluster.erasures(timeoutMs);
-  }
-
-  @Override
-  public SweepClient sweeps() {
-    return cluster.sweeps();
-  }
-
-  @Override
-  public ScheduleClient schedules(long timeoutMs) {
-    return cluster.schedules(timeoutMs);
   }
 
   @Override

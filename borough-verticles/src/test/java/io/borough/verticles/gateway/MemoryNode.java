@@ -1,14 +1,18 @@
 package io.borough.verticles.gateway;
 
+import io.borough.ActorCalls.DeclaredState;
 import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.Timer;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.ClusterClient;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -16,11 +20,16 @@ import io.borough.info.ShardInfo;
 import io.borough.options.Consistency;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.gateway.route.GatewayNode;
+import io.borough.verticles.metrics.HttpLoad;
+import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.status.ClusterSurvey;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -123,8 +132,7 @@ public final class MemoryNode implements GatewayNode {
         .filter(name -> after == null || name.compareTo(after) > 0).limit(limit).toList());
   }
 
-  @Override
-  public Future<List<Entry>> entries(String partition, List<Buffer> keys, long timeoutMs) {
+  Future<List<Entry>> entries(String partition, List<Buffer> keys) {
     return gate().map(open -> keys.stream().map(key -> entries(partition).get(key.getBytes()))
         .collect(Collectors.toList()));
   }
@@ -174,5 +182,84 @@ public final class MemoryNode implements GatewayNode {
   @Override
   public Future<Void> quorum() {
     return quorum;
+  }
+
+  @Override
+  public Future<Void> caughtUp() {
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public boolean stopping() {
+    return false;
+  }
+
+  @Override
+  public String otherCluster() {
+    return null;
+  }
+
+  @Override
+  public boolean hasTurns(String partition) {
+    return false;
+  }
+
+  @Override
+  public int shards() {
+    return 1;
+  }
+
+  @Override
+  public MetricSource metrics() {
+    return none -> { };
+  }
+
+  @Override
+  public MeterRegistry applicationRegistry() {
+    return null;
+  }
+
+  @Override
+  public HttpLoad httpLoad() {
+    return new HttpLoad();
+  }
+
+  @Override
+  public ClusterClient cluster() {
+    throw unsupported();
+  }
+
+  @Override
+  public Views views() {
+    throw unsupported();
+  }
+
+  @Override
+  public ClusterSurvey survey() {
+    throw unsupported();
+  }
+
+  @Override
+  public DeclaredState declaredState(String names, boolean byPrefix, String name, boolean isTable) {
+    throw unsupported();
+  }
+
+  @Override
+  public Future<Void> leave(String nodeId) {
+    return Future.failedFuture(unsupported());
+  }
+
+  @Override
+  public Future<JsonObject> service(String partition) {
+    return Future.failedFuture(unsupported());
+  }
+
+  @Override
+  public Future<Buffer> openApi(String partition) {
+    return Future.failedFuture(unsupported());
+  }
+
+  private static BoroughException unsupported() {
+    return ErrorCode.UNSUPPORTED.failure("this node has only partitions in memory");
   }
 }

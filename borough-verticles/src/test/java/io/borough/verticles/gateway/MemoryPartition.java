@@ -75,12 +75,12 @@ final class MemoryPartition implements Partition {
 
   @Override
   public Future<List<Buffer>> getMany(List<Buffer> keys) {
-    return node.entries(name, keys, 1).map(entries -> entries.stream().map(Entry::value).collect(Collectors.toList()));
+    return node.entries(name, keys).map(entries -> entries.stream().map(Entry::value).collect(Collectors.toList()));
   }
 
   @Override
   public Future<List<Entry>> getEntries(List<Buffer> keys) {
-    return node.entries(name, keys, 1);
+    return node.entries(name, keys);
   }
 
   @Override

@@ -26,22 +26,22 @@ final class ErasureRoutes {
     }
     target.parameters().end();
     exchange.mayWrite();
-    exchange.respond(202, node.erasures(exchange.remainingMs()).start(target.partition())
+    exchange.respond(202, node.cluster().erasures(exchange.remainingMs()).start(target.partition())
         .map(revision -> JsonObject.of("revision", revision).toBuffer()));
   }
 
   void ofPartition(HttpExchange exchange, PartitionRoutes.Target target) {
     Long revision = target.parameters().revision();
     target.parameters().end();
-    ErasureClient erasures = node.erasures(exchange.remainingMs());
+    ErasureClient erasures = node.cluster().erasures(exchange.remainingMs());
     list(exchange, revision == null ? erasures.list(target.partition())
         : erasures.find(target.partition(), revision).map(List::of));
   }
 
-  /** A complete erasure has no name, so only the empty prefix has it. */
+  /** The record of a complete erasure keeps no name of its partition, so it is listed only for the empty prefix. */
   void ofPrefix(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
-    list(exchange, node.erasures(exchange.remainingMs()).list().map(all -> all.stream()
+    list(exchange, node.cluster().erasures(exchange.remainingMs()).list().map(all -> all.stream()
         .filter(each -> Objects.toString(each.partition(), "").startsWith(target.partition())).toList()));
   }
 

@@ -84,7 +84,7 @@ public final class ExportRoutes {
       });
       Future<ExportInfo> imported = replaced == null
           ? node.partition(target.partition(), exchange.remainingMs()).importFrom(body)
-          : node.replace(target.partition(), replaced, body, exchange.remainingMs());
+          : node.cluster().replace(target.partition(), replaced, body, exchange.remainingMs());
       exchange.onEnd(() -> {
         body.abandon();
         imported.onComplete(ended -> room.release()); // a batch may still be on its way to the log

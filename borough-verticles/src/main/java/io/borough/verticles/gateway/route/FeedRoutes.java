@@ -56,7 +56,7 @@ public final class FeedRoutes {
 
   void ofPrefix(HttpExchange exchange, PartitionRoutes.Target target) {
     serve(exchange, target, true, Math.min(MAX_PAGES, node.shards()),
-        options -> node.changes(target.partition(), options));
+        options -> node.cluster().changes(target.partition(), options));
   }
 
   /** Answers without a feed. An {@code EventSource} gets a failure that may pass as an event. */

@@ -55,7 +55,8 @@ public final class ListRoutes {
     String cursor = target.parameters().searchCursor();
     int limit = target.parameters().limit(SizeLimits.MAX_LISTED);
     target.parameters().end();
-    node.searchPartitions(target.partition(), cursor, limit, searchMs, exchange.remainingMs()).onSuccess(found -> {
+    long timeoutMs = exchange.remainingMs();
+    node.cluster().searchPartitions(target.partition(), cursor, limit, searchMs, timeoutMs).onSuccess(found -> {
       if (exchange.isOpen()) {
         exchange.response().putHeader(HttpResponses.MORE, Boolean.toString(found.cursor() != null))
             .putHeader(SEARCHED, Double.toString(found.searched()));

@@ -44,7 +44,8 @@ public final class MultiGetRoute {
     bodies
         .read(exchange, json.maxBytes(), ErrorCode.BATCH_TOO_LARGE,
             body -> json.parse(body, wanted, keys -> reads.run(exchange, target.partition(), keys,
-                () -> node.entries(target.partition(), keys, exchange.remainingMs()), MultiGetRoute::bytes)))
+                () -> node.partition(target.partition(), exchange.remainingMs()).getEntries(keys),
+                MultiGetRoute::bytes)))
         .onSuccess(entries -> found(exchange, entries, encoding))
         .onFailure(exchange::fail);
   }

@@ -152,7 +152,7 @@ public final class OperatorRoutes {
       if (writes) {
         exchange.mayWrite();
       }
-      respond(exchange, status, call.apply(node.admin(timeoutMs)).map(json -> json));
+      respond(exchange, status, call.apply(node.cluster().admin(timeoutMs)).map(json -> json));
     };
   }
 

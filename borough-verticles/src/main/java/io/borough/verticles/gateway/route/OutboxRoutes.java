@@ -31,7 +31,7 @@ public final class OutboxRoutes {
   void outboxes(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     boolean all = target.parameters().all();
-    ListRoutes.page(exchange, target, limit -> node
+    ListRoutes.page(exchange, target, limit -> node.cluster()
         .outboxes(target.partition(), all, after, limit, exchange.remainingMs())
         .map(found -> new Listing<>(found, found.size() == limit)), OutboxRoutes::json);
   }

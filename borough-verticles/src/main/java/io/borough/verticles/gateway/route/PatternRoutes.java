@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.impl.client.admin.SweepClient;
 import io.borough.options.SweepOptions;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -20,7 +21,8 @@ final class PatternRoutes {
 
   void pending(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
-    respond(exchange, node.sweeps().pending(target.partition(), List.of(), exchange.remainingMs(), exchange::isOpen)
+    SweepClient sweeps = node.cluster().sweeps();
+    respond(exchange, sweeps.pending(target.partition(), List.of(), exchange.remainingMs(), exchange::isOpen)
         .map(pending -> {
           JsonObject json = pending.toJson();
           items(json, "rows").filter(row -> !exchange.allows(Permission.INSPECT, row.getString("example")))
@@ -46,7 +48,7 @@ final class PatternRoutes {
     if (!countOnly) {
       exchange.mayWrite();
     }
-    respond(exchange, node.sweeps().step(target.partition(), options, cursor).map(step -> {
+    respond(exchange, node.cluster().sweeps().step(target.partition(), options, cursor).map(step -> {
       JsonObject json = step.report().toJson().put("cursor", step.cursor());
       if (!exchange.allows(Permission.READ)) { // the failure of a migration may quote stored values
         items(json, "failures").forEach(failure -> failure.remove("message"));

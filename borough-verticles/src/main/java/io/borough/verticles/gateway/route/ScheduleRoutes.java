@@ -16,7 +16,8 @@ final class ScheduleRoutes {
   void list(HttpExchange exchange, PartitionRoutes.Target target) {
     String after = target.parameters().text("after");
     ListRoutes.page(exchange, target,
-        limit -> node.schedules(exchange.remainingMs()).list(target.partition(), after, limit, exchange::isOpen),
+        limit -> node.cluster().schedules(exchange.remainingMs())
+            .list(target.partition(), after, limit, exchange::isOpen),
         schedule -> {
           JsonObject json = schedule.toJson();
           if (!exchange.allows(Permission.READ)) { // a failure may quote stored values
@@ -30,7 +31,7 @@ final class ScheduleRoutes {
     target.parameters().end();
     String name = target.partition().substring(OwnPartitions.SCHEDULES.prefix().length());
     exchange.mayWrite();
-    node.schedules(exchange.remainingMs()).remove(name)
+    node.cluster().schedules(exchange.remainingMs()).remove(name)
         .onSuccess(revision -> EntryRoutes.written(exchange, revision))
         .onFailure(exchange::fail);
   }
