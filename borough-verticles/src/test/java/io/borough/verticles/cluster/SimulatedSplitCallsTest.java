@@ -159,7 +159,7 @@ class SimulatedSplitCallsTest {
         .findFirst().orElseThrow();
     long last = cluster.ring().arcOf(PARENT).last();
     Future<RingSplit> split = cluster.split(PARENT);
-    cluster.runUntil("the cut", () -> cluster.nodes().stream().map(node -> node.stores().arc(PARENT))
+    cluster.runUntil("the narrowing", () -> cluster.nodes().stream().map(node -> node.stores().arc(PARENT))
         .anyMatch(arc -> arc != null && Long.compareUnsigned(arc.last(), last) < 0));
     if (!commits) {
       follower.pause();

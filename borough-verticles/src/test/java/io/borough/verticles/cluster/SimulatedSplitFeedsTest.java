@@ -214,7 +214,7 @@ class SimulatedSplitFeedsTest {
     SimulatedNode follower = cluster.nodes().stream()
         .filter(node -> node != leader && node != cluster.leaderOf(ShardId.SYSTEM)).findFirst().orElseThrow();
     Future<RingSplit> split = cluster.split(FIRST);
-    cluster.runUntil("the cut", () -> leader.stores().arc(FIRST).last() != -1);
+    cluster.runUntil("the narrowing", () -> leader.stores().arc(FIRST).last() != -1);
     follower.pause();
     assertThat(scenario.await(split).state()).isEqualTo(RingSplit.State.ABANDONED);
     follower.resume();

@@ -182,7 +182,7 @@ class SimulatedSplitsTest {
           .filter(node -> node != leader && node != cluster.leaderOf(ShardId.SYSTEM)).findFirst().orElseThrow();
       List<Future<Payload>> calls = ask(cluster, client, "before", 2);
       Future<RingSplit> split = cluster.split(FIRST);
-      cluster.runUntil("the cut", () -> leader.stores().arc(FIRST).last() != -1);
+      cluster.runUntil("the narrowing", () -> leader.stores().arc(FIRST).last() != -1);
       follower.crash();
       calls.addAll(ask(cluster, client, "during", 3));
 

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 /**
  * The seeds of this node: folders that become the replicas of splits' children. A replica makes a seed when it applies
  * the split's entry. The seed is <i>prepared</i> when it also has the child's first voters, and only a prepared seed is
- * ever published. So an entry that is applied again cannot bring back a replica that has forgotten its votes.
+ * ever <i>published</i>, that is renamed to the child's folder. A replica that applies the entry again after a restart
+ * makes the seed again, but nobody prepares it. So it cannot replace a lost child by one that has forgotten its votes.
  *
- * <p>Thread: any that may block. The lock keeps a sweep from deleting a seed while it is prepared or published.
+ * <p>Thread: any that may block. The lock keeps a seed from being deleted while it is prepared or published.
  */
 public final class SplitSeeds {
   private static final Logger LOG = EscapingLogger.of(SplitSeeds.class);
@@ -100,7 +101,7 @@ public final class SplitSeeds {
   }
 
   /** Deletes the seeds that will never be published. The ring may be an old copy. */
-  public synchronized void sweep(Ring ring, NodeId own) throws IOException {
+  public synchronized void deleteUnused(Ring ring, NodeId own) throws IOException {
     for (SeedFolder seed : SeedFolder.list(groups)) {
       boolean hasEnded = ring.epoch() > seed.number() && !ring.split().isOpen(seed.number());
       boolean isAwaited = Files.notExists(folderOf(seed.group()))

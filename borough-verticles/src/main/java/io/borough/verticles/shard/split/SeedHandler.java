@@ -2,6 +2,7 @@ package io.borough.verticles.shard.split;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Chore;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.SplitMessages.CheckRoom;
@@ -19,7 +20,6 @@ import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.replica.ShardResources;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 public final class SeedHandler {
   private static final Logger LOG = EscapingLogger.of(SeedHandler.class);
   private static final long POLL_MS = 5;
-  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long CLEANUP_PAUSE_MS = 2_000;
 
   private final Vertx vertx;
   private final RaftConfig setup;
@@ -39,8 +39,7 @@ public final class SeedHandler {
   private final RoutingTable routes;
   private final DiskSpaceGuard space;
   private final ShardResources resources;
-  private long sweptNanos;
-  private boolean sweeping;
+  private final Chore cleanup;
 
   @FunctionalInterface
   private interface DiskWork {
@@ -56,10 +55,10 @@ public final class SeedHandler {
     this.routes = routes;
     this.space = space;
     this.resources = resources;
-    this.sweptNanos = setup.ticker().nanos();
+    this.cleanup = new Chore(setup.ticker(), CLEANUP_PAUSE_MS);
   }
 
-  /** Declines without direct memory for another group, or without the disk for both halves to rewrite their files. */
+  /** Fails if the node lacks direct memory for another group, or disk space for both halves to rewrite their files. */
   public void checkRoom(Inbound<CheckRoom> inbound) {
     int count = replicas.all().size();
     if (count >= ShardResources.maxReplicas(setup.options(), resources.directBytes())) {
@@ -100,23 +99,15 @@ public final class SeedHandler {
     }
   }
 
-  /** Looks for needless seeds now and then: a replica that lags makes its seed long after the split has ended. */
+  /** Deletes unused seeds again and again, since a replica that lags may make its seed after the split has ended. */
   public void poll() {
     Ring ring = routes.ring();
-    if (sweeping || ring == null || ring.split().equals(RingSplit.NONE) && !ring.mayBeRestored()
-        || setup.ticker().nanos() - sweptNanos < SWEEP_NANOS) {
+    if (ring == null || ring.split().equals(RingSplit.NONE) && !ring.mayBeRestored()) {
       return;
     }
-    sweeping = true;
-    resources.workers().call(vertx, () -> {
-      replicas.seeds().sweep(ring, setup.nodeId());
+    cleanup.run(() -> resources.workers().call(vertx, () -> {
+      replicas.seeds().deleteUnused(ring, setup.nodeId());
       return null;
-    }).onComplete(swept -> {
-      sweeping = false;
-      sweptNanos = setup.ticker().nanos();
-      if (swept.failed()) {
-        LOG.warn("The seed of an ended split is not deleted yet: {}", Failures.messageOf(swept.cause()));
-      }
-    });
+    }).onFailure(cause -> LOG.warn("The seed of an ended split is not deleted yet: {}", Failures.messageOf(cause))));
   }
 }

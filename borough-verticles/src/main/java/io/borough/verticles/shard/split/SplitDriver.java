@@ -2,6 +2,7 @@ package io.borough.verticles.shard.split;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Chores;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.LogEntry;
@@ -25,9 +26,7 @@ import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.vertx.core.Future;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
@@ -37,12 +36,12 @@ import org.slf4j.Logger;
  *
  * <p>Thread: the event loop. Bound: one step at a time for each shard.
  *
- * @see "docs/internals/decisions/0017-splits.md"
+ * @see "docs/internals/splits.md"
  */
 public final class SplitDriver {
   private static final Logger LOG = EscapingLogger.of(SplitDriver.class);
-  private static final long ROOM_MS = 10_000; // nobody waits while the replicas look for room
-  /** For open requests, for seeds and for the ring. Calls wait meanwhile, and must survive that by default. */
+  private static final long ROOM_MS = 10_000; // may be long, since the shard still serves meanwhile
+  /** Limits each wait for open requests, seeds or the ring. Calls are paused meanwhile, and must not time out. */
   private static final int WAIT_MS = 2_000;
   private static final int TRIM_RECORDS = 4_096; // some milliseconds of the shard's time
   private static final long PAUSE_MS = 3; // between two steps, which leaves the log to requests
@@ -54,8 +53,14 @@ public final class SplitDriver {
   private final LeadershipTransfer transfers;
   private final Scheduler scheduler;
   private final Consumer<Replica> stepped;
-  private final Set<Replica> busy = new HashSet<>();
-  private EndSplit outcome; // the last one that this node has found; sent until the ring has ended its split
+  private final Chores<Replica> steps = new Chores<>();
+  /**
+   * What the parent's leader has decided in {@link #outcomeTerm}, or null. If the coordinator does not answer, the
+   * leader sends it again, and does not pause the shard for another attempt. A later term decides anew, which is safe
+   * because the ring takes only the first outcome of a split.
+   */
+  private EndSplit outcome;
+  private long outcomeTerm;
 
   /**
    * Creates a driver.
@@ -76,7 +81,7 @@ public final class SplitDriver {
   public void poll(Replica replica) {
     Ring ring = routes.ring();
     if (ring == null || !Feature.SPLITS.isAvailable(ring.featureLevel()) || replica.shard().isSystem()
-        || busy.contains(replica) || !replica.mayPropose()) {
+        || steps.isRunning(replica) || !replica.mayPropose()) {
       return;
     }
     RingShard row = ring.shard(replica.shard());
@@ -87,19 +92,22 @@ public final class SplitDriver {
     }
     SplitStep step = SplitStep.of(ring, replica.shard(), held, untrimmed, replica.role().term());
     if (step != SplitStep.NONE) {
-      long applied = replica.appliedIndex();
-      busy.add(replica);
-      take(step, replica, ring, held, untrimmed).onComplete(done -> {
-        if (done.failed()) {
-          LOG.debug("Shard {}, {} of its split, tries again: {}", replica.shard(), step, done.cause().toString());
-        }
-        boolean hasAdvanced = done.succeeded() && (step == SplitStep.DECIDE || replica.appliedIndex() > applied);
-        scheduler.after(hasAdvanced ? PAUSE_MS : AGAIN_MS, () -> {
-          busy.remove(replica);
-          stepped.accept(replica);
-        });
-      });
+      steps.run(replica, () -> takeAndPause(step, replica, ring, held, untrimmed)).onComplete(
+          paused -> stepped.accept(replica),
+          thrown -> LOG.error("Shard {} cannot take the step {} of its split", replica.shard(), step, thrown));
     }
+  }
+
+  /** Succeeds after the pause, also when the step has failed. */
+  private Future<Void> takeAndPause(SplitStep step, Replica replica, Ring ring, Arc held, Untrimmed untrimmed) {
+    long applied = replica.appliedIndex();
+    return take(step, replica, ring, held, untrimmed).transform(done -> {
+      if (done.failed()) {
+        LOG.debug("Shard {}, {} of its split, tries again: {}", replica.shard(), step, done.cause().toString());
+      }
+      boolean hasAdvanced = done.succeeded() && (step == SplitStep.DECIDE || replica.appliedIndex() > applied);
+      return Future.future(paused -> scheduler.after(hasAdvanced ? PAUSE_MS : AGAIN_MS, paused::complete));
+    });
   }
 
   private Future<?> take(SplitStep step, Replica replica, Ring ring, Arc held, Untrimmed untrimmed) {
@@ -111,23 +119,29 @@ public final class SplitDriver {
     } else if (step == SplitStep.TRIM) {
       int records = Probes.limit("the records of a trim's entry", TRIM_RECORDS, 4);
       return log(replica, timeMs -> LogEntry.trim(level, timeMs, wanted, records));
-    } else if (outcome != null && outcome.number() == ring.split().number()) {
+    }
+    long term = replica.role().term();
+    if (term != outcomeTerm) {
+      outcome = null;
+      outcomeTerm = term;
+    }
+    if (outcome != null && outcome.number() == ring.split().number()) {
       return report(outcome);
     } else if (step == SplitStep.END_TERM) {
       return transfers.endTerm(replica, WAIT_MS, () -> replica.log().stand());
     }
-    return step == SplitStep.CUT ? cut(replica, ring, level) : decide(replica, ring, untrimmed);
+    return step == SplitStep.NARROW ? narrow(replica, ring, level) : decide(replica, ring, untrimmed);
   }
 
-  /** A replica that declines does so before the shard pauses. */
-  private Future<?> cut(Replica replica, Ring ring, int level) {
+  /** Asks the replicas for room first, so that a split which one of them declines does not pause the shard. */
+  private Future<?> narrow(Replica replica, Ring ring, int level) {
     RingSplit split = ring.split();
     return askAll(votersOf(replica, ring), new CheckRoom(replica.shard(), replica.appliedIndex()), ROOM_MS)
-        .compose(room -> transfers.awaitOpen(replica).compose(idle -> drainAndCut(replica, split, level)),
+        .compose(room -> transfers.awaitOpen(replica).compose(idle -> drainAndNarrow(replica, split, level)),
             cause -> abandon(split, cause));
   }
 
-  private Future<Void> drainAndCut(Replica replica, RingSplit split, int level) {
+  private Future<Void> drainAndNarrow(Replica replica, RingSplit split, int level) {
     if (!replica.mayPropose() || !routes.ring().split().isOpen(split.number())) {
       return Future.succeededFuture();
     }

@@ -12,8 +12,8 @@ import io.borough.verticles.statemachine.Untrimmed;
  */
 enum SplitStep {
   NONE,
-  /** Logs the split, and ends the term. */
-  CUT,
+  /** Logs the split, by which each replica keeps the lower half of its arc and makes a seed. Then ends the term. */
+  NARROW,
   /** Ends the term in which the split was logged, and with it the actors and what they hold in memory. */
   END_TERM,
   /** Has the replicas prepare their seeds, and tells the ring the outcome. */
@@ -45,6 +45,6 @@ enum SplitStep {
     } else if (!wanted.spans(held.first(), held.last())) {
       return isNewer && wanted.liesWithin(held.first(), held.last()) ? TRIM : NONE;
     }
-    return split.isOpen() && split.parent().equals(shard) && split.number() > held.epoch() ? CUT : NONE;
+    return split.isOpen() && split.parent().equals(shard) && split.number() > held.epoch() ? NARROW : NONE;
   }
 }

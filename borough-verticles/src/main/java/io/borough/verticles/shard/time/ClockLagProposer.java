@@ -1,30 +1,37 @@
 package io.borough.verticles.shard.time;
 
+import io.borough.impl.async.Chores;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import org.slf4j.Logger;
 
 /**
  * Writes into a shard's log how far the log's clock is behind the voters' clocks, so that its replicas can tell after a
  * restart how much time has passed.
  *
- * <p>A lag that the log says too small ends things early, so the leader corrects it from a quarter of a second on. One
- * that is too large only delays them: while the clock comes to the voters' time, that costs one small entry in 100
- * seconds. The last steps are small, because the last one's error stays. A clock without a lag needs no entry.
+ * <p>If the logged lag is too small, timers fire and entries expire early, so the leader corrects an error of a quarter
+ * of a second. If it is too large, they are only late, so the leader corrects an error of a second: one small entry in
+ * 100 seconds while the clock catches up. Below a lag of two seconds it corrects 25 ms, because the error that is left
+ * when the clock has caught up stays for good. A clock without a lag needs no entry.
  *
  * <p>Thread: the event loop. Bound: one entry in flight for each group.
  */
 public final class ClockLagProposer {
-  /** Above {@link #RISE_MS} by a second's slew: a lag that grows slowly is logged before it stops a write. */
+  /**
+   * Writes wait while the lag exceeds the logged one by this much. It is {@link #RISE_MS} and the 10 ms by which a
+   * clock is adjusted in a second, so the leader logs a lag that grows slowly before any write has to wait.
+   */
   static final long MAX_UNRECORDED_MS = 260;
 
+  private static final Logger LOG = EscapingLogger.of(ClockLagProposer.class);
   private static final long RISE_MS = 250;
   private static final long FALL_MS = 1_000;
   private static final long LAST_FALLS_MS = 25;
 
   private final FeatureLevel features;
-  private final Set<LedShard> proposing = new LinkedHashSet<>();
+  private final Chores<LedShard> proposing = new Chores<>();
 
   public ClockLagProposer(FeatureLevel features) {
     this.features = features;
@@ -50,13 +57,14 @@ public final class ClockLagProposer {
   /** Proposes the lag of a shard's clock, if this node leads the shard and the log says another one. */
   public void poll(LedShard shard) {
     int level = features.level();
-    if (level < FeatureLevel.ENTRY_KINDS || !shard.mayPropose() || proposing.contains(shard)) {
+    if (level < FeatureLevel.ENTRY_KINDS || !shard.mayPropose() || proposing.isRunning(shard)) {
       return;
     }
     Long lagMs = shard.clockLagMs();
     if (lagMs != null && isWrong(shard.appliedClockLagMs(), lagMs)) {
-      proposing.add(shard);
-      shard.propose(timeMs -> LogEntry.setClockLag(level, timeMs, lagMs), () -> proposing.remove(shard));
+      proposing.run(shard, () -> Future.<Void>future(ended ->
+              shard.propose(timeMs -> LogEntry.setClockLag(level, timeMs, lagMs), ended::complete)))
+          .onFailure(cause -> LOG.error("A shard cannot propose the lag of its clock", cause));
     }
   }
 }

@@ -31,7 +31,8 @@ class SplitStepTest {
   private final Ring abandoned = open.withSplit(split.ended("a node is down"));
   private final Arc whole = before.arcOf(PARENT);
   private final Arc lower = new Arc(0, Long.MAX_VALUE, split.number(), List.of(), List.of());
-  private final Untrimmed cut = new Untrimmed(0, -1, split.number(), split.groupId(), TERM, 40, false, Buffer.buffer());
+  private final Untrimmed half =
+      new Untrimmed(0, -1, split.number(), split.groupId(), TERM, 40, false, Buffer.buffer());
 
   private static RingShard row(ShardId shard) {
     return new RingShard(shard, 0, new UUID(0, shard.number()), 1, null, List.of(new NodeId("n1")), null);
@@ -43,17 +44,17 @@ class SplitStepTest {
 
   @Test
   void noSeedIsAskedForInTheTermOfTheCut() {
-    assertThat(SplitStep.of(open, PARENT, whole, null, TERM)).isEqualTo(SplitStep.CUT);
-    assertThat(SplitStep.of(open, PARENT, lower, cut, TERM)).isEqualTo(SplitStep.END_TERM);
-    assertThat(SplitStep.of(open, PARENT, lower, cut, TERM + 1)).isEqualTo(SplitStep.DECIDE);
+    assertThat(SplitStep.of(open, PARENT, whole, null, TERM)).isEqualTo(SplitStep.NARROW);
+    assertThat(SplitStep.of(open, PARENT, lower, half, TERM)).isEqualTo(SplitStep.END_TERM);
+    assertThat(SplitStep.of(open, PARENT, lower, half, TERM + 1)).isEqualTo(SplitStep.DECIDE);
   }
 
   @Test
   void onlyTheRingsDecisionWidensOrTrims() {
-    assertThat(SplitStep.of(before, PARENT, lower, cut, TERM + 1)).isEqualTo(SplitStep.NONE);
-    assertThat(SplitStep.of(abandoned, PARENT, lower, cut, TERM)).isEqualTo(SplitStep.WIDEN);
-    assertThat(SplitStep.of(committed, PARENT, lower, cut, TERM + 1)).isEqualTo(SplitStep.TRIM);
-    assertThat(SplitStep.of(committed, CHILD, lower, cut, TERM + 1)).isEqualTo(SplitStep.TRIM);
+    assertThat(SplitStep.of(before, PARENT, lower, half, TERM + 1)).isEqualTo(SplitStep.NONE);
+    assertThat(SplitStep.of(abandoned, PARENT, lower, half, TERM)).isEqualTo(SplitStep.WIDEN);
+    assertThat(SplitStep.of(committed, PARENT, lower, half, TERM + 1)).isEqualTo(SplitStep.TRIM);
+    assertThat(SplitStep.of(committed, CHILD, lower, half, TERM + 1)).isEqualTo(SplitStep.TRIM);
   }
 
   @Test
@@ -73,7 +74,7 @@ class SplitStepTest {
   @Test
   void aSplitThatOpensBeforeTheLastOneIsTrimmedFollowsIt() {
     Ring next = committed.withSplit(splitOf(committed, 1L << 62, ShardId.of(3)));
-    assertThat(SplitStep.of(next, PARENT, lower, cut, TERM + 1)).isEqualTo(SplitStep.TRIM);
-    assertThat(SplitStep.of(next, PARENT, next.arcOf(PARENT), null, TERM + 1)).isEqualTo(SplitStep.CUT);
+    assertThat(SplitStep.of(next, PARENT, lower, half, TERM + 1)).isEqualTo(SplitStep.TRIM);
+    assertThat(SplitStep.of(next, PARENT, next.arcOf(PARENT), null, TERM + 1)).isEqualTo(SplitStep.NARROW);
   }
 }

@@ -24,8 +24,8 @@ class SplitCrashesTest {
   /** What the first replica shows when a step is taken. */
   enum Step {
     OPENED((replica, split) -> true),
-    CUT((replica, split) -> replica.shard().equals(split.parent()) && replica.isUntrimmed()),
-    TERM_ENDED((replica, split) -> CUT.isShownBy.test(replica, split) && replica.role().ready()
+    NARROWED((replica, split) -> replica.shard().equals(split.parent()) && replica.isUntrimmed()),
+    TERM_ENDED((replica, split) -> NARROWED.isShownBy.test(replica, split) && replica.role().ready()
         && replica.role().term() > replica.store().untrimmed().term()),
     SEED_PREPARED(null),
     COMMITTED((replica, split) -> !split.isOpen()),
