@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * What erasures need of their node.
  *
  * @param open returns the open erasures of this node's replica of a shard, on any thread and without blocking
- * @param sweepDue returns likewise whether a step of the sweep would advance them
+ * @param sweepDue returns, in the same way, whether a step of the index sweep would advance them
  */
 public record ErasureHost(NodeId nodeId, Messenger messenger, RoutingTable routes, LiveNodes nodes,
     ClusterClient cluster, Views views, NodeClock clock, Function<ShardId, List<OpenErasure>> open,

@@ -2,6 +2,7 @@ package io.borough.verticles.erasure;
 
 import io.borough.error.Failures;
 import io.borough.impl.command.CompleteErasure;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.ErasureMessages.ErasureProgress;
 import io.borough.impl.message.ErasureMessages.ErasureResult;
@@ -19,14 +20,15 @@ import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Keeps {@link ShardErasures} for each shard with open erasures that this node leads, and tells how far they are.
+ * Keeps {@link ShardErasures} for each shard with open erasures that this node leads, and tells how far they are. A new
+ * term gets a new one, so nothing that a leader has found out outlasts its leadership.
  *
  * <p>Thread: one event loop, which never blocks; the metrics may be read from any.
  */
@@ -35,7 +37,7 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
 
   private final ErasureHost host;
   private final ErasureLedger ledger;
-  private final Map<ShardId, ShardErasures> byShard = new HashMap<>();
+  private final Map<LeaderHint, ShardErasures> byTerm = new LinkedHashMap<>();
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   /** Creates the verticle, which closes the ledger when it stops. */
@@ -51,19 +53,30 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
   }
 
   private void poll() {
-    List<ShardId> busy = led().filter(shard -> !host.open().apply(shard).isEmpty()).toList();
-    byShard.keySet().retainAll(busy);
+    List<LeaderHint> busy = led().filter(term -> !host.open().apply(term.shard()).isEmpty()).toList();
+    retain(busy);
     if (Feature.ERASURES.isAvailable(host.routes().featureLevel())) { // a restore may erase before the level rises
-      busy.forEach(shard -> erasuresOf(shard).poll());
+      busy.forEach(term -> erasuresOf(term).poll());
     }
   }
 
-  private Stream<ShardId> led() {
-    return host.routes().ledBy(host.nodeId()).stream().map(LeaderHint::shard);
+  private void retain(List<LeaderHint> terms) {
+    byTerm.keySet().stream().filter(term -> !terms.contains(term)).toList().forEach(term -> byTerm.remove(term).end());
   }
 
-  private ShardErasures erasuresOf(ShardId shard) {
-    return byShard.computeIfAbsent(shard, absent -> new ShardErasures(vertx, host, ledger, shard));
+  private Stream<LeaderHint> led() {
+    return host.routes().ledBy(host.nodeId()).stream();
+  }
+
+  private ShardErasures erasuresOf(LeaderHint term) {
+    return byTerm.computeIfAbsent(term, absent -> new ShardErasures(vertx, host, ledger, term.shard()));
+  }
+
+  /** Describes erasures as a new leader would, if the routing table does not say that this node leads their shard. */
+  private List<ErasureProgress> progressOf(ShardId shard, List<OpenErasure> open) {
+    ShardErasures erasures = led().filter(term -> term.shard().equals(shard)).findAny().map(byTerm::get)
+        .orElseGet(() -> new ShardErasures(vertx, host, ledger, shard));
+    return open.stream().map(each -> new ErasureProgress(each, erasures.describe(each))).toList();
   }
 
   private void list(Inbound<ErasuresRequest> inbound) {
@@ -71,9 +84,7 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
     host.messenger().<StoredErasures>request(host.messenger().busId(), new StoredErasuresRequest(inbound.message()),
             Math.max(1, inbound.remainingMs()))
         .compose(stored -> withBackups(stored.complete(), 1 + inbound.remainingMs() / 2).map(complete ->
-            new ErasureList(shard, stored.open().stream()
-                .map(each -> new ErasureProgress(each, erasuresOf(shard).describe(each))).toList(), complete,
-                stored.last(), stored.splitting())))
+            new ErasureList(shard, progressOf(shard, stored.open()), complete, stored.last(), stored.splitting())))
         .onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
   }
 
@@ -91,13 +102,14 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
   public void registerMetrics(MetricRegistrar metrics) {
     metrics.register("borough.erasure.age.seconds",
         "Seconds since the oldest open erasure began, in the shards that the node leads; 0 when there is none",
-        () -> led().flatMap(shard -> host.open().apply(shard).stream()).filter(each -> !each.isOfSplit())
+        () -> led().flatMap(term -> host.open().apply(term.shard()).stream()).filter(each -> !each.isOfSplit())
             .mapToLong(each -> Math.max(0, host.clock().wallMs() - each.timeMs()) / 1_000).max().orElse(0));
   }
 
   @Override
   public Future<?> stop() {
     vertx.cancelTimer(timer);
+    retain(List.of());
     ledger.close();
     return Future.succeededFuture();
   }

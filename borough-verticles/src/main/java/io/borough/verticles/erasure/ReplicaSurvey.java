@@ -5,6 +5,7 @@ import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.PurgeMessages.PurgeRequest;
 import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -25,7 +26,7 @@ import java.util.UUID;
  * @param row the shard when the round began
  */
 record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
-  /** Asks the shard's replicas, and the members that have not deleted a former one. Never fails. */
+  /** Asks the shard's replicas, and the nodes that have yet to delete a former replica. Never fails. */
   static Future<ReplicaSurvey> of(ErasureHost host, ShardId shard) {
     Ring ring = host.routes().ring();
     RingShard row = ring.shard(shard);
@@ -41,26 +42,31 @@ record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
 
   private static Future<PurgeState> ask(ErasureHost host, NodeId node, UUID group) {
     NodeAnnouncement live = host.nodes().byNodeId(node);
-    return live == null ? Future.succeededFuture(new PurgeState(-1, "it is down; start it, or remove it for good"))
+    return live == null ? Future.succeededFuture(PurgeState.of(-1, PurgeReason.NODE_DOWN, ""))
         : host.messenger().<PurgeState>request(live.busId(), new PurgeRequest(group), ErasureHost.CALL_MS)
-            .otherwise(cause -> new PurgeState(-1, "it does not answer: " + Failures.messageOf(cause)));
+            .otherwise(cause -> PurgeState.of(-1, PurgeReason.NO_ANSWER, Failures.messageOf(cause)));
   }
 
-  /** Returns where bytes of an erasure that is swept may be left; nothing when all replicas have purged them. */
-  List<String> remaining(OpenErasure erasure, Ring now) {
+  /**
+   * Returns where the bytes of a swept erasure may be left; nothing when all replicas have purged them.
+   *
+   * @param now the shard in the current ring. A move may have copied the bytes to a node that was not asked
+   */
+  List<String> remaining(OpenErasure erasure, RingShard now) {
     List<String> left = new ArrayList<>();
     states.forEach((node, state) -> {
       if (state.purgedIndex() < erasure.purgeIndex()) {
-        left.add("node " + node + " has not purged its files" + (state.pin().isEmpty() ? "" : ": " + state.pin()));
+        left.add("node " + node + " has not purged its files"
+            + (state.waitsFor().isEmpty() ? "" : ": " + state.waitsFor()));
       }
     });
-    if (row.move() != null || !row.equals(now.shard(row.shard()))) {
+    if (row.move() != null || !row.equals(now)) {
       left.add("a replica of shard " + row.shard() + " is being moved");
     }
     return left;
   }
 
   boolean waitsForBackup() {
-    return states.values().stream().anyMatch(state -> state.pin().equals(PurgeState.KEPT_FOR_BACKUP));
+    return states.values().stream().anyMatch(state -> state.reason() == PurgeReason.KEPT_FOR_BACKUP);
   }
 }

@@ -10,21 +10,21 @@ import io.borough.impl.message.ErasureMessages.LogErasureStep;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;
+import io.borough.verticles.erasure.ErasurePlan.Step;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Advances the open erasures of one shard that this node leads. The target of backups, the views and the replicas each
- * have a {@link Chore}, so that one which hangs keeps no bytes in the others.
+ * Takes the steps of an {@link ErasurePlan}, for one shard and one term in which this node leads it. The steps have
+ * separate {@link Chore}s, so that a target of backups that hangs, for example, does not delay the replicas' purges.
  *
  * <p>Thread: the event loop. Bound: the shard's open erasures.
  */
 final class ShardErasures {
   private static final long SWEEP_PAUSE_MS = 10; // about as long as a step holds up the shard's writes
-  private static final long MOMENT_PAUSE_MS = 2_000;
-  private static final long WALK_PAUSE_MS = 2_000; // a walk asks every shard
+  private static final long LOG_BACKUP_PAUSE_MS = 2_000;
+  private static final long SEARCH_PAUSE_MS = 2_000; // a search for the leftovers of splits asks every shard
 
   private final Vertx vertx;
   private final ErasureHost host;
@@ -38,8 +38,9 @@ final class ShardErasures {
   private final Chore completing;
   private long recorded; // the last revision that the target has
   private ReplicaSurvey survey; // null before the first
-  private List<String> inOtherHalves = List.of(); // what the last attempt at a completion has found
-  private Deadline nextWalk;
+  private List<String> leftBySplits = List.of(); // what the last search has found
+  private Deadline nextSearch;
+  private boolean ended;
 
   ShardErasures(Vertx vertx, ErasureHost host, ErasureLedger ledger, ShardId shard) {
     this.vertx = vertx;
@@ -51,70 +52,80 @@ final class ShardErasures {
     this.recording = new Chore(ticker, 0);
     this.sweeping = new Chore(ticker, 0);
     this.surveying = new Chore(ticker, 0);
-    this.backingUp = new Chore(ticker, MOMENT_PAUSE_MS);
+    this.backingUp = new Chore(ticker, LOG_BACKUP_PAUSE_MS);
     this.completing = new Chore(ticker, 0);
-    this.nextWalk = Deadline.after(ticker, 0);
+    this.nextSearch = Deadline.after(ticker, 0);
   }
 
   /** Takes the steps that are due. */
   void poll() {
-    List<OpenErasure> open = host.open().apply(shard);
-    List<OpenErasure> unrecorded = dropping(open).stream().filter(each -> each.revision() > recorded).toList();
-    if (!unrecorded.isEmpty()) {
-      recording.run(() -> ledger.begun(host.routes().ring(), unrecorded)
-          .onSuccess(done -> recorded = unrecorded.get(unrecorded.size() - 1).revision()));
-    }
-    views.poll(dropping(open), each -> inReplicas(each).isEmpty());
-    sweep();
-    if (open.stream().anyMatch(OpenErasure::isSwept)) {
-      surveying.run(() -> ReplicaSurvey.of(host, shard).onSuccess(this::surveyed));
+    views.retain(open());
+    plan().steps().forEach(this::take);
+  }
+
+  /** Lets no further step begin. Those that are under way do no harm, since every step may be repeated. */
+  void end() {
+    ended = true;
+  }
+
+  private List<OpenErasure> open() {
+    return ended ? List.of() : host.open().apply(shard);
+  }
+
+  private ErasurePlan plan() {
+    return new ErasurePlan(open(), host.sweepDue().test(shard), recorded, views::stageOf, survey,
+        survey == null ? null : host.routes().ring().shard(shard));
+  }
+
+  private void take(Step step, List<OpenErasure> erasures) {
+    switch (step) {
+      case RECORD -> recording.run(() -> ledger.begun(host.routes().ring(), erasures)
+          .onSuccess(done -> recorded = erasures.get(erasures.size() - 1).revision()));
+      case REMOVE_ROWS -> views.removeRows(erasures, plan()::isPurged);
+      case WATCH_VIEWS -> views.watch();
+      case SWEEP -> sweeping.run(() ->
+          log(ErasureStep.SWEEP).onSuccess(done -> vertx.setTimer(SWEEP_PAUSE_MS, timer -> sweepOn())));
+      case SURVEY -> surveying.run(() -> ReplicaSurvey.of(host, shard).onSuccess(this::surveyed));
+      case BACK_UP_LOG -> backingUp.run(() -> host.cluster().admin().backupLog());
+      case COMPLETE_AFTER_SPLIT -> completing.run(() -> complete(erasures));
+      case COMPLETE -> completing.run(() -> completeUnlessSplit(erasures));
+      default -> throw new IllegalArgumentException(step.name());
     }
   }
 
-  private static List<OpenErasure> dropping(List<OpenErasure> erasures) {
-    return erasures.stream().filter(OpenErasure::drops).toList();
-  }
-
-  private void sweep() {
-    if (host.sweepDue().test(shard)
-        && host.open().apply(shard).stream().anyMatch(each -> !each.isSwept() && views.hasTried(each))) {
-      sweeping.run(() -> log(ErasureStep.SWEEP).onSuccess(done -> vertx.setTimer(SWEEP_PAUSE_MS, timer -> sweep())));
+  /** Continues a long sweep without waiting for the next poll. */
+  private void sweepOn() {
+    List<OpenErasure> unswept = plan().steps().get(Step.SWEEP);
+    if (unswept != null) {
+      take(Step.SWEEP, unswept);
     }
   }
 
   private void surveyed(ReplicaSurvey answers) {
     survey = answers;
-    if (answers.waitsForBackup()) {
-      backingUp.run(() -> host.cluster().admin().backupLog());
-    }
-    List<OpenErasure> purged = host.open().apply(shard).stream().filter(each -> remaining(each).isEmpty()).toList();
-    List<OpenErasure> ofSplit = purged.stream().filter(OpenErasure::isOfSplit).toList();
-    if (!ofSplit.isEmpty()) {
-      completing.run(() -> complete(ofSplit));
-    } else if (!purged.isEmpty() && nextWalk.hasPassed()) {
-      completing.run(() -> completeUnlessSplit(purged));
-    }
+    plan().stepsAfterSurvey(nextSearch.hasPassed()).forEach(this::take);
   }
 
   /**
-   * Any shard may stem from one that had the partition. Asking them must follow the survey, before which this
-   * shard may have given the bytes to a child.
+   * Completes erasures unless a split has left bytes in some shard, which may be those of an erased partition.
+   *
+   * <p>The search must follow the survey. Otherwise the search finds nothing, this shard splits and gives the bytes to
+   * its child, its own replicas purge, and the survey finds nothing either.
    */
   private Future<?> completeUnlessSplit(List<OpenErasure> purged) {
     return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits(shard)
         .onComplete(left -> {
-          inOtherHalves = left.failed() ? List.of() : left.result();
-          Probes.reached("an erasure waits for the purge of a split", !inOtherHalves.isEmpty());
-          boolean waits = left.failed() || !inOtherHalves.isEmpty();
-          nextWalk = Deadline.after(host.messenger().ticker(), waits ? WALK_PAUSE_MS : 0);
+          leftBySplits = left.failed() ? List.of() : left.result();
+          Probes.reached("an erasure waits for the purge of a split", !leftBySplits.isEmpty());
+          boolean waits = left.failed() || !leftBySplits.isEmpty();
+          nextSearch = Deadline.after(host.messenger().ticker(), waits ? SEARCH_PAUSE_MS : 0);
         })
-        .compose(left -> left.isEmpty() && host.open().apply(shard).containsAll(purged) ? complete(purged)
-            : Future.succeededFuture());
+        .compose(left -> left.isEmpty() && open().containsAll(purged) ? complete(purged) : Future.succeededFuture());
   }
 
   private Future<Ack> complete(List<OpenErasure> purged) {
-    return ledger.purged(host.routes().ring(), dropping(purged)).compose(lastAttempt ->
-        log(new ErasureStep(purged.stream().map(OpenErasure::revision).toList(), lastAttempt)));
+    return ledger.purged(host.routes().ring(), purged.stream().filter(OpenErasure::drops).toList())
+        .compose(lastAttempt -> log(new ErasureStep(purged.stream().map(OpenErasure::revision).toList(), lastAttempt)));
   }
 
   private Future<Ack> log(ErasureStep step) {
@@ -123,29 +134,18 @@ final class ShardErasures {
 
   /** Returns what an open erasure waits for: at least one sentence. */
   List<String> describe(OpenErasure erasure) {
-    List<String> left = remaining(erasure);
+    ErasurePlan plan = plan();
+    List<String> left = plan.waitsOf(erasure).stream().flatMap(wait -> (switch (wait) {
+      case SWEEP ->
+          List.of(sweeping.explain("the replicas purge when recent replies have expired and the indexes are swept"));
+      case SURVEY -> List.of("the replicas have not answered yet");
+      case REPLICAS -> survey.remaining(erasure, plan.row());
+      case VIEWS -> views.remaining(erasure);
+      case TARGET -> List.of(recording.explain("the erasure is not recorded for restores"));
+    }).stream()).toList();
     if (left.isEmpty() && !erasure.isOfSplit()) {
-      left = inOtherHalves;
+      left = leftBySplits;
     }
     return left.isEmpty() ? List.of(completing.explain("the completion is not recorded")) : left;
-  }
-
-  private List<String> remaining(OpenErasure erasure) {
-    List<String> left = new ArrayList<>(inReplicas(erasure));
-    if (erasure.drops()) {
-      left.addAll(views.remaining(erasure));
-      if (erasure.revision() > recorded) {
-        left.add(recording.explain("the erasure is not recorded for restores"));
-      }
-    }
-    return left;
-  }
-
-  private List<String> inReplicas(OpenErasure erasure) {
-    if (!erasure.isSwept()) {
-      return List.of(sweeping.explain("the replicas purge when recent replies have expired and the indexes are swept"));
-    }
-    return survey == null ? List.of("the replicas have not answered yet")
-        : survey.remaining(erasure, host.routes().ring());
   }
 }

@@ -4,6 +4,7 @@ import io.borough.impl.async.Chore;
 import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.command.OpenErasure;
 import io.borough.info.ErasureInfo;
+import io.borough.verticles.erasure.ErasurePlan.ViewStage;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -45,27 +46,31 @@ final class ViewPurges {
     this.watching = new Chore(host.messenger().ticker(), 0);
   }
 
-  /**
-   * Takes the next steps.
-   *
-   * @param erasures the open ones that drop, by ascending revision
-   * @param isPurged tells those whose changes no replica's feed has any more
-   */
-  void poll(List<OpenErasure> erasures, Predicate<OpenErasure> isPurged) {
-    byErasure.keySet().retainAll(erasures.stream().map(OpenErasure::revision).collect(Collectors.toSet()));
-    List<OpenErasure> withRows = erasures.stream().filter(each -> !byErasure.containsKey(each.revision())).toList();
-    if (!withRows.isEmpty()) {
-      removing.run(() -> remove(withRows.stream().filter(isPurged).toList(), true)
-          .transform(first -> remove(withRows.stream().filter(isPurged.negate()).toList(), false)
-              .compose(second -> first.failed() ? Future.failedFuture(first.cause()) : Future.succeededFuture()))
-          .onComplete(ended -> tried = Math.max(tried, withRows.get(withRows.size() - 1).revision())));
-    }
-    watching.run(this::watch);
+  /** Forgets the erasures that are no longer open. */
+  void retain(List<OpenErasure> open) {
+    byErasure.keySet().retainAll(open.stream().map(OpenErasure::revision).collect(Collectors.toSet()));
   }
 
-  /** Returns whether the views have had their chance to ask for a purge that the erasure's own can share. */
-  boolean hasTried(OpenErasure erasure) {
-    return !erasure.drops() || erasure.revision() <= tried;
+  ViewStage stageOf(OpenErasure erasure) {
+    List<Purge> purges = byErasure.get(erasure.revision());
+    if (purges == null) {
+      return erasure.revision() <= tried ? ViewStage.HAS_ROWS : ViewStage.UNTRIED;
+    }
+    return purges.stream().allMatch(purge -> purge.remaining.isEmpty()) ? ViewStage.PURGED : ViewStage.PURGING;
+  }
+
+  /**
+   * Removes the rows of erased partitions from all views, and has the views' shards begin to purge them.
+   *
+   * @param erasures by ascending revision
+   * @param isPurged tells the erasures that all replicas have purged, so that no feed can bring their rows back. They
+   *     go first and apart, because a view that is behind fails the attempt for the others
+   */
+  void removeRows(List<OpenErasure> erasures, Predicate<OpenErasure> isPurged) {
+    removing.run(() -> remove(erasures.stream().filter(isPurged).toList(), true)
+        .transform(first -> remove(erasures.stream().filter(isPurged.negate()).toList(), false)
+            .compose(second -> first.failed() ? Future.failedFuture(first.cause()) : Future.succeededFuture()))
+        .onComplete(ended -> tried = Math.max(tried, erasures.get(erasures.size() - 1).revision())));
   }
 
   private Future<Void> remove(List<OpenErasure> erasures, boolean replicasPurged) {
@@ -84,7 +89,12 @@ final class ViewPurges {
         });
   }
 
-  private Future<?> watch() {
+  /** Asks the views' shards how far their purges are. */
+  void watch() {
+    watching.run(this::askShards);
+  }
+
+  private Future<?> askShards() {
     Map<String, List<Purge>> byView = byErasure.values().stream().flatMap(List::stream).distinct()
         .filter(purge -> !purge.remaining.isEmpty()).collect(Collectors.groupingBy(purge -> purge.partition));
     return Future.join(byView.keySet().stream().map(view -> client.purges(view).onSuccess(open ->

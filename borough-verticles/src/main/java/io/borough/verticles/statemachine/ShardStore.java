@@ -39,8 +39,8 @@ public interface ShardStore {
 
   /** The removal of erased bytes from files, which may have to wait for others who use these files. */
   interface Purge {
-    /** Goes on as far as it can. Returns null when it is done, and otherwise what it waits for, as a clause. */
-    String advance() throws IOException;
+    /** Goes on as far as it can. Returns null when it is done, and otherwise what it waits for. */
+    PurgeWait advance() throws IOException;
   }
 
   /**

@@ -12,6 +12,7 @@ import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
 import io.borough.impl.message.PurgeMessages.PurgeRequest;
 import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
@@ -19,7 +20,6 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.RandomMarkers;
 import io.borough.verticles.raft.server.ReplicaPurge;
 import io.borough.verticles.raft.server.ShardStateMachine;
-import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.vertx.core.Future;
@@ -76,12 +76,12 @@ class ReplicaPurgeTest extends ThreeNodes {
   }
 
   private void awaitPurged(TestNode node, long index) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(stateOf(node)).isEqualTo(new PurgeState(index, "")));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(stateOf(node)).isEqualTo(new PurgeState(index, "", 0)));
     assertThat(markers.in(folder.resolve(node.nodeId().toString()))).isEmpty();
   }
 
-  private static void awaitPin(TestNode node, String pin) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(stateOf(node).pin()).contains(pin));
+  private static void awaitClause(TestNode node, String clause) {
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(stateOf(node).waitsFor()).contains(clause));
   }
 
   @Test
@@ -95,7 +95,7 @@ class ReplicaPurgeTest extends ThreeNodes {
     awaitPurged(a, index);
     assertThat(markers.in(folder.resolve("c"))).containsOnlyKeys(markers.names());
 
-    assertThat(stateOf(c.start())).isEqualTo(new PurgeState(-1, "the replica is not open"));
+    assertThat(stateOf(c.start())).isEqualTo(new PurgeState(-1, "the replica is not open", 18));
     c.open(GROUP);
 
     awaitPurged(c, index);
@@ -104,8 +104,8 @@ class ReplicaPurgeTest extends ThreeNodes {
   }
 
   @Test
-  void aSnapshotOnItsWayPinsItsSenderAndIsPurgedByItsReceiver() {
-    assertThat(stateOf(b)).as("without a replica").isEqualTo(new PurgeState(Long.MAX_VALUE, ""));
+  void aSnapshotOnItsWayDelaysItsSenderAndIsPurgedByItsReceiver() {
+    assertThat(stateOf(b)).as("without a replica").isEqualTo(new PurgeState(Long.MAX_VALUE, "", 0));
     CompletableFuture<Void> taken = new CompletableFuture<>();
     CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
     a.beforeSending(() -> {
@@ -119,9 +119,10 @@ class ReplicaPurgeTest extends ThreeNodes {
     try {
       await().atMost(PATIENCE).until(taken::isDone);
       index = erase();
-      await().atMost(PATIENCE).until(() -> stateOf(a).pin().matches(".*(follower|older snapshot).*"));
+      await().atMost(PATIENCE).until(() -> stateOf(a).waitsFor().matches(".*(follower|older snapshot).*"));
       bus.skip(Duration.ofSeconds(100));
-      await().atMost(PATIENCE).during(Duration.ofSeconds(1)).until(() -> stateOf(a).pin().contains("older snapshot"));
+      await().atMost(PATIENCE).during(Duration.ofSeconds(1))
+          .until(() -> stateOf(a).waitsFor().contains("older snapshot"));
       assertThat(a.division().getRaftLog().getStartIndex()).as("the log behind that snapshot").isLessThan(index);
     } finally {
       mayGoOn.complete(null);
@@ -142,12 +143,12 @@ class ReplicaPurgeTest extends ThreeNodes {
     }
     long index = erase();
 
-    awaitPin(a, "received parts of a snapshot");
+    awaitClause(a, "received parts of a snapshot");
     DurableFiles.delete(received);
-    awaitPin(a, "a backup is being uploaded");
+    awaitClause(a, "a backup is being uploaded");
     store().checkpoint(Files.createDirectories(uploads.resolve("younger")).resolve("1"));
     DurableFiles.delete(uploads.resolve("older"));
-    awaitPin(a, "shards/.former-" + GROUP);
+    awaitClause(a, "shards/.former-" + GROUP);
     DurableFiles.delete(former);
 
     awaitPurged(a, index);
@@ -161,13 +162,13 @@ class ReplicaPurgeTest extends ThreeNodes {
     await(a.put("k", markers.of("third value")));
     long index = erase();
     await(a.put("k", "new"));
-    awaitPin(a, "within a minute");
+    awaitClause(a, "within a minute");
 
     bus.skip(Duration.ofMinutes(1));
 
     awaitPurged(a, index);
     ReplicaPurge interrupted = new ReplicaPurge(a.division(), null, List.of(), Long.MAX_VALUE, Ticker.SYSTEM);
-    assertThat(interrupted.advance()).as("the log has no open file").isEqualTo(ShardLog.NEEDS_ENTRY);
+    assertThat(interrupted.advance().reason()).as("the log has no open file").isEqualTo(PurgeReason.NEEDS_ENTRY);
     restartLeader();
     assertThat(a.get("k")).isEqualTo("new");
     awaitPurged(a, index);

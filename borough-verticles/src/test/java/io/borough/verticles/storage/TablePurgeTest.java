@@ -16,6 +16,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
@@ -127,7 +128,7 @@ class TablePurgeTest extends OpenStore {
     compactAll();
     Purge purge = store.purge(List.of("p"));
     database().pin();
-    assertThat(purge.advance()).contains("older scan");
+    assertThat(purge.advance().reason()).isEqualTo(PurgeReason.OLDER_SCAN);
     assertThat(markers.in(root, TABLES)).containsKey("value");
 
     database().release(older);

@@ -1,6 +1,7 @@
 package io.borough.impl.message;
 
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordMessage;
 import java.util.UUID;
 
@@ -15,11 +16,19 @@ public sealed interface PurgeMessages extends RecordMessage {
    *
    * @param purgedIndex the erasures with a purge index up to this one have left no bytes; -1 for none, and {@link
    *     Long#MAX_VALUE} when the node has no file of the group
-   * @param pin what the next purge does or waits for, as a clause for users; empty when none is due
+   * @param waitsFor what the next purge does or waits for, as a clause for users; empty when none is due
+   * @param reasonNumber the same as the number of a {@link PurgeReason}; 0 from a node of feature level 11
    */
-  record PurgeState(long purgedIndex, String pin) implements PurgeMessages {
-    /** The pin that the next backup of the log releases. */
-    public static final String KEPT_FOR_BACKUP = "the log is kept until it is in the backup";
+  record PurgeState(long purgedIndex, String waitsFor, @Added int reasonNumber) implements PurgeMessages {
+    public static PurgeState of(long purgedIndex, PurgeReason reason, String detail) {
+      return new PurgeState(purgedIndex, reason.clause(detail), reason.number());
+    }
+
+    /** Returns the reason. Without a number, only the one reason on which a leader acts is known by its clause. */
+    public PurgeReason reason() {
+      return reasonNumber == 0 && waitsFor.equals(PurgeReason.KEPT_FOR_BACKUP.clause("")) ? PurgeReason.KEPT_FOR_BACKUP
+          : PurgeReason.of(reasonNumber);
+    }
   }
 
   /** Asks a shard's leader for a log entry that changes nothing; answered with {@link Ack}. */

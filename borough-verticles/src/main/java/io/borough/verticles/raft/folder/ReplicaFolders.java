@@ -2,10 +2,12 @@ package io.borough.verticles.raft.folder;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.PurgeReason;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.raft.log.LogRepair;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,17 +112,17 @@ public final class ReplicaFolders {
   }
 
   /**
-   * Returns which copy outside the replicas' folders may hold erased bytes, as a clause; null when none does.
+   * Returns which copy outside the replicas' folders may hold erased bytes; null when none does.
    *
-   * @param uploads those that count, unless they are gone
+   * @param uploads the folders of those uploads that may have the bytes
    */
-  public String pinOfCopies(List<Path> uploads) throws IOException {
+  public PurgeWait waitsForCopies(List<Path> uploads) throws IOException {
     if (!uploads.stream().allMatch(Files::notExists)) {
-      return "a backup is being uploaded";
+      return new PurgeWait(PurgeReason.UPLOAD);
     }
     return DurableFiles.list(folder).stream().map(path -> path.getFileName().toString())
         .filter(name -> name.startsWith(FORMER) || name.startsWith(RECOVERING)).findFirst()
-        .map(name -> "a recovery has left shards/" + name + ", which an operator must delete").orElse(null);
+        .map(name -> new PurgeWait(PurgeReason.RECOVERY_FOLDER, name)).orElse(null);
   }
 
   /** Records that this node has a replica of the group, whose folder must not be missing later. */

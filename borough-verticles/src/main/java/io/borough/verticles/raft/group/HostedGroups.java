@@ -1,5 +1,6 @@
 package io.borough.verticles.raft.group;
 
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.peer.RaftPeers;
@@ -9,6 +10,7 @@ import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.time.ReplicaClock;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,8 +69,8 @@ public final class HostedGroups implements ShardLogs {
   }
 
   @Override
-  public String pinOfClosed(UUID groupId) throws IOException {
+  public PurgeWait waitsForClosed(UUID groupId) throws IOException {
     ReplicaFolders folders = server.folders();
-    return folders.has(groupId) ? "the replica is not open" : folders.pinOfCopies(folders.uploads());
+    return folders.has(groupId) ? new PurgeWait(PurgeReason.NOT_OPEN) : folders.waitsForCopies(folders.uploads());
   }
 }

@@ -2,12 +2,12 @@ package io.borough.verticles.raft.server;
 
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.PurgeReason;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.folder.ReplicaFolders;
 import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.snapshot.SnapshotStore;
-import io.borough.verticles.shard.replica.ShardLog;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.ShardStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +24,10 @@ import org.apache.ratis.server.RaftServer;
  * <p>Thread: one worker at a time; blocks on the disk.
  */
 public final class ReplicaPurge implements ShardStore.Purge {
-  /** How long the log is kept for others. Then a follower needs a snapshot, and the backup must be a full one. */
+  /**
+   * How long the purge keeps the log for a follower that is catching up, and then for the log backup. After that time
+   * the follower needs a snapshot, and the next backup must be a full one.
+   */
   private static final long PATIENCE_MS = 90_000;
 
   private final RaftServer.Division replica;
@@ -59,73 +62,80 @@ public final class ReplicaPurge implements ShardStore.Purge {
   }
 
   @Override
-  public String advance() throws IOException {
+  public PurgeWait advance() throws IOException {
     for (; !stages.isEmpty(); stages.remove()) {
-      String pin = stages.element().advance();
-      if (pin != null) {
-        return pin;
+      PurgeWait waitsFor = stages.element().advance();
+      if (waitsFor != null) {
+        return waitsFor;
       }
     }
     return null;
   }
 
-  /** Only whole files are purged, and only those before the last entry of a snapshot. */
-  private String endLogFile() throws IOException {
+  /**
+   * Closes the log's open file. Ratis deletes only whole files, and only those that end before the last entry of a
+   * snapshot. So the replica must also have applied an entry that lies in a later file.
+   */
+  private PurgeWait endLogFile() throws IOException {
     RatisPatches.endSegment(replica, index);
-    long applied = stateMachine.appliedIndex(); // before the files: one that ends before it is not truncated any more
-    return LogFiles.read(logFolder()).endOfFilesUpTo(index) < applied ? null : ShardLog.NEEDS_ENTRY;
+    // This index is read before the files: a new leader may truncate the log, but never below an applied entry.
+    long applied = stateMachine.appliedIndex();
+    return LogFiles.read(logFolder()).endOfFilesUpTo(index) < applied ? null : new PurgeWait(PurgeReason.NEEDS_ENTRY);
   }
 
-  private String purgeStore() throws IOException {
+  private PurgeWait purgeStore() throws IOException {
     if (store == null) {
       store = stateMachine.store().purge(partitions);
     }
     return store.advance();
   }
 
-  private String renewSnapshot() throws IOException {
+  private PurgeWait renewSnapshot() throws IOException {
     snapshotIndex = stateMachine.renewSnapshot();
-    return snapshotIndex >= 0 ? null : "a snapshot is being sent or installed";
+    return snapshotIndex >= 0 ? null : new PurgeWait(PurgeReason.SNAPSHOT_IN_USE);
   }
 
-  /** The log stays meanwhile, or the receiver of such a snapshot would need another one as soon as it has it. */
-  private String awaitOlderSnapshots() throws IOException {
+  /**
+   * Waits until no older snapshot is being sent. The log is purged only afterwards, because the receiver continues with
+   * the entries after that snapshot, and without them would need another snapshot at once.
+   */
+  private PurgeWait awaitOlderSnapshots() throws IOException {
     stateMachine.purge();
     patience = Deadline.after(ticker, PATIENCE_MS);
-    return snapshots.hasAnyBefore(snapshotIndex) ? "an older snapshot is being sent" : null;
+    return snapshots.hasAnyBefore(snapshotIndex) ? new PurgeWait(PurgeReason.OLDER_SNAPSHOT) : null;
   }
 
-  private String purgeLog() throws IOException {
+  private PurgeWait purgeLog() throws IOException {
     long last = LogFiles.read(logFolder()).endOfFilesUpTo(index);
     if (last < 0) {
       DurableFiles.sync(logFolder());
       patience = Deadline.after(ticker, PATIENCE_MS);
       return null;
     } else if (!patience.hasPassed() && snapshots.followers().firstIndex() <= last) {
-      return "the log is kept for a follower that is catching up";
+      return new PurgeWait(PurgeReason.KEPT_FOR_FOLLOWER);
     } else if (last < snapshotIndex) {
       stateMachine.purgeLog(last);
     }
-    return "files of the log are not deleted yet";
+    return new PurgeWait(PurgeReason.LOG_FILES);
   }
 
-  private String purgeKeptLog() throws IOException {
+  private PurgeWait purgeKeptLog() throws IOException {
     if (patience.hasPassed()) {
       stateMachine.keptLog().drop(index);
     }
-    return stateMachine.keptLog().has(index) ? PurgeState.KEPT_FOR_BACKUP : null;
+    return stateMachine.keptLog().has(index) ? new PurgeWait(PurgeReason.KEPT_FOR_BACKUP) : null;
   }
 
-  private String awaitReceivedParts() throws IOException {
+  private PurgeWait awaitReceivedParts() throws IOException {
     stateMachine.purge();
-    return snapshots.received().isEmpty() ? null : "received parts of a snapshot are kept for ten minutes";
+    return snapshots.received().isEmpty() ? null : new PurgeWait(PurgeReason.RECEIVED_PARTS);
   }
 
-  private String awaitCopies() throws IOException {
+  private PurgeWait awaitCopies() throws IOException {
     if (uploads == null) {
       uploads = folders.uploads();
     }
-    return folders.pinOfCopies(uploads);
+    return folders.waitsForCopies(uploads);
   }
 
   private Path logFolder() {

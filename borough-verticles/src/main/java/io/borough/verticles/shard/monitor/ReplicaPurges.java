@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.monitor;
 
 import io.borough.error.Failures;
+import io.borough.impl.async.Chores;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.OpenErasure;
@@ -8,6 +9,7 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.PurgeMessages.PurgeRequest;
 import io.borough.impl.message.PurgeMessages.PurgeState;
 import io.borough.impl.message.PurgeMessages.WantEntry;
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
@@ -16,17 +18,17 @@ import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
-import io.borough.verticles.shard.replica.ShardLog;
 import io.borough.verticles.shard.replica.ShardLogs;
 import io.borough.verticles.shard.replica.Workers;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +49,13 @@ public final class ReplicaPurges {
   private static final long MAX_INTERVAL_MS = 60_000;
   private static final int RECLAIMS_PER_INTERVAL = 6;
   private static final long ENTRY_TIMEOUT_MS = 1_000;
-  private static final long LOOK_MS = 1_000; // a step that takes longer has got past its pin
-  private static final String WORKING = "its files are being rewritten";
+  /**
+   * A purge that still has to wait says so at once. When a call of {@code advance} runs for longer than this, the last
+   * wait is therefore over, and {@link #report} says that files are being rewritten.
+   */
+  private static final long WORKING_AFTER_MS = 1_000;
+  private static final PurgeWait WORKING = new PurgeWait(PurgeReason.WORKING);
+  private static final PurgeWait NOTHING = new PurgeWait(PurgeReason.NONE);
 
   private final Vertx vertx;
   private final RaftConfig setup;
@@ -59,26 +66,27 @@ public final class ReplicaPurges {
   private final Workers workers;
   private final Executor eventLoop;
   private final Map<Replica, Progress> progresses = new HashMap<>();
-  private final Set<Progress> waiting = new LinkedHashSet<>();
-  private final Set<Replica> proposing = new HashSet<>();
-  private Progress advancing; // null while no step runs
-  private Deadline look; // of that step
+  private final Set<Progress> waiting = new LinkedHashSet<>(); // the purges that have begun, in line for the worker
+  private final Chores<Replica> proposing = new Chores<>();
+  private Progress advancing; // the one that the worker has, or null
+  private Deadline working; // from when that one is reported as working
 
   /** What a replica has purged since it was opened or has installed a snapshot. */
   private static final class Progress {
     private final Replica replica;
     private final long installs;
     private long purgedIndex = -1;
-    private String pin = "";
+    private PurgeWait waitsFor = NOTHING;
     private ShardStore.Purge purge; // null between purges
-    private long purgingIndex; // of that purge
-    private Deadline rest; // null before the first purge
+    private long purgingIndex; // the purgedIndex after that purge
+    private Deadline interval; // no purge begins before it; null before the first purge
 
     Progress(Replica replica) {
       this.replica = replica;
       this.installs = replica.log().installs();
     }
 
+    /** Returns whether the progress says nothing about the replica's present files. */
     boolean isVoid() {
       return replica.isClosed() || installs != replica.log().installs();
     }
@@ -116,41 +124,48 @@ public final class ReplicaPurges {
         .filter(each -> each.purgeIndex() > Math.max(0, progress.purgedIndex) && each.purgeIndex() <= applied).toList();
     if (due.isEmpty()) {
       return false;
-    } else if (progress.rest != null && !progress.rest.hasPassed()) {
-      progress.pin = progress.pin.isEmpty() ? "the shard's next purge begins within a minute" : progress.pin;
+    } else if (progress.interval != null && !progress.interval.hasPassed()) {
+      if (progress.waitsFor.reason() != PurgeReason.FAILED) { // a failure tells an operator more
+        progress.waitsFor = new PurgeWait(PurgeReason.INTERVAL);
+      }
       return false;
     }
-    progress.rest = Deadline.after(
+    progress.interval = Deadline.after(
         setup.ticker(), Math.min(MAX_INTERVAL_MS, RECLAIMS_PER_INTERVAL * setup.options().getReclaimMs()));
-    progress.pin = WORKING;
+    progress.waitsFor = WORKING;
     progress.purgingIndex = due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow();
     progress.purge = thenAwaitSeeds(progress.replica.log()
         .purge(due.stream().map(OpenErasure::partition).distinct().toList(), progress.purgingIndex));
     return true;
   }
 
-  /** Seeds come last: one that is made after the purge has none of the bytes. */
+  /**
+   * Adds the wait for the seeds of splits, which link the store's files. The order matters: if the purge looked for
+   * seeds first, a split could then link the old files before the purge replaces them.
+   */
   private ShardStore.Purge thenAwaitSeeds(ShardStore.Purge ofReplica) {
     return new ShardStore.Purge() {
       private boolean purged;
 
       @Override
-      public String advance() throws IOException {
-        String pin = purged ? null : ofReplica.advance();
-        purged = pin == null;
-        return purged ? pinOfSeeds() : pin;
+      public PurgeWait advance() throws IOException {
+        PurgeWait waitsFor = purged ? null : ofReplica.advance();
+        purged = waitsFor == null;
+        return purged ? waitsForSeeds() : waitsFor;
       }
     };
   }
 
-  private String pinOfSeeds() throws IOException {
+  private PurgeWait waitsForSeeds() throws IOException {
     return SeedFolder.list(setup.folder()).stream().findFirst()
-        .map(seed -> "a split has made shards/" + seed.path().getFileName()).orElse(null);
+        .map(seed -> new PurgeWait(PurgeReason.SEED, seed.path().getFileName().toString())).orElse(null);
   }
 
-  private String pinOfClosed(UUID groupId) throws IOException {
-    String pin = pinOfSeeds(); // first, since a seed may become the group's folder meanwhile
-    return pin != null ? pin : logs.pinOfClosed(groupId);
+  private PurgeWait waitsForClosed(UUID groupId) throws IOException {
+    // A node renames a seed to the group's folder. If it did so between a look at the folder and a look at the seeds,
+    // neither look would find the files. So the seeds come first.
+    PurgeWait seed = waitsForSeeds();
+    return seed != null ? seed : logs.waitsForClosed(groupId);
   }
 
   private void next() {
@@ -158,37 +173,37 @@ public final class ReplicaPurges {
     if (advancing == null && !waiting.isEmpty()) {
       Progress progress = waiting.iterator().next();
       advancing = progress;
-      look = Deadline.after(setup.ticker(), LOOK_MS);
-      workers.call(vertx, progress.purge::advance).onComplete(pin -> eventLoop.execute(() -> {
+      working = Deadline.after(setup.ticker(), WORKING_AFTER_MS);
+      workers.call(vertx, progress.purge::advance).onComplete(waitsFor -> eventLoop.execute(() -> {
         advancing = null;
         waiting.remove(progress);
-        advanced(progress, pin);
+        advanced(progress, waitsFor);
         next();
       }));
     }
   }
 
-  private void advanced(Progress progress, AsyncResult<String> pin) {
+  private void advanced(Progress progress, AsyncResult<PurgeWait> waitsFor) {
     if (progress.isVoid()) {
       return;
     }
-    if (pin.failed()) {
+    if (waitsFor.failed()) {
       progress.purge = null;
-      progress.pin = "the purge has failed, and begins again: " + Failures.messageOf(pin.cause());
-      LOG.warn("shard {}: {}", progress.replica.shard(), progress.pin);
-    } else if (pin.result() == null) {
+      progress.waitsFor = new PurgeWait(PurgeReason.FAILED, Failures.messageOf(waitsFor.cause()));
+      LOG.warn("shard {}: {}", progress.replica.shard(), PurgeReason.FAILED.clause(progress.waitsFor.detail()));
+    } else if (waitsFor.result() == null) {
       progress.purgedIndex = progress.purgingIndex;
       progress.purge = null;
-      progress.pin = "";
+      progress.waitsFor = NOTHING;
     } else {
-      progress.pin = pin.result();
-      if (progress.pin.equals(ShardLog.NEEDS_ENTRY)) {
+      progress.waitsFor = waitsFor.result();
+      if (progress.waitsFor.reason() == PurgeReason.NEEDS_ENTRY) {
         wantEntry(progress);
       }
     }
   }
 
-  /** A request that fails is sent again after the next poll. */
+  /** Asks the shard's leader for an empty entry. A request that fails is sent again after the next poll. */
   private void wantEntry(Progress progress) {
     String leader = progress.replica.role().leader();
     BusId node = leader == null ? null : peers.busIdOf(leader);
@@ -203,9 +218,11 @@ public final class ReplicaPurges {
     if (replica == null) {
       return;
     }
-    if (replica.mayPropose() && proposing.add(replica)) {
+    if (replica.mayPropose()) {
       int level = setup.features().level();
-      replica.propose(timeMs -> new CommandBatch(timeMs, List.of()).toBytes(level), () -> proposing.remove(replica));
+      proposing.run(replica, () -> Future.<Void>future(ended ->
+              replica.propose(timeMs -> new CommandBatch(timeMs, List.of()).toBytes(level), ended::complete)))
+          .onFailure(cause -> LOG.error("Shard {} cannot propose an entry for a purge", replica.shard(), cause));
     }
     inbound.reply(new Ack());
   }
@@ -215,12 +232,16 @@ public final class ReplicaPurges {
     UUID groupId = inbound.message().groupId();
     Progress progress = progresses.get(replicas.of(groupId));
     if (progress != null && !progress.isVoid()) {
-      boolean working = progress == advancing && look.hasPassed();
-      inbound.reply(new PurgeState(progress.purgedIndex, working ? WORKING : progress.pin));
+      inbound.reply(
+          stateOf(progress.purgedIndex, progress == advancing && working.hasPassed() ? WORKING : progress.waitsFor));
       return;
     }
-    workers.call(vertx, () -> pinOfClosed(groupId))
-        .onSuccess(pin -> inbound.reply(pin == null ? new PurgeState(Long.MAX_VALUE, "") : new PurgeState(-1, pin)))
+    workers.call(vertx, () -> waitsForClosed(groupId))
+        .onSuccess(left -> inbound.reply(left == null ? stateOf(Long.MAX_VALUE, NOTHING) : stateOf(-1, left)))
         .onFailure(cause -> inbound.fail(Failures.of(cause)));
+  }
+
+  private static PurgeState stateOf(long purgedIndex, PurgeWait waitsFor) {
+    return PurgeState.of(purgedIndex, waitsFor.reason(), waitsFor.detail());
   }
 }

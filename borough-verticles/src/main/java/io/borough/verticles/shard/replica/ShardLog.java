@@ -22,9 +22,6 @@ import java.util.function.Consumer;
  * method waits unless it says so.
  */
 public interface ShardLog {
-  /** The pin of a {@link #purge} that can go on only when the log has one more entry. */
-  String NEEDS_ENTRY = "the log waits for an entry from the shard's leader";
-
   /** Returns this replica's peer id. */
   String self();
 

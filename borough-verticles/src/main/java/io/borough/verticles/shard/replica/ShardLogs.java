@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.replica;
 
 import io.borough.impl.message.RaftMessages.OpenGroup;
+import io.borough.verticles.statemachine.PurgeWait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -28,5 +29,5 @@ public interface ShardLogs {
   void delete(UUID groupId, long term, long index);
 
   /** Returns why this node may still have erased data of a group that is not open, or null when it has none. */
-  String pinOfClosed(UUID groupId) throws IOException;
+  PurgeWait waitsForClosed(UUID groupId) throws IOException;
 }

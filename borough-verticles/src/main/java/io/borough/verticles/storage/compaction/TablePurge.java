@@ -1,8 +1,10 @@
 package io.borough.verticles.storage.compaction;
 
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
@@ -79,21 +81,23 @@ public final class TablePurge {
   }
 
   /** Goes on as {@link io.borough.verticles.statemachine.ShardStore.Purge#advance} says. */
-  public String advance() throws IOException {
+  public PurgeWait advance() throws IOException {
     if (compacting == null) {
       long oldest = database.use("find the oldest scan", db -> db.getLongProperty("rocksdb.oldest-snapshot-sequence"));
       if (oldest != 0 && oldest < sequence) {
-        return "an older scan, export or snapshot of a feed is open";
+        return new PurgeWait(PurgeReason.OLDER_SCAN);
       }
       compacting = compactionInputs();
     }
     compacting.retainAll(compactionInputs());
-    if (!compacting.isEmpty()) { // it may keep what a scan has read, in a table that a rewrite would skip as new
-      return "an older compaction is running";
+    // A compaction that began while an older scan was open copies the erased values for that scan. If it ended during
+    // the rewrite below, RocksDB would take its output for a table that is rewritten already, and skip it.
+    if (!compacting.isEmpty()) {
+      return new PurgeWait(PurgeReason.OLDER_COMPACTION);
     }
     for (; !ranges.isEmpty(); ranges.remove()) {
       if (!database.hasCompactionRoom(settings)) {
-        return "the disk has no room to compact the tables";
+        return new PurgeWait(PurgeReason.NO_ROOM);
       }
       compaction.accept(ranges.element().first(), ranges.element().last());
     }
@@ -106,7 +110,7 @@ public final class TablePurge {
     replaced.remove(ManifestRenewal.current(database));
     replaced.removeIf(Files::notExists);
     if (!replaced.isEmpty()) {
-      return "replaced tables are not deleted yet";
+      return new PurgeWait(PurgeReason.REPLACED_TABLES);
     }
     DurableFiles.sync(database.folder());
     return null;

@@ -2,8 +2,10 @@ package io.borough.verticles.raft.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.message.PurgeReason;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.raft.offline.GroupSeed;
+import io.borough.verticles.statemachine.PurgeWait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +21,10 @@ class ReplicaFoldersTest {
   void theCopyOfAnInterruptedRecoveryIsNamedUntilItIsGone(@TempDir Path shards) throws IOException {
     Path copy = Files.createDirectory(new GroupSeed(shards, new UUID(1, 2)).folder());
     ReplicaFolders folders = new ReplicaFolders(shards);
-    assertThat(folders.pinOfCopies(List.of())).contains("shards/" + copy.getFileName());
+    assertThat(folders.waitsForCopies(List.of()))
+        .isEqualTo(new PurgeWait(PurgeReason.RECOVERY_FOLDER, copy.getFileName().toString()));
 
     GroupSeed.clean(shards);
-    assertThat(folders.pinOfCopies(List.of())).isNull();
+    assertThat(folders.waitsForCopies(List.of())).isNull();
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.simulation.log;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.PurgeReason;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Messenger;
@@ -19,6 +20,7 @@ import io.borough.verticles.shard.task.TaskFunctions;
 import io.borough.verticles.shard.write.WriteLoad;
 import io.borough.verticles.simulation.log.RaftDisk.Position;
 import io.borough.verticles.simulation.loop.Life;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.ShardStores;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -129,8 +131,8 @@ final class MemoryLogVerticle extends VerticleBase implements ShardHost, ShardLo
   }
 
   @Override
-  public String pinOfClosed(UUID groupId) {
-    return Files.exists(folderOf(groupId)) ? "the replica is not open" : null;
+  public PurgeWait waitsForClosed(UUID groupId) {
+    return Files.exists(folderOf(groupId)) ? new PurgeWait(PurgeReason.NOT_OPEN) : null;
   }
 
   private Path folderOf(UUID groupId) {

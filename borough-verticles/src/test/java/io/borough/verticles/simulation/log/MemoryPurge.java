@@ -1,9 +1,9 @@
 package io.borough.verticles.simulation.log;
 
 import io.borough.impl.async.Deadline;
-import io.borough.impl.message.PurgeMessages.PurgeState;
+import io.borough.impl.message.PurgeReason;
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.shard.replica.ShardLog;
+import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import java.io.IOException;
@@ -26,6 +26,7 @@ final class MemoryPurge implements ShardStore.Purge {
   private static final int MAX_DELAY_MS = 2_000;
   private static final int MAX_REAL_WAITS = 10_000;
   private static final long PATIENCE_MS = 90_000;
+  private static final PurgeWait DELETING = new PurgeWait(PurgeReason.REPLACED_TABLES);
 
   private final MemoryLogVerticle host;
   private final RaftMember member;
@@ -54,57 +55,57 @@ final class MemoryPurge implements ShardStore.Purge {
   }
 
   @Override
-  public String advance() throws IOException {
+  public PurgeWait advance() throws IOException {
     for (; !stages.isEmpty(); stages.remove()) {
-      String pin = member.isRunning() ? stages.element().advance() : "the log is closed";
-      if (pin != null) {
-        return pin;
+      PurgeWait waitsFor = member.isRunning() ? stages.element().advance() : new PurgeWait(PurgeReason.NOT_OPEN);
+      if (waitsFor != null) {
+        return waitsFor;
       }
     }
     return null;
   }
 
-  private String awaitEntry() {
-    return member.appliedIndex() > index ? null : ShardLog.NEEDS_ENTRY;
+  private PurgeWait awaitEntry() {
+    return member.appliedIndex() > index ? null : new PurgeWait(PurgeReason.NEEDS_ENTRY);
   }
 
-  private String awaitRoom() throws IOException {
+  private PurgeWait awaitRoom() throws IOException {
     if (!delay.hasPassed()) {
-      return "the disk has no room to compact the tables";
+      return new PurgeWait(PurgeReason.NO_ROOM);
     } else if (member.group.random.nextInt(16) == 0) {
       throw new IOException("the disk has refused a file");
     }
     return null;
   }
 
-  private String purgeStore() throws IOException {
+  private PurgeWait purgeStore() throws IOException {
     if (store == null) {
       store = files.store.purge(partitions);
     }
-    String pin = store.advance();
+    PurgeWait waitsFor = store.advance();
     // A thread of RocksDB deletes the replaced files, and a flush or a compaction may return before it has done so.
-    for (int waits = 0; pin != null && pin.contains("not deleted yet") && waits < MAX_REAL_WAITS; waits++) {
+    for (int waits = 0; DELETING.equals(waitsFor) && waits < MAX_REAL_WAITS; waits++) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-      pin = store.advance();
+      waitsFor = store.advance();
     }
-    if (pin == null) {
+    if (waitsFor == null) {
       files.snapshot(0);
     }
-    return pin;
+    return waitsFor;
   }
 
-  private String awaitMoment() {
+  private PurgeWait awaitMoment() {
     boolean isKept = host.config.keptLogBytes() > 0 && !member.group.shard.isSystem() && !patience.hasPassed()
         && host.routes.ring().moments().marks().stream()
             .noneMatch(mark -> mark.groupId().equals(groupId) && mark.index() >= index);
-    return isKept ? PurgeState.KEPT_FOR_BACKUP : null;
+    return isKept ? new PurgeWait(PurgeReason.KEPT_FOR_BACKUP) : null;
   }
 
-  private String awaitUploads() throws IOException {
+  private PurgeWait awaitUploads() throws IOException {
     if (uploads == null) {
       uploads = new ArrayList<>(DurableFiles.listIfPresent(host.config.folder().resolve(ShardStores.BACKUP_FOLDER)));
       uploads.addAll(DurableFiles.listIfPresent(host.config.folder().resolve(ShardStores.MOMENT_FOLDER)));
     }
-    return uploads.stream().allMatch(Files::notExists) ? null : "a backup is being uploaded";
+    return uploads.stream().allMatch(Files::notExists) ? null : new PurgeWait(PurgeReason.UPLOAD);
   }
 }
