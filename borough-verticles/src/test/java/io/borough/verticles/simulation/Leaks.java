@@ -1,5 +1,6 @@
 package io.borough.verticles.simulation;
 
+import io.borough.impl.async.Chores;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.Field;
@@ -28,8 +29,9 @@ import java.util.stream.Stream;
  * total must equal what it counts. Fields are named as {@code Class.field}, or {@code Class.Nested.field}.
  */
 final class Leaks {
-  private static final List<String> CHECKED = Stream.of("shard", "storage", "handler", "backup", "erasure")
-      .map(name -> "io.borough.verticles." + name + ".").toList();
+  private static final List<String> CHECKED = Stream.concat(Stream.of(Chores.class.getName()),
+      Stream.of("shard", "storage", "handler", "backup", "erasure").map(name -> "io.borough.verticles." + name + "."))
+      .toList();
   private static final Pattern WALKED = Pattern.compile("io\\.borough\\.(?!.*\\.(simulation|kit)\\.).*");
 
   /** The classes and fields that hold state without work. */
