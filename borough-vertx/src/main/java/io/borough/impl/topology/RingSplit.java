@@ -11,7 +11,7 @@ import java.util.UUID;
  * @param point the first point of the child's arc, unsigned
  * @param groupId of the child
  * @param failure why the split was abandoned; otherwise empty
- * @see "docs/internals/decisions/0017-splits.md"
+ * @see "docs/internals/splits.md"
  */
 public record RingSplit(long number, ShardId parent, long point, ShardId child, UUID groupId, State state,
     String failure) implements RecordMessage {
