@@ -34,14 +34,14 @@ final class BackupAttempt {
   }
 
   /**
-   * Cuts and uploads all shards.
+   * Makes the cut with a checkpoint of each shard, and has the checkpoints uploaded.
    *
    * @param former the newest complete backup, or null
    * @param timeMs the time of day now
-   * @param moment makes the moment of the cut, beside the upload
+   * @param logBackup makes the log backup of the same cut, while the checkpoints are uploaded
    * @return the manifest, which is not written yet
    */
-  Future<Manifest> run(Manifest former, long timeMs, Supplier<Future<?>> moment) {
+  Future<Manifest> run(Manifest former, long timeMs, Supplier<Future<?>> logBackup) {
     for (RingShard shard : cut.shards()) {
       NodeId source = uploads.source(shard, former, routes.leaderOf(shard.shard()), Set.of());
       if (source == null) {
@@ -51,12 +51,13 @@ final class BackupAttempt {
     }
     return cut.make(this::checkpoint).compose(made -> {
       Future<List<BackupFile>> files = uploads.upload(sources.values());
-      return Future.all(files, moment.get()).map(uploaded -> manifest(files.result(), former, timeMs));
+      return Future.all(files, logBackup.get()).map(uploaded -> manifest(files.result(), former, timeMs));
     }).onComplete(done -> uploads.end());
   }
 
   private Future<?> checkpoint(RingShard shard, long index) {
-    return uploads.cut(sources.get(shard.shard()), shard, index, 0).onSuccess(made -> applied.put(shard.shard(), made));
+    return uploads.linkFiles(sources.get(shard.shard()), shard, index, 0)
+        .onSuccess(made -> applied.put(shard.shard(), made));
   }
 
   private Manifest manifest(List<BackupFile> files, Manifest former, long timeMs) {

@@ -5,88 +5,71 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
 import io.borough.error.StorageException;
-import io.borough.impl.async.Deadline;
-import io.borough.impl.client.routing.RequestRouter;
-import io.borough.impl.membership.LiveNodes;
+import io.borough.impl.async.Chore;
 import io.borough.impl.message.BackupMessages.BackupState;
 import io.borough.impl.message.BackupMessages.BeginBackup;
 import io.borough.impl.message.BackupMessages.EndBackup;
 import io.borough.impl.message.BackupMessages.EndCleanup;
-import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.message.BackupMessages.WantBackup;
-import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.probe.Probes;
-import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
-import io.borough.impl.topology.ShardId;
-import io.borough.impl.transport.Inbound;
-import io.borough.impl.transport.Messenger;
-import io.borough.impl.wire.WireMessage;
 import io.borough.info.BackupInfo;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.function.Supplier;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Makes the backups that the ring wants, while this node leads the system shard. The ring has all that another node
- * needs to take over: that node begins a new attempt, which shares the files that have arrived.
+ * Takes the {@link BackupStep}s during one {@link Leadership}. The ring has all that the next leader needs: that leader
+ * begins a new attempt, which reuses the files that have arrived in the target.
  *
- * <p>Thread: the event loop. The target is asked by one thread of its own.
+ * <p>Thread: the event loop. The target is called on the host's worker. Bound: one step at a time.
+ *
+ * @see "docs/internals/backups.md"
  */
 final class BackupCoordinator {
   private static final Logger LOG = EscapingLogger.of(BackupCoordinator.class);
-  private static final long RING_MS = 5_000;
 
-  private final Vertx vertx;
-  private final Messenger messenger;
-  private final RequestRouter router;
-  private final LiveNodes nodes;
+  private enum Stage { NO_ATTEMPT, BEFORE_CUT, AFTER_CUT }
+
+  private final BackupHost host;
+  private final Leadership leadership;
   private final BackupTarget target;
   private final BackupVerticle.Setup setup;
   private final BackupWorker worker;
-  private final Map<NodeId, Integer> failures = new HashMap<>(); // of the attempts at the wanted backup
-  private final MomentCoordinator moments;
-  private NodeUploads attempt; // null for none
+  private final Chore chore;
+  private final Map<NodeId, Integer> failures = new HashMap<>(); // of each node, in the attempts at the wanted backup
+  private Stage stage = Stage.NO_ATTEMPT;
+  private NodeUploads uploads; // of the running attempt; null until it has its number
   private Future<Void> ending = Future.succeededFuture(); // of the last attempt: its outcome and its cleanup
-  private boolean busy;
-  private boolean cutting; // from the beginning of an attempt until its cut is made
-  private Deadline pause; // before the next attempt; null for none
 
-  /** Creates a coordinator; the target is null when this node has none. */
-  BackupCoordinator(Vertx vertx, Messenger messenger, RequestRouter router, LiveNodes nodes, BackupTarget target,
-      BackupVerticle.Setup setup) {
-    this.vertx = vertx;
-    this.messenger = messenger;
-    this.router = router;
-    this.nodes = nodes;
-    this.target = target;
-    this.setup = setup;
-    this.worker = new BackupWorker(vertx, messenger.ticker(), "backup");
-    this.moments = new MomentCoordinator(vertx, messenger, router, nodes, target, setup);
+  BackupCoordinator(BackupHost host, Leadership leadership) {
+    this.host = host;
+    this.leadership = leadership;
+    this.target = host.target();
+    this.setup = host.setup();
+    this.worker = host.worker();
+    this.chore = new Chore(host.messenger().ticker(),
+        step -> step.failed() ? BackupSchedule.AGAIN.delayMs(host.ring().backups().attempts()) : 0);
   }
 
-  /** Returns whether this node leads the system shard, as far as it knows. */
-  boolean leads() {
-    LeaderHint leader = router.routes().leaderOf(ShardId.SYSTEM);
-    return leader != null && leader.nodeId().equals(setup.nodeId()) && router.routes().ring() != null;
+  boolean isBeforeCut() {
+    return stage == Stage.BEFORE_CUT;
   }
 
   BackupState state(Ring ring) {
     RingBackups backups = ring.backups();
-    boolean runs = attempt != null && attempt.id().number() == backups.begun() && backups.isWanted();
-    return new BackupState(backups, runs ? attempt.doneBytes() : 0, runs ? attempt.totalBytes() : 0,
-        moments.everyMs(ring) == 0 ? null : ring.moments());
+    boolean runs = uploads != null && uploads.id().number() == backups.begun() && backups.isWanted();
+    return new BackupState(backups, runs ? uploads.doneBytes() : 0, runs ? uploads.totalBytes() : 0,
+        host.logEveryMs(ring) == 0 ? null : ring.moments());
   }
 
   /** Succeeds when the cleanup after the last attempt has ended, and the ring has its outcome. */
@@ -94,99 +77,79 @@ final class BackupCoordinator {
     return ending.otherwiseEmpty();
   }
 
-  /** Asks for a backup that has not begun yet. */
+  /** Notes in the ring that a backup is wanted. An attempt that has begun already does not count for it. */
   Future<BackupState> want() {
-    return changeRing(new WantBackup()).map(this::state).onSuccess(wanted -> poll());
+    return leadership.changeRing(new WantBackup()).map(this::state).onSuccess(wanted -> leadership.poll());
   }
 
-  /** Asks for a moment that has not begun yet. */
-  void wantMoment(Inbound<MomentRequest> inbound) {
-    moments.want(inbound);
-    poll();
-  }
-
-  /** Does what has become due. */
-  void poll() {
-    Ring ring = router.routes().ring();
-    if (!leads()) {
-      failures.clear();
-      if (attempt != null) {
-        attempt.end();
-      }
-      moments.resign();
-    } else if (Feature.BACKUPS.isAvailable(ring.featureLevel())) {
-      pollBackups(ring, setup.clock().wallMs());
-      moments.poll(ring, !cutting);
+  /** Begins the next step, unless one is running or has just failed. */
+  void poll(Ring ring, Set<Activity> present) {
+    BackupStep step =
+        BackupStep.of(ring, present, setup.options().getEveryMs(), host.logEveryMs(ring), setup.clock().wallMs());
+    if (step == BackupStep.WANT) {
+      chore.run(this::want);
+    } else if (step == BackupStep.ATTEMPT) {
+      chore.run(() -> attempt(ring));
     }
   }
 
-  private void pollBackups(Ring ring, long nowMs) {
-    if (busy || moments.isBusy() || ring.split().isOpen() || pause != null && !pause.hasPassed()) {
-      return;
-    } else if (ring.backups().isWanted()) {
-      whileBusy(() -> begin(ring));
-    } else if (BackupSchedule.isDue(ring.backups(), setup.options().getEveryMs(), nowMs)
-        || BackupSchedule.isBaseDue(ring, moments.everyMs(ring), nowMs)) {
-      whileBusy(this::want);
-    }
-  }
-
-  private void whileBusy(Supplier<Future<?>> work) {
-    busy = true;
-    work.get().onComplete(done -> {
-      busy = false;
-      cutting = false;
-      attempt = null;
-      pause = null;
-      if (done.failed()) {
-        pause = Deadline.after(messenger.ticker(),
-            BackupSchedule.AGAIN.delayMs(router.routes().ring().backups().attempts()));
-      }
+  /**
+   * Surveys the target, takes a number, makes the backup, and notes its outcome. The number exceeds those in the target
+   * too, because a ring that was recovered from an old copy has forgotten some. An attempt whose survey has failed
+   * still takes a number, so that the ring can note the failure.
+   */
+  private Future<Void> attempt(Ring known) {
+    stage = Stage.BEFORE_CUT;
+    return host.ask(() -> target.survey(BackupId.of(known.clusterId(), 1))).transform(survey -> {
+      long number = 1 + Math.max(known.lastAttempt(), survey.failed() ? 0 : survey.result().highestNumber());
+      return leadership.changeRing(new BeginBackup(number)).compose(ring ->
+          end(ring, survey.failed() ? Future.failedFuture(survey.cause()) : make(ring, survey.result())));
+    }).andThen(ended -> {
+      stage = Stage.NO_ATTEMPT;
+      uploads = null;
     });
   }
 
-  /** The target's numbers count too, because a ring that was recovered from an old copy has forgotten some. */
-  private Future<?> begin(Ring known) {
-    cutting = true;
-    long begun = known.lastAttempt();
-    return ask(() -> target.survey(BackupId.of(known.clusterId(), 1))).transform(found ->
-        changeRing(new BeginBackup(1 + (found.failed() ? begun : Math.max(begun, found.result().highestNumber()))))
-            .compose(ring -> (found.failed() ? Future.<Manifest>failedFuture(found.cause()) : run(ring, found.result()))
-                .transform(made -> {
-                  ending = made.succeeded() ? completed(made.result())
-                      : failed(ring.backups(), Failures.of(made.cause()));
-                  return ending;
-                })));
-  }
-
   /** Cleans up first, because the attempt may need the space. */
-  private Future<Manifest> run(Ring ring, BackupTarget.Survey found) {
+  private Future<Manifest> make(Ring ring, BackupTarget.Survey found) {
     if (ring.backups().attempts() > BackupSchedule.maxAttempts()) {
       return Future.failedFuture(ErrorCode.BACKUP_FAILED.failure("the backup was interrupted "
           + BackupSchedule.maxAttempts() + " times, because the leader of the system shard has changed"));
     }
     BackupId id = BackupId.of(ring.clusterId(), ring.backups().begun());
-    attempt = new NodeUploads(vertx, messenger, nodes, id, false, failures);
+    uploads = new NodeUploads(host, id, false, failures);
     return cleanUp(worker.run(() -> target.cleanBefore(id, found, setup.options().getKeep())))
-        .compose(cleaned -> cutAndUpload(ring, found.newest(), setup.clock().wallMs()))
-        .compose(manifest -> ask(() -> {
+        .compose(cleaned -> leadership.unlessEnded(() -> cutAndUpload(ring, found.newest(), setup.clock().wallMs())))
+        .compose(manifest -> host.ask(() -> {
           target.complete(manifest);
           return manifest;
         }));
   }
 
   private Future<Manifest> cutAndUpload(Ring ring, Manifest former, long timeMs) {
-    ClusterCut cut = new ClusterCut(router, messenger.ticker(), ring);
-    return new BackupAttempt(router.routes(), cut, attempt).run(former, timeMs, () -> {
-      cutting = false;
-      return moments.ofBackup(cut, timeMs);
+    ClusterCut cut = new ClusterCut(host.router(), host.messenger().ticker(), ring);
+    return new BackupAttempt(host.router().routes(), cut, uploads).run(former, timeMs, () -> {
+      stage = Stage.AFTER_CUT;
+      return leadership.unlessEnded(() -> leadership.logBackups().ofBackup(cut, timeMs));
     });
   }
 
-  /** Prunes only once the ring has accepted the backup: no later attempt has then begun that could not see it. */
+  private Future<Void> end(Ring ring, Future<Manifest> making) {
+    return making.transform(made -> {
+      ending = made.succeeded() ? completed(made.result()) : failed(ring.backups(), Failures.of(made.cause()));
+      return ending;
+    });
+  }
+
+  /**
+   * Notes the backup in the ring, and prunes only if the ring accepts it. The ring refuses when a successor has begun
+   * an attempt. That successor may have listed the target before this manifest was there, and may then be reusing
+   * files that the pruning would delete.
+   */
   private Future<Void> completed(Manifest manifest) {
     BackupInfo info = manifest.info();
-    return changeRing(new EndBackup(RingBackups.Outcome.complete(info.number(), info.timeMs()))).compose(ring -> {
+    EndBackup end = new EndBackup(RingBackups.Outcome.complete(info.number(), info.timeMs()));
+    return leadership.changeRing(end).compose(ring -> {
       failures.clear();
       LOG.info("Backup {} is complete in {}: {} bytes, {} of them new", info.id(), target, info.bytes(),
           info.addedBytes());
@@ -194,24 +157,28 @@ final class BackupCoordinator {
     });
   }
 
-  /** Logs a lasting failure only once the ring has accepted it: a deposed coordinator fails by its successor's work. */
+  /**
+   * Fails if the attempt is to be repeated, and otherwise notes the failure in the ring. The error is logged only if
+   * the ring accepts it: a leader may be deposed without knowing, and fail because its successor has replaced its hold.
+   */
   private Future<Void> failed(RingBackups backups, BoroughException failure) {
     String why = Failures.messageOf(failure);
-    if (!leads() || BackupSchedule.mayRepeat(failure, backups.attempts())) {
-      logInterruption(backups, leads() ? why : "this node does not lead the system shard any more");
+    if (!leadership.lasts() || BackupSchedule.mayRepeat(failure, backups.attempts())) {
+      logInterruption(backups, leadership.lasts() ? why : "this node does not lead the system shard any more");
       return Future.failedFuture(failure);
     }
     boolean isNamed = failure instanceof RejectedException || failure instanceof StorageException;
     BoroughException lasting = isNamed ? failure
         : ErrorCode.BACKUP_FAILED.failure(backups.attempts() + " attempts have failed, the last with: " + why);
-    return changeRing(new EndBackup(RingBackups.Outcome.failed(backups.begun(), setup.clock().wallMs(), lasting)))
+    EndBackup end = new EndBackup(RingBackups.Outcome.failed(backups.begun(), setup.clock().wallMs(), lasting));
+    return leadership.changeRing(end)
         .onFailure(cause -> logInterruption(backups, Failures.messageOf(cause)))
         .compose(ring -> {
           failures.clear();
           Probes.reached("a backup fails for good");
           LOG.error("Backup {} has failed: {}", backups.begun(), why);
-          return attempt == null || !attempt.hasUploads() ? Future.succeededFuture()
-              : cleanUp(discard(attempt.id(), attempt.totalBytes(), failure, ring.backups().ended()));
+          return uploads == null || !uploads.hasUploads() ? Future.succeededFuture()
+              : cleanUp(discard(uploads.id(), uploads.totalBytes(), failure, ring.backups().ended()));
         });
   }
 
@@ -220,17 +187,26 @@ final class BackupCoordinator {
     LOG.info("Backup {} was interrupted, and begins again: {}", backups.begun(), why);
   }
 
-  /** Cleans up after a failed backup. Its repeated outcome proves that no attempt has begun before the survey. */
+  /**
+   * Deletes the files of a backup that has failed for good, unless they are worth keeping for the next one.
+   *
+   * <p>A successor may have begun an attempt that reuses these files. So this node first writes the marker that forbids
+   * their reuse, and surveys the target. It then writes the same outcome to the ring once more, only to get the current
+   * ring in reply. If that ring has no later attempt, every later attempt will see the marker, and the files can go.
+   */
   private Future<Void> discard(BackupId id, long bytes, BoroughException failure, RingBackups.Outcome outcome) {
     return worker.call(() -> {
       target.discardUnlessUseful(id, bytes, failure);
       return target.survey(id);
-    }).compose(found -> changeRing(new EndBackup(outcome)).transform(ring ->
+    }).compose(found -> leadership.changeRing(new EndBackup(outcome)).transform(ring ->
         ring.failed() || ring.result().backups().begun() != id.number() ? Future.succeededFuture()
             : worker.run(() -> target.cleanBefore(id.next(), found, setup.options().getKeep()))));
   }
 
-  /** Waits for a cleanup and notes its outcome, also one that comes after the wait has ended. Never fails. */
+  /**
+   * Waits for a cleanup, and notes its outcome in the ring. A cleanup that takes too long is noted as failed, goes on,
+   * and is noted again when it ends. Never fails.
+   */
   private Future<Void> cleanUp(Future<Void> cleanup) {
     return worker.inTime(target,
             cleanup.transform(done -> noteCleanup(done.failed() ? Failures.messageOf(done.cause()) : "")))
@@ -239,34 +215,20 @@ final class BackupCoordinator {
 
   /** Never fails: the next cleanup notes its outcome if the ring cannot be written now. */
   private Future<Void> noteCleanup(String failure) {
-    if (failure.equals(router.routes().ring().backups().cleanupFailure())) {
+    if (failure.equals(host.ring().backups().cleanupFailure())) {
       return Future.succeededFuture();
     }
-    return changeRing(new EndCleanup(failure)).onSuccess(ring -> {
+    return leadership.changeRing(new EndCleanup(failure)).onSuccess(ring -> {
       if (!failure.isEmpty()) {
         LOG.warn("Old backups or their files are not deleted yet: {}", failure);
       }
     }).<Void>mapEmpty().otherwiseEmpty();
   }
 
-  /** Calls the target on its thread, after the calls before it. */
-  <T> Future<T> ask(Callable<T> call) {
-    return target == null ? Future.failedFuture(setup.noTarget()) : worker.ask(target, call);
-  }
-
-  private Future<Ring> changeRing(WireMessage change) {
-    return changeRing(messenger, change);
-  }
-
-  static Future<Ring> changeRing(Messenger messenger, WireMessage change) {
-    return messenger.<RingReply>request(messenger.busId(), change, RING_MS).map(RingReply::ring);
-  }
-
-  void close() {
-    if (attempt != null) {
-      attempt.end();
+  /** Abandons the uploads of the running attempt, which then fails. */
+  void abandon() {
+    if (uploads != null) {
+      uploads.end();
     }
-    moments.close();
-    worker.close();
   }
 }

@@ -23,7 +23,7 @@ final class BackupLister {
     this.target = target;
   }
 
-  /** Returns the backups. The spans take a list of all moments. */
+  /** Returns the backups, and the spans only on request, because for those all log backups must be listed. */
   BackupList list(String clusterId, boolean withSpans) {
     BackupId any = BackupId.of(clusterId, 1);
     List<BackupId> ids = target.idsLike(any);

@@ -10,9 +10,9 @@ import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 
-/** Decides when a backup or a moment is due, and whether a failed attempt is repeated. Pure. */
+/** Decides when a backup or a log backup is due, and whether a failed attempt is repeated. Pure. */
 final class BackupSchedule {
-  /** How many attempts one request gets, with those that other coordinators have begun. */
+  /** How many attempts a wanted backup gets, including those that other coordinators have begun. */
   private static final int MAX_ATTEMPTS = 8;
   static final Backoff AGAIN = new Backoff(250, 8_000);
 
@@ -33,19 +33,19 @@ final class BackupSchedule {
     return mayBegin(backups, everyMs, nowMs) && isOlder(backups.complete(), everyMs, nowMs);
   }
 
-  /** Returns whether the log wants a backup to begin from. The interval is that of moments, or 0. */
+  /** Returns whether a backup is due because the chain has no base. The interval is that of log backups, or 0. */
   static boolean isBaseDue(Ring ring, long everyMs, long nowMs) {
     return mayBegin(ring.backups(), everyMs, nowMs) && !ring.moments().hasBase(ring.backups());
   }
 
-  static boolean isMomentDue(RingMoments moments, long everyMs, long nowMs) {
+  static boolean isLogBackupDue(RingMoments moments, long everyMs, long nowMs) {
     return moments.hasChain()
         && isOlder(moments.ended(), moments.ended().hasFailed() ? Math.min(everyMs, RETRY_MS) : everyMs, nowMs);
   }
 
   /**
-   * Returns whether moves have left a shard at most one of the replicas that it had at the last moment. New replicas
-   * begin with a snapshot, so one more move would take the entries since that moment away.
+   * Returns whether moves have left a shard at most one of the replicas that it had at the last log backup. New
+   * replicas begin with a snapshot, so after one more move no replica would have the entries since that log backup.
    */
   static boolean isMovingAway(RingShard before, RingShard now) {
     long left = now == null ? 0 : before.replicas().stream().filter(now.replicas()::contains).count();

@@ -32,10 +32,11 @@ import io.vertx.core.VerticleBase;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
- * Receives the messages for backups, and connects them with the {@link BackupCoordinator} and the {@link Uploader}.
+ * Receives the messages for backups, and connects them with the two {@link Uploader}s, and with the {@link Leadership}
+ * while this node leads the system shard.
  *
  * <p>Thread: one event loop, which never blocks; the metrics may be read from any.
  */
@@ -48,7 +49,8 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   private final RequestRouter router;
   private final LiveNodes nodes;
   private final LongAdder uploaded = new LongAdder();
-  private BackupCoordinator coordinator; // set by start
+  private BackupHost host; // set by start
+  private Leadership leadership; // null while this node does not lead the system shard
   private Uploader uploader;
   private Uploader logUploader;
   private BackupLister lister;
@@ -58,7 +60,7 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
    * What the backups need of their node.
    *
    * @param folder for checkpoints, on the file system of the stores; emptied at the start
-   * @param logFolder the same for logs
+   * @param logFolder the same for the files of log backups
    * @param verifier blocks, and throws when a file of a checkpoint is damaged
    */
   public record Setup(NodeId nodeId, BackupOptions options, Path folder, Path logFolder, Consumer<Path> verifier,
@@ -84,7 +86,9 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
 
   @Override
   public Future<?> start() {
-    coordinator = new BackupCoordinator(vertx, messenger, router, nodes, target, setup);
+    host = new BackupHost(vertx, messenger, router, nodes, target, setup,
+        new BackupWorker(vertx, messenger.ticker(), "backup"),
+        new BackupWorker(vertx, messenger.ticker(), "backup-log"));
     uploader = new Uploader(vertx, messenger, target, setup, false, uploaded);
     logUploader = new Uploader(vertx, messenger, target, setup, true, uploaded);
     lister = new BackupLister(target);
@@ -93,44 +97,74 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
         .on(BackupRequest.class, this::want)
         .on(BackupStateRequest.class, this::state)
         .on(BackupListRequest.class, this::list)
-        .on(MomentRequest.class, coordinator::wantMoment)
-        .on(CutShard.class, this::cut)
+        .on(MomentRequest.class, this::wantLogBackup)
+        .on(CutShard.class, this::linkFiles)
         .on(UploadRequest.class, request -> uploader(request.message().ofLog()).upload(request))
         .on(AbandonUpload.class, request -> uploader(request.message().ofLog()).abandon(request))))
         .onSuccess(served -> timer = vertx.setPeriodic(POLL_MS, tick -> {
-          coordinator.poll();
+          if (followLeadership()) {
+            leadership.poll();
+          }
           uploader.poll();
           logUploader.poll();
         }));
   }
 
+  /** Begins or ends the leadership as the routing table says, and returns whether there is one. */
+  private boolean followLeadership() {
+    if (!host.leads()) {
+      endLeadership();
+    } else if (leadership == null) {
+      leadership = new Leadership(host);
+    }
+    return leadership != null;
+  }
+
+  private void endLeadership() {
+    if (leadership != null) {
+      leadership.end();
+      leadership = null;
+    }
+  }
+
   private void want(Inbound<BackupRequest> inbound) {
-    coordinate(inbound, () -> target == null ? Future.failedFuture(setup.noTarget()) : coordinator.want());
+    coordinate(inbound, coordinator -> target == null ? Future.failedFuture(setup.noTarget()) : coordinator.want());
   }
 
-  private void state(Inbound<BackupStateRequest> inbound) {
-    coordinate(inbound, () -> Future.succeededFuture(coordinator.state(router.routes().ring())));
-  }
-
-  private void list(Inbound<BackupListRequest> inbound) {
-    coordinate(inbound, () -> coordinator.afterCleanup().compose(cleaned ->
-        coordinator.ask(() -> lister.list(router.routes().ring().clusterId(), inbound.message().withSpans()))));
-  }
-
-  /** Answers a request that only the leader of the system shard may answer. */
-  private void coordinate(Inbound<?> inbound, Supplier<Future<? extends WireMessage>> answer) {
-    if (coordinator.leads()) {
-      answer.get().onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
+  private void wantLogBackup(Inbound<MomentRequest> inbound) {
+    if (setup.options().getLogEveryMs() == 0) {
+      inbound.fail(ErrorCode.INVALID_OPTION.failure("backup.logEveryMs: node " + setup.nodeId() + " does not back up"
+          + " the log; start every data node with this option (--backup-log-every)"));
+    } else if (followLeadership()) {
+      leadership.logBackups().want(inbound);
     } else {
       inbound.fail(setup.notLeading());
     }
   }
 
-  private void cut(Inbound<CutShard> inbound) {
+  private void state(Inbound<BackupStateRequest> inbound) {
+    coordinate(inbound, coordinator -> Future.succeededFuture(coordinator.state(host.ring())));
+  }
+
+  private void list(Inbound<BackupListRequest> inbound) {
+    coordinate(inbound, coordinator -> coordinator.afterCleanup().compose(cleaned ->
+        host.ask(() -> lister.list(host.ring().clusterId(), inbound.message().withSpans()))));
+  }
+
+  /** Answers a request that only the leader of the system shard may answer. */
+  private void coordinate(Inbound<?> inbound, Function<BackupCoordinator, Future<? extends WireMessage>> answer) {
+    if (followLeadership()) {
+      answer.apply(leadership.backups()).onSuccess(inbound::reply).onFailure(cause -> inbound.fail(Failures.of(cause)));
+    } else {
+      inbound.fail(setup.notLeading());
+    }
+  }
+
+  private void linkFiles(Inbound<CutShard> inbound) {
     if (target == null) {
       inbound.fail(setup.noTarget());
     } else {
-      uploader(inbound.message().first() > 0).cut(inbound);
+      uploader(inbound.message().first() > 0).linkFiles(inbound);
     }
   }
 
@@ -175,7 +209,9 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
   @Override
   public Future<?> stop() {
     vertx.cancelTimer(timer);
-    coordinator.close();
+    endLeadership();
+    host.worker().close();
+    host.logWorker().close();
     return Future.join(uploader.close(), logUploader.close());
   }
 }

@@ -63,7 +63,7 @@ final class BackupWorker {
     return call(Executors.callable(work, null));
   }
 
-  /** Interrupts the work, and drops what waits. */
+  /** Interrupts the running work, and drops the work that is queued. */
   void close() {
     thread.shutdownNow();
   }

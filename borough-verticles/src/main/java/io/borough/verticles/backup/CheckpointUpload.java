@@ -34,10 +34,10 @@ import java.util.function.Consumer;
 /**
  * Uploads this node's checkpoints of one attempt: the files that the target does not have yet.
  *
- * <p>Thread: the uploader's runs {@link #run}; any may ask for the progress, and cancel.
+ * <p>Thread: the uploader's thread calls {@link #run}. Any thread may ask for the progress, and cancel.
  */
 final class CheckpointUpload {
-  private static final int HASHING_SPEEDUP = 4; // reading a file to name it needs neither network nor target
+  private static final int HASHING_SPEEDUP = 4; // hashing may exceed the pace, since it uses only the disk
   private static final int BUFFER_BYTES = 256 << 10;
 
   private final BackupId id;
@@ -69,7 +69,7 @@ final class CheckpointUpload {
     this.uploaded = uploaded;
   }
 
-  /** Returns the progress, with the given files. */
+  /** Returns the progress. The files are null until the upload is complete. */
   UploadState state(List<BackupFile> files) {
     return new UploadState(Math.min(totalBytes, doneBytes + sentBytes), totalBytes, steps.get(), files);
   }
@@ -81,7 +81,7 @@ final class CheckpointUpload {
   /**
    * Uploads, and returns all files of the checkpoints.
    *
-   * @param hashes those of the former attempt, by {@link #identity}; replaced by those of this one
+   * @param hashes the hashes that the former attempt computed, by {@link #identity}; this attempt updates them
    */
   List<BackupFile> run(Map<String, String> hashes) throws IOException {
     List<Path> paths = new ArrayList<>();
@@ -126,13 +126,13 @@ final class CheckpointUpload {
     return file;
   }
 
-  /** Notes that the node gets on, or throws when the upload was cancelled. */
+  /** Notes progress, or throws when the upload was cancelled. */
   void step() throws IOException {
     pace.take(0, () -> cancelled);
     steps.incrementAndGet();
   }
 
-  /** Returns what a file has in common with its hard links, and with no file that is written later. */
+  /** Returns a key that is the same for all hard links of a file, and differs for any file that is written later. */
   private static String identity(Path path) throws IOException {
     BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
     return path.getParent().getFileName() + " " + path.getFileName() + " " + file.fileKey() + " " + file.size() + " "
@@ -158,11 +158,11 @@ final class CheckpointUpload {
     try {
       target.upload(file, content.withPreview(() -> preview(path)));
     } catch (BoroughException e) {
-      throw ofDisk.get() != null ? ofDisk.get() : e; // another replica may do better
+      throw ofDisk.get() != null ? ofDisk.get() : e; // the next attempt then prefers another replica
     }
   }
 
-  /** Reads a file that was just verified, and so needs no pace. */
+  /** Reads a file for a store that needs its checksum first. The file was just read, so this read is not paced. */
   private InputStream preview(Path path) throws IOException {
     return new FilterInputStream(Files.newInputStream(path)) {
       @Override

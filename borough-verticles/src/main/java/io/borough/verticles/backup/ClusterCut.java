@@ -21,34 +21,42 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * One cut through all shards, for a backup or a moment.
+ * One cut through all shards, for a backup or a log backup.
  *
- * <p>The cut has four steps, each for all shards before the next: hold the messages; renew the hold, whose entry is the
- * least that a checkpoint must have; make the checkpoints; release the hold, which proves that it has not lapsed. A
- * message that has taken effect in a checkpoint did so before the first step ended, so its sender's checkpoint has the
- * turn that sent it. And one that its sender's checkpoint has removed had taken effect by then too.
+ * <p>The coordinator takes four steps, and finishes each on all shards before it begins the next:
  *
- * <p>A moment's logs end with the entries of the second step, for which the same is true.
+ * <ol>
+ *   <li>Each shard logs a hold, during which no message takes effect in it.
+ *   <li>Each shard logs a renewal of the hold. This entry is the shard's position in the cut.
+ *   <li>A replica of each shard makes a checkpoint that has at least that entry. A log backup skips this step.
+ *   <li>Each shard logs the release. A shard refuses it if the hold has lapsed or was replaced, and the cut fails.
+ * </ol>
  *
- * <p>No attempt begins while a split is open, and a step fails if a later split has narrowed its shard. So the release
- * also proves that each store has the whole arc that the attempt's ring gives it. An untrimmed store may have more.
+ * <p>Say that shard A sends a message to shard B. If B's checkpoint has the effect, then B applied it before step 1
+ * ended. A had committed the sending turn before that, so A's checkpoint has the turn. If A's checkpoint has removed
+ * the message as delivered, then B applied it before its hold, so B's checkpoint has the effect. The same is true of
+ * a log backup, whose entries end at step 2.
+ *
+ * <p>No attempt begins while a split is open, and a step fails if a later split has narrowed its shard. So after the
+ * release, each store is known to have had the whole arc that the attempt's ring gives it. A store that has not yet
+ * removed the other half of an earlier split may have more.
  *
  * <p>Thread: the event loop.
  */
 final class ClusterCut {
   private static final long HOLD_MS = 5_000; // the time for one step
-  static final long CHECKPOINT_MS = 8_000; // within one step of the hold
+  static final long CHECKPOINT_MS = 8_000; // must end before the hold lapses
   private static final long RENEWAL_MS = MessageHold.MAX_MS - CHECKPOINT_MS; // a hold that is older is renewed
   private static final int CHECKPOINTS_AT_ONCE = 24; // few enough for one node within CHECKPOINT_MS
 
   private final RequestRouter router;
   private final Ticker ticker;
   private final Ring ring;
-  private final Map<ShardId, Integer> steps = new HashMap<>(); // of the hold: the last that each shard has logged
+  private final Map<ShardId, Integer> steps = new HashMap<>(); // the last step of the hold that each shard has logged
   private final Map<ShardId, MessagesHeld> cuts = new HashMap<>();
   private final Map<ShardId, MessagesHeld> latest = new HashMap<>();
 
-  /** Makes a checkpoint of a shard that has at least an entry. */
+  /** Makes a checkpoint of a shard that has at least the entry at an index. */
   interface Checkpoints {
     Checkpoints NONE = (shard, index) -> Future.succeededFuture();
 
@@ -138,7 +146,10 @@ final class ClusterCut {
         });
   }
 
-  /** An arc of the same ring or an older one may differ, until the shard has logged how an earlier split has ended. */
+  /**
+   * Returns whether a split has narrowed a shard since the attempt began. A stored arc that is not newer than the
+   * attempt's ring may differ too, but only because the shard has not yet logged the end of an earlier split.
+   */
   static boolean isSplitSince(Arc expected, Arc stored) {
     return stored != null && stored.epoch() > expected.epoch() && !stored.spans(expected.first(), expected.last());
   }

@@ -27,7 +27,7 @@ public final class ErasureLedger {
   private final NodeId nodeId;
   private final BackupTarget target;
   private final BackupWorker worker;
-  private Future<Holders> listing; // shared while it runs; null before the first
+  private Future<Holders> listing; // callers share a listing that is running; null before the first
 
   private record Holders(List<BackupInfo> ofRelatives, List<BackupId> own) {
     List<String> of(CompleteErasure erasure) {

@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Uploads this node's logs of one moment. One shard at a time, the entries are copied from Raft's files into a
+ * Uploads this node's part of one log backup. One shard at a time, the entries are copied from Raft's files into a
  * {@link LogFile}, whose size and hash must be known before it is sent. Thread: the uploader's.
  *
- * @param folder has the linked files of each cut, in a folder that is named by its shard
+ * @param folder has the linked log files of each shard, in a folder that is named by the shard's number
  */
 record LogUpload(Path folder, List<CutShard> cuts, LogEntries logs, CheckpointUpload upload) {
   List<BackupFile> run() throws IOException {

@@ -21,10 +21,10 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One attempt at a moment, from the finished cut to the uploaded entries. Thread: the event loop. */
+/** One attempt at a log backup, from the finished cut to the uploaded entries. Thread: the event loop. */
 final class MomentAttempt {
-  private static final int MAX_IDLE_ENTRIES = 180; // the holds of sixty moments
-  private static final int EPOCHS_OF_A_MOMENT = 2;
+  private static final int MAX_IDLE_ENTRIES = 180; // sixty log backups, each with the three entries of its hold
+  private static final int EPOCHS_OF_A_MOMENT = 2; // the ring changes when a log backup begins, and when it ends
 
   private final RoutingTable routes;
   private final ClusterCut cut;
@@ -39,23 +39,25 @@ final class MomentAttempt {
     this.ofBackup = uploads.id().number() == cut.ring().backups().begun();
   }
 
-  /** Returns a moment without entries, with which a chain begins. */
+  /** Returns a log backup without entries, with which a chain begins. */
   Moment first() {
     return moment(0, shard -> cutOf(shard, shard.replicas().get(0), null));
   }
 
   /**
-   * Uploads the entries since another moment.
+   * Uploads the entries since the previous log backup.
    *
-   * @param ofAllShards whether idle shards upload the entries of their holds too
-   * @return the manifest, which is not written yet; fails with {@code COMPACTED} when the entries cannot be had
+   * @param ofAllShards whether a shard uploads its entries even if they are only the steps of holds
+   * @return the manifest, which is not written yet; fails with {@code COMPACTED} when no replica has the entries
    */
   Future<Moment> after(Moment previous, boolean ofAllShards) {
     Map<UUID, Moment.Cut> before = previous.cuts().stream().collect(Collectors.toMap(Moment.Cut::groupId, at -> at));
     if (!before.keySet().equals(cut.shards().stream().map(RingShard::groupId).collect(Collectors.toSet()))) {
       return Future.failedFuture(ErrorCode.COMPACTED.failure("the groups of the shards have changed"));
     }
-    // A replica that a move adds lacks the entries of earlier holds, and no later cut may precede a checkpoint.
+    // An idle shard may upload nothing and repeat its previous position, with two exceptions. If a backup has begun
+    // since, that position may lie before the backup's checkpoint. If anything else has changed the ring, a move may
+    // have added a replica, which lacks the entries that were left out and so could not upload them later.
     boolean sparesIdle = !ofAllShards && previous.number() > cut.ring().backups().begun()
         && cut.ring().epoch() == previous.ringEpoch() + EPOCHS_OF_A_MOMENT;
     return Future.join(cut.shards().stream().filter(shard -> !sparesIdle || !isIdle(before.get(shard.groupId())))
@@ -81,7 +83,7 @@ final class MomentAttempt {
           .failure("no live replica of shard " + shard.shard() + " has its log from entry " + first + " on"));
     }
     sources.put(shard.shard(), node);
-    return uploads.cut(node, shard, last, first).<Void>mapEmpty().recover(cause -> {
+    return uploads.linkFiles(node, shard, last, first).<Void>mapEmpty().recover(cause -> {
       lacking.add(node);
       return isGap(cause) ? link(shard, first, lacking) : Future.failedFuture(cause);
     });
@@ -99,7 +101,8 @@ final class MomentAttempt {
 
   private Moment.Cut cutOf(RingShard shard, NodeId node, BackupFile file) {
     Position at = cut.atCut(shard.shard());
-    // The clock of timers goes back when the log's lag falls, so the release may have the earlier time.
+    // A checkpoint lies between the cut and the release, so a backup needs the later of their times. That is not always
+    // the release's, because the clock of timers goes back when the log's lag falls.
     long timeMs = ofBackup ? Math.max(at.timeMs(), cut.atRelease(shard.shard()).timeMs()) : at.timeMs();
     return new Moment.Cut(shard.shard(), shard.groupId(), node, at.term(), at.index(), at.revision(), at.digest(),
         timeMs, file);

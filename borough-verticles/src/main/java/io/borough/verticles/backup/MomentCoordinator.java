@@ -3,15 +3,13 @@ package io.borough.verticles.backup;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.Deadline;
-import io.borough.impl.client.routing.RequestRouter;
-import io.borough.impl.membership.LiveNodes;
+import io.borough.impl.async.Chore;
 import io.borough.impl.message.BackupMessages.BeginMoment;
 import io.borough.impl.message.BackupMessages.EndMoment;
 import io.borough.impl.message.BackupMessages.MomentMade;
 import io.borough.impl.message.BackupMessages.MomentRequest;
 import io.borough.impl.probe.Probes;
-import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingBackups;
@@ -19,139 +17,124 @@ import io.borough.impl.topology.RingBackups.Outcome;
 import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.transport.Inbound;
-import io.borough.impl.transport.Messenger;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.backup.store.MomentId;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Makes moments while this node leads the system shard: by the schedule, on request, and at the cut of each backup.
- * They go on while a backup uploads. A moment that cannot continue the chain ends it in the ring, which makes a backup
- * due; that backup's moment begins the next chain.
+ * Takes the {@link LogBackupStep}s during one {@link Leadership}, and makes the log backup at the cut of each backup.
+ * When a log backup cannot continue the chain, the coordinator ends the chain in the ring. That makes a backup due,
+ * whose own log backup begins the next chain.
  *
- * <p>Thread: the event loop. The target is asked by one thread of its own.
+ * <p>Thread: the event loop. The target is called on the host's worker for logs. Bound: one attempt at a time.
+ *
+ * @see "docs/internals/log-backups.md"
  */
 final class MomentCoordinator {
   private static final Logger LOG = EscapingLogger.of(MomentCoordinator.class);
   private static final int MAX_WAITING = 1_024;
   private static final long REPLY_MS = 1_000; // a request fails that long before its caller gives up
 
-  private final Vertx vertx;
-  private final Messenger messenger;
-  private final RequestRouter router;
-  private final LiveNodes nodes;
+  private final BackupHost host;
+  private final Leadership leadership;
   private final BackupTarget target;
-  private final BackupVerticle.Setup setup;
   private final BackupWorker worker;
-  private final Map<NodeId, Integer> failures = new HashMap<>(); // since the last moment ended
-  private final List<Inbound<MomentRequest>> waiting = new ArrayList<>();
-  private final List<Inbound<MomentRequest>> served = new ArrayList<>(); // came before the last attempt began
-  private MomentId last; // which this node has completed; null for none
+  private final Chore chore;
+  private final Map<NodeId, Integer> failures = new HashMap<>(); // of each node, since the last log backup ended
+  private final List<Inbound<MomentRequest>> waiting = new ArrayList<>(); // for the next attempt to begin
+  private final List<Inbound<MomentRequest>> served = new ArrayList<>(); // for an attempt to succeed
+  private Future<Ring> ofBackup = Future.succeededFuture(); // the last log backup that was part of a backup
+  private MomentId last; // the last log backup that this coordinator has written; null for none
   private NodeUploads uploads; // of the last attempt; null for none
-  private List<RingShard> rows = List.of(); // at the last moment that has ended
-  private int attempts; // since the last moment ended
-  private boolean busy;
-  private Deadline pause; // before the next attempt; null for none
+  private List<RingShard> rows; // when the last log backup that has ended began, or else when the leadership began
+  private int attempts; // that have failed since the last log backup ended, other than by a split
 
-  MomentCoordinator(Vertx vertx, Messenger messenger, RequestRouter router, LiveNodes nodes, BackupTarget target,
-      BackupVerticle.Setup setup) {
-    this.vertx = vertx;
-    this.messenger = messenger;
-    this.router = router;
-    this.nodes = nodes;
-    this.target = target;
-    this.setup = setup;
-    this.worker = new BackupWorker(vertx, messenger.ticker(), "backup-log");
+  MomentCoordinator(BackupHost host, Leadership leadership) {
+    this.host = host;
+    this.leadership = leadership;
+    this.target = host.target();
+    this.worker = host.logWorker();
+    this.rows = host.ring().shards();
+    this.chore =
+        new Chore(host.messenger().ticker(), step -> step.failed() ? BackupSchedule.AGAIN.delayMs(attempts) : 0);
   }
 
-  /** Returns the time between moments; 0 without the option or below their feature level. */
-  long everyMs(Ring ring) {
-    return Feature.MOMENTS.isAvailable(ring.featureLevel()) ? setup.options().getLogEveryMs() : 0;
+  boolean isRunning() {
+    return chore.isRunning() || !ofBackup.isComplete();
   }
 
-  boolean isBusy() {
-    return busy;
-  }
-
-  /** Answers a request when a moment that begins after it can be restored. */
+  /** Answers a request when a log backup that begins after it can be restored. */
   void want(Inbound<MomentRequest> inbound) {
-    if (setup.options().getLogEveryMs() == 0) {
-      inbound.fail(ErrorCode.INVALID_OPTION.failure("backup.logEveryMs: node " + setup.nodeId() + " does not back up"
-          + " the log; start every data node with this option (--backup-log-every)"));
-    } else if (waiting.size() + served.size() >= Probes.limit("the requests for a moment", MAX_WAITING, 2)) {
+    if (waiting.size() + served.size() >= Probes.limit("the requests for a moment", MAX_WAITING, 2)) {
       inbound.fail(ErrorCode.OVERLOADED.failure(MAX_WAITING + " requests wait for a backup of the log"));
     } else {
       waiting.add(inbound);
     }
+    leadership.poll();
   }
 
-  /**
-   * Does what has become due.
-   *
-   * @param mayCut false from the beginning of a backup until its cut, whose hold a moment would replace
-   */
-  void poll(Ring ring, boolean mayCut) {
-    RingBackups backups = ring.backups();
-    boolean hasBase = ring.moments().hasBase(backups);
+  /** Fails the requests that are about to expire. Begins the next step, unless one is running or has just failed. */
+  void poll(Ring ring, Set<Activity> present) {
+    boolean hasBase = ring.moments().hasBase(ring.backups());
     refuse(request -> request.expiresWithin(REPLY_MS), () -> ErrorCode.BACKUP_FAILED.failure(hasBase
         ? "the backup of the log has not ended in time, and goes on" : "the log still waits for a full backup"));
-    if (busy || !mayCut || ring.split().isOpen() || everyMs(ring) == 0 || pause != null && !pause.hasPassed()) {
-      return;
+    long nowMs = host.setup().clock().wallMs();
+    boolean isRequested = !waiting.isEmpty() || !served.isEmpty();
+    LogBackupStep step = LogBackupStep.of(ring, present, isRequested, rows, host.logEveryMs(ring), nowMs);
+    if (step == LogBackupStep.REFUSE) {
+      chore.run(() -> refuseWithoutBase(ring.backups()));
+    } else if (step == LogBackupStep.ATTEMPT) {
+      chore.run(() -> attempt(hasBase, nowMs));
     }
-    long nowMs = setup.clock().wallMs();
+  }
+
+  private Future<Void> refuseWithoutBase(RingBackups backups) {
+    refuse(request -> true, () ->
+        ErrorCode.BACKUP_FAILED.failure("the log needs a full backup, which has failed: " + backups.ended().failure()));
+    return Future.succeededFuture();
+  }
+
+  /** An attempt serves the requests that came before it, provided that the chain has a base to restore it from. */
+  private Future<Void> attempt(boolean hasBase, long nowMs) {
     if (hasBase) {
       served.addAll(waiting);
       waiting.clear();
-    } else if (!backups.isWanted() && !BackupSchedule.isBaseDue(ring, everyMs(ring), nowMs)) {
-      refuse(request -> true, () -> ErrorCode.BACKUP_FAILED.failure("the log needs a full backup, which has failed: "
-          + backups.ended().failure()));
     }
-    boolean isMovingAway = rows.stream().anyMatch(row -> BackupSchedule.isMovingAway(row, ring.shard(row.shard())));
-    if (hasBase && (isMovingAway || !served.isEmpty())
-        || BackupSchedule.isMomentDue(ring.moments(), everyMs(ring), nowMs)) {
-      busy = true;
-      attempts++;
-      BackupCoordinator.changeRing(messenger, new BeginMoment())
-          .compose(begun -> begun.moments().hasChain()
-              ? make(begun, nowMs).recover(cause -> failed(begun, Failures.of(cause))) : awaitBackup())
-          .onComplete(done -> {
-            busy = false;
-            pause = done.succeeded() ? null
-                : Deadline.after(messenger.ticker(), BackupSchedule.AGAIN.delayMs(attempts));
-          });
-    }
+    return leadership.changeRing(new BeginMoment()).onFailure(refused -> attempts++)
+        .compose(begun -> begun.moments().hasChain()
+            ? make(begun, nowMs).recover(cause -> failed(begun, Failures.of(cause))) : awaitBackup());
   }
 
-  /** The ring has ended the chain, which makes a backup due. That is no failure. */
+  /** The ring has ended the chain because of a split, which makes a backup due. That is no failure. */
   private Future<Void> awaitBackup() {
     LOG.info("The cluster has a new shard, so the backup of the log begins anew with a full backup");
     attempts = 0;
     return Future.succeededFuture();
   }
 
-  /** Holds no message while the target or a shard is known to be away. */
+  /** Checks the shards' majorities and the target first, so that no message is held for an attempt that must fail. */
   private Future<Void> make(Ring ring, long nowMs) {
-    ClusterCut cut = new ClusterCut(router, messenger.ticker(), ring);
+    ClusterCut cut = new ClusterCut(host.router(), host.messenger().ticker(), ring);
     MomentAttempt attempt = begin(cut);
     for (RingShard shard : cut.shards()) {
-      if (2 * shard.replicas().stream().filter(node -> nodes.byNodeId(node) != null).count()
+      if (2 * shard.replicas().stream().filter(node -> host.nodes().byNodeId(node) != null).count()
           <= shard.replicas().size() && shard.move() == null) {
         return Future.failedFuture(ErrorCode.NO_QUORUM.failure("shard " + shard.shard() + " has no live majority"));
       }
     }
-    return complete(ring, nowMs, previous(ring).compose(previous ->
-        cut.make(ClusterCut.Checkpoints.NONE).compose(made -> attempt.after(previous, !served.isEmpty()))))
+    return complete(ring, nowMs, previous(ring).compose(previous -> leadership.unlessEnded(() ->
+        cut.make(ClusterCut.Checkpoints.NONE).compose(made -> attempt.after(previous, !served.isEmpty())))))
         .map(ended -> {
           if (ended.moments().hasBase(ended.backups())) {
             served.forEach(request -> request.reply(new MomentMade(last.untilMs())));
@@ -161,31 +144,38 @@ final class MomentCoordinator {
         });
   }
 
-  /** Makes the moment of a backup's finished cut. A backup's last attempt does not let the log fail it. */
-  Future<?> ofBackup(ClusterCut cut, long timeMs) {
+  /**
+   * Makes the log backup of a backup's finished cut. If the entries cannot be uploaded, the backup's attempt fails too.
+   * But after a gap, and in the backup's last attempt, a new chain begins instead, so that the backup can succeed.
+   */
+  Future<Ring> ofBackup(ClusterCut cut, long timeMs) {
     Ring ring = cut.ring();
-    if (everyMs(ring) == 0) {
+    if (host.logEveryMs(ring) == 0) {
       return Future.succeededFuture();
     }
-    busy = true;
     MomentAttempt attempt = begin(cut);
-    return complete(ring, timeMs, previous(ring).compose(previous -> attempt.after(previous, true)).recover(cause -> {
+    Future<Moment> continued = previous(ring).compose(previous -> attempt.after(previous, true));
+    ofBackup = complete(ring, timeMs, continued.recover(cause -> {
       if (!MomentAttempt.isGap(cause) && ring.backups().attempts() < BackupSchedule.maxAttempts()) {
         return Future.failedFuture(cause);
       } else if (ring.moments().hasChain()) {
         logGap(Failures.messageOf(cause));
       }
       return Future.succeededFuture(attempt.first());
-    })).andThen(done -> busy = false);
+    }));
+    return ofBackup;
   }
 
   private MomentAttempt begin(ClusterCut cut) {
     BackupId id = BackupId.of(cut.ring().clusterId(), cut.ring().lastAttempt());
-    uploads = new NodeUploads(vertx, messenger, nodes, id, true, failures);
-    return new MomentAttempt(router.routes(), cut, uploads);
+    uploads = new NodeUploads(host, id, true, failures);
+    return new MomentAttempt(host.router().routes(), cut, uploads);
   }
 
-  /** Returns the moment to continue, or fails with {@code COMPACTED}. Lists the target only after other attempts. */
+  /**
+   * Returns the log backup to continue, or fails with {@code COMPACTED}. If this coordinator has written the one of the
+   * preceding number, it reads only that manifest. Otherwise another attempt lies between, and it lists the target.
+   */
   private Future<Moment> previous(Ring ring) {
     BackupId id = uploads.id();
     MomentId known = last != null && last.number() == id.number() - 1 ? last : null;
@@ -201,7 +191,7 @@ final class MomentCoordinator {
     });
   }
 
-  /** Writes the manifest, and then lets the replicas know by the ring that they need not keep the entries. */
+  /** Writes the manifest, and then notes in the ring up to which entry the replicas need not keep their logs. */
   private Future<Ring> complete(Ring ring, long timeMs, Future<Moment> uploaded) {
     NodeUploads own = uploads;
     return uploaded.compose(moment -> worker.ask(target, () -> {
@@ -220,18 +210,23 @@ final class MomentCoordinator {
     });
   }
 
-  /** Fails if the attempt is to be repeated. A log that stays damaged on the replicas is a gap too. */
+  /**
+   * Fails if the attempt is to be repeated, and otherwise notes the failure in the ring. That ends the chain if no
+   * replica has the entries, or if the last attempt has found them damaged.
+   */
   private Future<Void> failed(Ring ring, BoroughException failure) {
     String why = Failures.messageOf(failure);
-    boolean metSplit = router.routes().ring().split().number() > ring.split().number();
+    boolean metSplit = host.ring().split().number() > ring.split().number();
+    if (!metSplit) { // each split interrupts at most one attempt, so those need no bound of their own
+      attempts++;
+    }
     if (metSplit || !MomentAttempt.isGap(failure) && BackupSchedule.mayRepeat(failure, attempts)) {
-      attempts -= metSplit ? 1 : 0; // each split interrupts at most one attempt
       LOG.debug("Moment {} was interrupted, and begins again: {}", ring.lastAttempt(), why);
       return Future.failedFuture(failure);
     }
     boolean isGap = MomentAttempt.isGap(failure) || failure.code() == ErrorCode.CORRUPT_DATA;
     BoroughException lasting = ErrorCode.BACKUP_FAILED.failure(why);
-    return end(ring, new EndMoment(Outcome.failed(ring.lastAttempt(), setup.clock().wallMs(), lasting),
+    return end(ring, new EndMoment(Outcome.failed(ring.lastAttempt(), host.setup().clock().wallMs(), lasting),
         isGap ? ring.lastAttempt() + 1 : ring.moments().first(), List.of())).map(ended -> {
           if (isGap) {
             logGap(why);
@@ -250,7 +245,7 @@ final class MomentCoordinator {
   }
 
   private Future<Ring> end(Ring begun, EndMoment end) {
-    return BackupCoordinator.changeRing(messenger, end).andThen(ended -> {
+    return leadership.changeRing(end).andThen(ended -> {
       attempts = 0;
       failures.clear();
       rows = begun.shards();
@@ -266,16 +261,10 @@ final class MomentCoordinator {
   }
 
   /** Abandons the attempt, and sends the callers to the node that leads the system shard. */
-  void resign() {
-    attempts = 0;
+  void abandon() {
     if (uploads != null) {
       uploads.end();
     }
-    refuse(request -> true, setup::notLeading);
-  }
-
-  void close() {
-    resign();
-    worker.close();
+    refuse(request -> true, host.setup()::notLeading);
   }
 }

@@ -31,9 +31,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Has nodes upload either the checkpoints or the logs of one attempt, and follows them. Thread: the event loop. */
+/**
+ * The coordinator's side of one attempt's uploads: it has the {@link Uploader}s of some nodes upload either checkpoints
+ * or log entries, and polls them until they are done. Thread: the event loop.
+ */
 final class NodeUploads {
-  /** How long a target may take no byte, and leave a question unanswered. */
+  /** How long an upload may make no progress, and how long a call of the target may take. */
   private static final long STALL_MS = 60_000;
 
   private static final long QUESTION_MS = 10_000;
@@ -54,11 +57,10 @@ final class NodeUploads {
    *
    * @param failures how often each node has failed in earlier attempts; this one adds to it
    */
-  NodeUploads(Vertx vertx, Messenger messenger, LiveNodes nodes, BackupId id, boolean ofLog,
-      Map<NodeId, Integer> failures) {
-    this.vertx = vertx;
-    this.messenger = messenger;
-    this.nodes = nodes;
+  NodeUploads(BackupHost host, BackupId id, boolean ofLog, Map<NodeId, Integer> failures) {
+    this.vertx = host.vertx();
+    this.messenger = host.messenger();
+    this.nodes = host.nodes();
     this.id = id;
     this.ofLog = ofLog;
     this.failures = failures;
@@ -85,20 +87,24 @@ final class NodeUploads {
     return uploads.values().stream().mapToLong(UploadState::totalBytes).sum();
   }
 
-  /** Returns the node that {@link BackupSources} chooses among the live ones but for some, or null. */
+  /** Returns the node that {@link BackupSources} chooses among the live ones that are not excepted, or null. */
   NodeId source(RingShard shard, Manifest former, LeaderHint leader, Set<NodeId> except) {
     return BackupSources.choose(shard, former, leader == null ? null : leader.nodeId(),
         node -> nodes.byNodeId(node) != null && !except.contains(node), failures);
   }
 
-  /** Sends a {@link CutShard}. */
-  Future<Checkpointed> cut(NodeId node, RingShard shard, long index, long first) {
+  /**
+   * Has a node link a shard's files for the upload, once its replica has applied the entry at {@code index}.
+   *
+   * @param first the first log entry to upload; 0 for a checkpoint
+   */
+  Future<Checkpointed> linkFiles(NodeId node, RingShard shard, long index, long first) {
     asked.add(node);
     return ask(node, new CutShard(id.toString(), shard.shard(), shard.groupId(), index, first),
         ClusterCut.CHECKPOINT_MS);
   }
 
-  /** Has nodes upload what they have cut, and returns the files. */
+  /** Has nodes upload the files that they have linked, and returns the files. */
   Future<List<BackupFile>> upload(Collection<NodeId> sources) {
     return Future.all(sources.stream().distinct().map(this::upload).toList())
         .map(done -> uploads.values().stream().flatMap(state -> state.files().stream()).toList());
@@ -144,7 +150,7 @@ final class NodeUploads {
     });
   }
 
-  /** Asks nothing more of the nodes, and has them delete what they have cut. */
+  /** Asks nothing more of the nodes, and has them delete the files that they have linked. */
   void end() {
     if (!ended) {
       asked.forEach(node -> ask(node, new AbandonUpload(id.toString(), ofLog), QUESTION_MS));

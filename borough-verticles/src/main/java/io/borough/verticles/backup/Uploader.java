@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 
 /**
  * Makes and uploads the checkpoints that the coordinator wants of this node. It serves one attempt at a time, and
- * abandons it when a later one begins or the coordinator falls silent, since a checkpoint's links hold disk space.
- * A second uploader does the same for the logs of moments, so that these do not wait for a backup.
+ * abandons it when a later one begins or the coordinator falls silent, since linked files take up disk space.
+ * A second uploader does the same for the entries of log backups, so that these do not wait for a backup.
  *
  * <p>Thread: the event loop. Checkpoints are uploaded by one thread, and deleted by another that no target can block.
  */
@@ -50,7 +50,7 @@ final class Uploader {
   private final BackupWorker uploads;
   private final BackupWorker disk;
   private final LongAdder uploaded;
-  private final Map<String, String> hashes = new HashMap<>(); // of the uploading thread
+  private final Map<String, String> hashes = new HashMap<>(); // of files; only the uploading thread uses it
   private Attempt current; // null for none
   private volatile Deadline deleteAgain; // null unless the last deletion has failed
   private boolean closed;
@@ -60,9 +60,9 @@ final class Uploader {
     private final BackupId id;
     private final Path folder;
     private final CheckpointUpload upload;
-    private final Future<?> created; // its folder
-    private final List<CutShard> cuts = new ArrayList<>(); // that have succeeded
-    private Future<?> checkpoints; // of all that were begun
+    private final Future<?> created; // completes when the folder exists
+    private final List<CutShard> cuts = new ArrayList<>(); // the requests whose files are linked
+    private Future<?> checkpoints; // completes when no more files are being linked
     private Future<List<BackupFile>> files; // null until the upload has begun
     private Deadline silence;
 
@@ -87,7 +87,8 @@ final class Uploader {
     this.disk = new BackupWorker(vertx, messenger.ticker(), "backup-disk");
   }
 
-  void cut(Inbound<CutShard> inbound) {
+  /** Has the replica make its checkpoint, or link its log files, in the attempt's folder. */
+  void linkFiles(Inbound<CutShard> inbound) {
     CutShard cut = inbound.message();
     BackupId id = BackupId.parse(cut.backup());
     if (id == null || current != null && (id.number() < current.id.number()
@@ -176,7 +177,10 @@ final class Uploader {
     return deleteAgain != null;
   }
 
-  /** Deletes checkpoints, and what a checkpoint that came too late has left beside them. Never fails. */
+  /**
+   * Deletes an attempt's folder, and all others but that of the current attempt. A replica may finish a checkpoint
+   * after its request has timed out and its folder was deleted, and so leave a folder behind. Never fails.
+   */
   private Future<Void> delete(Path folder) {
     Path running = current == null || current.folder.equals(folder) ? null : current.folder;
     return disk.<Void>call(() -> {

@@ -1,5 +1,9 @@
 /**
- * Backups of a serving cluster. The node that leads the system shard decides when one begins, cuts all shards, and
- * writes the manifest; the node of one replica of each shard uploads that replica's checkpoint.
+ * Backups and log backups of a serving cluster. A backup copies a checkpoint of each shard to the target. A log backup,
+ * which formats and class names call a moment, copies the log entries since the previous one.
+ *
+ * <p>The node that leads the system shard decides when either begins, makes the cut through all shards, and writes the
+ * manifest. The node of one replica of each shard uploads the files. Start at {@code BackupStep} and
+ * {@code LogBackupStep}, or at docs/internals/backups.md and docs/internals/log-backups.md.
  */
 package io.borough.verticles.backup;

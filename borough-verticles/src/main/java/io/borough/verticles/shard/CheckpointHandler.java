@@ -23,7 +23,8 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 
 /**
- * Does a shard's part of a backup: its leader logs the steps of the hold of messages, and a replica makes a checkpoint.
+ * Does a shard's part of a cut. Its leader logs the steps of the hold of messages. One replica then makes a checkpoint
+ * for a backup, or links its log files for a log backup.
  *
  * <p>Thread: the event loop; checkpoints are made by the workers.
  */
@@ -60,7 +61,7 @@ final class CheckpointHandler {
       inbound.fail(notYet(replica));
       return;
     }
-    if (replica.awaitsTime()) { // the hold's entries date the moment, by which a restore chooses it
+    if (replica.awaitsTime()) { // a restore chooses a log backup by the time of the hold's entries
       inbound.fail(notYet(replica));
       return;
     }
@@ -73,16 +74,16 @@ final class CheckpointHandler {
       }
     }
     replica.propose(timeMs -> LogEntry.hold(level, timeMs, hold), () -> {
-      replica.batcher().pauseMessages(0); // a store that is held lets no turn of a message begin
+      replica.batcher().pauseMessages(0); // the store's hold keeps turns of messages from beginning
       ShardStore store = replica.store();
       MessageHold.State state = store.hold();
       if (state.isOf(hold)) {
         MessageHold.Position at = store.heldAt();
         inbound.reply(new MessagesHeld(state.index(), at != null && at.index() == state.index() ? at : null,
             store.arc()));
-      } else if (state.admits(hold, store.timeMs())) { // so the entry was not applied
+      } else if (state.admits(hold, store.timeMs())) { // the step would count, so its entry was not applied
         inbound.fail(notYet(replica));
-      } else {
+      } else { // the hold has lapsed, or a later attempt has replaced it
         inbound.reply(new MessagesHeld(-1, null, store.arc()));
       }
     });

@@ -20,7 +20,7 @@ public record BackupId(String cluster, long number) implements Comparable<Backup
   private static final Pattern FILE = Pattern.compile(FILES + ID + "/[0-9a-f]{64}");
   private static final Pattern LOG = Pattern.compile("logs/([0-9a-f]{8})/([1-9][0-9]{0,17})/[0-9a-f]{64}");
   private static final Pattern REMAINS = Pattern.compile("\\.[^/.]+\\.part$");
-  /** Also the remains of an interrupted put, whose names are longer. */
+  /** Also matches the remains of an interrupted put, whose names are longer. */
   private static final Pattern ANY =
       Pattern.compile("(?:" + FILES + "|" + MANIFESTS + ")" + ID + "(?:/[0-9a-f]{64}|\\.json)(?:\\.[^/]+\\.part)?");
 
@@ -70,7 +70,7 @@ public record BackupId(String cluster, long number) implements Comparable<Backup
 
   /**
    * Returns the name of the empty object which says that the files of this attempt, and of the failed ones before it,
-   * must not be shared. Every release prunes it as the remains of a put.
+   * must not be shared. It is named like the remains of an interrupted put, so that every release prunes it.
    */
   String discardMarker() {
     return manifest() + ".discarded.part";

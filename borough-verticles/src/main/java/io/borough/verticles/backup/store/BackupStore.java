@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * Keeps named objects. A name consists of ASCII letters, digits, dots and hyphens, in segments with a slash between.
  *
  * <p>Every method may block, and may be called by several threads at once. The message of an {@link IOException} names
- * the cause in an operator's words, and has no secret. Nor has {@code toString}, which names the store.
+ * the cause in an operator's words, and has no secret. {@code toString} names the store, also without secrets.
  */
 public interface BackupStore extends AutoCloseable {
   /** The bytes of an object, which may be read more than once. */
@@ -18,7 +18,7 @@ public interface BackupStore extends AutoCloseable {
     /** Returns a new stream of all bytes, which the caller closes. Reading it may wait, and may fail. */
     InputStream open() throws IOException;
 
-    /** Returns the same bytes for a checksum that must precede them, or null when they cannot be read ahead. */
+    /** Returns the same bytes for a store that sends their checksum first; null when they cannot be read ahead. */
     default Content preview() {
       return null;
     }

@@ -50,7 +50,7 @@ public final class BackupStores {
       return folder != null
           && (folder.startsWith(absolute) || resolved(folder, MAX_LINKS).startsWith(resolved(absolute, MAX_LINKS)));
     } catch (URISyntaxException | IOException e) {
-      return false; // the first backup names what cannot be reached
+      return false; // the first backup will report that the folder cannot be reached
     }
   }
 
@@ -77,7 +77,7 @@ public final class BackupStores {
     return scheme.group(1).equalsIgnoreCase("file") ? Path.of(new URI(target)).normalize() : null;
   }
 
-  /** Refuses what would become a relative folder by mistake. A folder that exists may have backups. */
+  /** Refuses a mistyped target that would become a relative folder, unless it exists and so may have backups. */
   private static void requireMeantAsFolder(String target) {
     String mistake = QuotedPaths.isQuoted(target)
         ? "begins with a quotation mark, which only a shell removes: write the target without quotes"

@@ -37,9 +37,10 @@ import java.util.stream.Stream;
 /**
  * The backups in a store. Any thread; every method blocks, and fails with {@code BACKUP_FAILED} when the store does.
  *
- * <p>No lock guards the store. Instead each attempt uploads under its own id, and shares only the files of its
- * cluster's newest complete backup and of later attempts. {@link #prune} deletes neither, however late it runs. The
- * files of failed attempts are deleted only after a marker has ended their sharing.
+ * <p>No lock guards the store, and a deposed coordinator may still delete files while its successor uploads. So each
+ * attempt uploads under its own id, and shares (reuses) only the files of its cluster's newest complete backup and of
+ * the attempts after that backup. {@link #prune} deletes neither, however late it runs. To delete the files of failed
+ * attempts, a coordinator first writes a marker, which tells later attempts not to share them.
  */
 public final class BackupTarget implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
@@ -48,7 +49,7 @@ public final class BackupTarget implements AutoCloseable {
 
   private final BackupStore store;
 
-  /** A step that may fail by the store. */
+  /** A call of the store. */
   private interface Call<T> {
     T run() throws IOException;
   }
@@ -66,7 +67,7 @@ public final class BackupTarget implements AutoCloseable {
     this.store = store;
   }
 
-  /** Returns the moments, which continue the backups. */
+  /** Returns the log backups, which continue the backups. */
   public TargetLog log() {
     return new TargetLog(this);
   }
@@ -96,7 +97,7 @@ public final class BackupTarget implements AutoCloseable {
         describe(id.manifest()));
   }
 
-  /** Returns the bytes of a backup's or a moment's manifest. */
+  /** Returns the bytes of the manifest of a backup or a log backup. */
   byte[] read(String name, Supplier<BoroughException> ifMissing) {
     return call("read " + name + " in", () -> {
       try (InputStream in = store.get(name)) {
@@ -129,7 +130,7 @@ public final class BackupTarget implements AutoCloseable {
         .filter(Objects::nonNull).findFirst().orElse(null);
   }
 
-  /** Returns the highest number that a backup, a moment or an attempt of the same cluster has left; 0 for none. */
+  /** Returns the highest number that a backup, a log backup or an attempt of the same cluster has left; 0 for none. */
   public long highestNumber(BackupId any) {
     Stream<BackupId> ofBackups = Stream.of(BackupId.MANIFESTS, BackupId.FILES)
         .flatMap(prefix -> list(prefix).keySet().stream()).map(BackupId::ofAny).filter(any::isOfSameCluster);
@@ -172,8 +173,8 @@ public final class BackupTarget implements AutoCloseable {
   }
 
   /**
-   * Writes a manifest, provided that the store has all its files. They are looked for afterwards too, because a later
-   * attempt may have pruned them meanwhile.
+   * Writes a manifest, provided that the store has all its files. A successor may complete a later backup and prune
+   * those files between the check and the write. So they are checked again, and the manifest is deleted if one is gone.
    */
   public void complete(Manifest manifest) {
     Map<String, Long> stored = list(BackupId.FILES);
@@ -208,10 +209,10 @@ public final class BackupTarget implements AutoCloseable {
   }
 
   /**
-   * Deletes all but some of the complete backups up to one, and the files of earlier attempts that no remaining backup
-   * has. A backup that lacks a file does not count, nor does one with more shards than the one before it, which a split
-   * may have forced. Later attempts and other clusters are left alone. The log and the records of erasures stay from
-   * the oldest remaining backup on.
+   * Keeps {@code keep} complete backups, counted back from {@code newest}, and deletes the older ones. Also deletes the
+   * files of earlier attempts that no remaining backup has. A backup that lacks a file does not count. Nor does one
+   * with more shards than the one before it, because a split may have forced it. Later attempts and other clusters are
+   * left alone. The log backups and the records of erasures stay from the oldest remaining backup on.
    */
   public void prune(BackupId newest, int keep) {
     Set<String> spared = new HashSet<>();
@@ -241,7 +242,8 @@ public final class BackupTarget implements AutoCloseable {
         throw ErrorCode.BACKUP_FAILED.failure(describe(id.manifest()) + " was written, and cannot be read");
       }
     }
-    // The last pass finds a manifest that a deposed coordinator has written while its files were still there.
+    // A deposed coordinator may write its manifest after the first pass, and find its files before the second pass
+    // deletes them. The third pass deletes that manifest.
     for (String prefix : List.of(BackupId.MANIFESTS, BackupId.FILES, BackupId.MANIFESTS)) {
       for (String name : list(prefix).keySet()) {
         BackupId owner = BackupId.ofAny(name);
@@ -273,7 +275,8 @@ public final class BackupTarget implements AutoCloseable {
   /**
    * Deletes what neither the kept backups nor the next attempt need.
    *
-   * @param found must be older than a change of the ring which has shown that only earlier attempts had begun
+   * @param found the caller first takes this survey, and then learns from a change of the ring that no other attempt
+   *     from {@code next} on has begun. Every such attempt will therefore see the backup and the marker of the survey
    */
   public void cleanBefore(BackupId next, Survey found, int keep) {
     if (found.newest() != null) {
@@ -296,14 +299,16 @@ public final class BackupTarget implements AutoCloseable {
   }
 
   /**
-   * Returns the objects of the attempts after all backups and up to one, but for that one's marker, with their sizes.
+   * Returns the sizes of the objects that the attempts after the newest backup have left, up to the attempt
+   * {@code last} and without its marker.
    *
    * @param backups the newest first
    */
   private Map<String, Long> leftovers(BackupId last, List<BackupId> backups) {
     long after = backups.isEmpty() ? 0 : backups.get(0).number();
     Manifest newest = backups.isEmpty() ? null : intactManifest(backups.get(0));
-    Set<String> kept = newest == null ? Set.of() : objectsOf(newest); // a late upload shares files of later attempts
+    // A slow node of the newest backup may have found and shared a file that a later attempt had uploaded already.
+    Set<String> kept = newest == null ? Set.of() : objectsOf(newest);
     Map<String, Long> objects = new TreeMap<>(list(BackupId.FILES));
     objects.putAll(list(BackupId.MANIFESTS));
     objects.keySet().removeIf(name -> {
@@ -314,7 +319,7 @@ public final class BackupTarget implements AutoCloseable {
     return objects;
   }
 
-  /** Deletes the unfinished uploads of the attempts before one, which the segment after a prefix names. */
+  /** Deletes the unfinished uploads of earlier attempts. In a name, the segment after the prefix tells the attempt. */
   void deleteUnfinished(String prefix, Function<String, BackupId> ownerOf, BackupId attempt) {
     call("delete unfinished uploads in", () -> {
       store.deleteUnfinished(prefix, segment -> {
@@ -343,7 +348,7 @@ public final class BackupTarget implements AutoCloseable {
     }
   }
 
-  /** Returns the failure of a reader whom the cleanup has overtaken; the cause may be null. */
+  /** Returns the failure for something that a cleanup has deleted while it was read; the cause may be null. */
   BoroughException deleted(String what, BoroughException cause) {
     return ErrorCode.NOT_FOUND.failure(what + " was deleted from " + store + " while it was read: a cluster keeps only"
         + " its newest backups. Run the command again with a newer backup, and raise backup.keep if this happens again",

@@ -19,10 +19,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Which backup and which moments lead to a time, by the names that a target had for one cluster.
+ * Finds the backup and the log backups that lead to a time, from the names of one cluster's manifests in a target.
  *
- * <p>A <em>run</em> is the moment of a complete backup with the moments that continue it. Numbers give the order, since
- * clocks may go back. A deposed coordinator may leave a moment that no other continues; the run passes it by.
+ * <p>A <em>run</em> is the part of a chain that can be restored: the log backup of a complete backup, and those that
+ * continue it. Users see its times as a span. Numbers give the order, since clocks may go back. A deposed coordinator
+ * may write a log backup after its successor has continued an earlier one, and the run leaves that stray one out.
  *
  * <p>Any thread. Returning a route or naming a gap reads manifests, and fails as {@link BackupTarget#manifest} does.
  */
@@ -33,14 +34,14 @@ public final class Chain {
   private final BackupId any;
   private final NavigableSet<Long> backups = new TreeSet<>();
   private final NavigableMap<Long, MomentId> moments = new TreeMap<>();
-  private final Map<Long, Link> links = new HashMap<>(); // of the moments that a backup leads to
+  private final Map<Long, Link> links = new HashMap<>(); // of the log backups that a backup leads to
   private final List<List<MomentId>> runs; // the oldest first
 
   /**
    * What to restore and to replay.
    *
    * @param moments those after the backup, in order. The first may have entries that the backup has too
-   * @param timeMs of the last moment, or of the backup
+   * @param timeMs of the last log backup, or of the backup
    */
   public record Route(Manifest base, List<MomentId> moments, long timeMs) {
     /** Returns the route to a backup, without its log. */
@@ -49,7 +50,7 @@ public final class Chain {
     }
   }
 
-  /** The way back from a moment: to the one before it, or null, and to the first number of its run. */
+  /** The place of a log backup in its run: the one before it, or null, and the first number of the run. */
   private record Link(MomentId before, long first) {}
 
   Chain(BackupTarget target, BackupId any, List<BackupId> backups, List<MomentId> moments) {
@@ -69,7 +70,11 @@ public final class Chain {
     runs = ends.values().stream().sorted(Comparator.comparingLong(MomentId::number)).map(this::runTo).toList();
   }
 
-  /** A moment that has passed a backup by has all entries after it, and must outlive the older backups. */
+  /**
+   * Returns the log backup that another one continues in its run, or null. Say that 7 continues 5, and that a deposed
+   * coordinator has completed backup 6 in between. Then 7 has all entries after backup 6 too. So when a cleanup has
+   * deleted 5 with the older backups, 7 continues 6.
+   */
   private MomentId before(MomentId moment) {
     if (moment.previous() == 0) {
       return null;
@@ -92,12 +97,12 @@ public final class Chain {
     return backups.contains(moment.number());
   }
 
-  /** Returns whether a complete backup leads to the newest moment. */
+  /** Returns whether a complete backup leads to the newest log backup. */
   public boolean isWhole() {
     return !moments.isEmpty() && links.containsKey(moments.lastKey());
   }
 
-  /** Returns whether a moment ends at a time or later, whether or not a backup leads to that moment. */
+  /** Returns whether a log backup ends at a time or later, whether or not a backup leads to that log backup. */
   public boolean hasMomentFrom(long timeMs) {
     return moments.values().stream().anyMatch(moment -> moment.untilMs() >= timeMs);
   }
@@ -107,7 +112,7 @@ public final class Chain {
     return runs.stream().anyMatch(run -> covers(run, timeMs));
   }
 
-  /** Returns whether the log has a moment from before a backup. */
+  /** Returns whether the target has a log backup from before a backup. */
   public boolean hasMomentBefore(BackupId backup) {
     return moments.lowerKey(backup.number()) != null;
   }
@@ -126,7 +131,7 @@ public final class Chain {
     return moments;
   }
 
-  /** Returns a sentence for each manifest that the target has lost, by the number of the moment that needs it. */
+  /** Returns a sentence for each manifest that the target has lost, by the number of the log backup that needs it. */
   NavigableMap<Long, String> losses() {
     NavigableMap<Long, String> losses = new TreeMap<>();
     for (MomentId moment : moments.values()) {
@@ -139,7 +144,7 @@ public final class Chain {
   }
 
   /**
-   * Returns the route to the last moment that has no write after a time, or whose time is exactly that.
+   * Returns the route to the last log backup that has no write after a time, or whose time is exactly that.
    *
    * @throws BoroughException {@code NOT_FOUND}, with the cause and the times that can be reached
    */
@@ -151,7 +156,7 @@ public final class Chain {
 
   /**
    * Returns the route from the newest backup that has no write after a time to the end of its run. The exact time of a
-   * run's first moment gives the whole run.
+   * run's first log backup gives the whole run.
    *
    * @throws BoroughException {@code NOT_FOUND}, with the cause and the times that can be reached
    */
@@ -159,7 +164,7 @@ public final class Chain {
     return route(runAt(timeMs), moment -> isBackup(moment) && moment.untilMs() <= timeMs);
   }
 
-  /** Returns the route from a backup to the end of its run. It has no moments if no log continues the backup. */
+  /** Returns the route from a backup to the end of its run. It has no log backups if no log continues the backup. */
   public Route from(BackupId backup) {
     Link link = links.get(backup.number());
     Manifest base = target.manifest(backup);
@@ -172,8 +177,8 @@ public final class Chain {
   /**
    * Returns the route from the newest backup to the end of its run.
    *
-   * @throws BoroughException {@code NOT_FOUND} without a backup; {@code CORRUPT_DATA} when a later moment is missing,
-   *     since the route would silently lack the newest writes
+   * @throws BoroughException {@code NOT_FOUND} without a backup; {@code CORRUPT_DATA} when a later log backup is
+   *     missing, since the route would silently lack the newest writes
    */
   public Route toNewest() {
     if (backups.isEmpty()) {
@@ -191,7 +196,7 @@ public final class Chain {
     return new Route(target.manifest(run.get(base).attempt()), run.subList(base + 1, run.size()), last(run).timeMs());
   }
 
-  /** Returns 0 if no other moment matches. */
+  /** Returns the index of the last log backup that matches, or else 0. */
   private static int lastIndex(List<MomentId> run, Predicate<MomentId> matches) {
     int index = run.size() - 1;
     while (index > 0 && !matches.test(run.get(index))) {
@@ -234,7 +239,7 @@ public final class Chain {
         : "the log has a gap after " + Instant.ofEpochMilli(route.timeMs()) + ": " + whyGap(next);
   }
 
-  /** Returns the log's last moment, unless a route ends with it or later. */
+  /** Returns the newest log backup, unless a route ends with it or later. */
   public Optional<MomentId> lastAfter(Route route) {
     return Optional.ofNullable(moments.tailMap(endOf(route), false).lastEntry()).map(Map.Entry::getValue);
   }

@@ -31,7 +31,7 @@ public final class ChainVerifier {
   /**
    * Creates a verifier.
    *
-   * @param progress is told a line before each moment
+   * @param progress is told a line before each log backup
    */
   public ChainVerifier(BackupTarget target, Consumer<String> progress) {
     this.target = target;
@@ -59,7 +59,7 @@ public final class ChainVerifier {
       }
       check(() -> {
         Moment moment = target.log().moment(id);
-        if (id.number() > first) { // the backup has the entries of its own moment
+        if (id.number() > first) { // the backup has the entries of its own log backup
           Moment previous = read(chain.moments().get(id.previous()));
           moment.cuts().forEach(cut -> check(() -> verifyCut(previous, moment, cut)));
         }
@@ -70,13 +70,16 @@ public final class ChainVerifier {
     return new Found(moments.size(), entries, bytes, chain.spans(), problems);
   }
 
-  /** Returns null for a moment that is missing or damaged, which is named elsewhere. */
+  /** Returns null for a log backup that is missing or damaged, which is named elsewhere. */
   private Moment read(MomentId id) {
     return id == null ? null
         : last != null && last.id().equals(id) ? last : BackupTarget.ifIntact(() -> target.log().moment(id));
   }
 
-  /** Reads the manifest after the list, because a manifest is deleted before its files. */
+  /**
+   * Lists the files, and then reads the manifest. A cleanup deletes a manifest before its files. So if a file is
+   * missing and the manifest is still there afterwards, the file was lost and not pruned.
+   */
   private void verifyFiles(BackupId backup, Map<String, Long> stored) {
     for (BackupFile file : target.manifest(backup).files()) {
       if (!BackupTarget.isIn(stored, file)) {

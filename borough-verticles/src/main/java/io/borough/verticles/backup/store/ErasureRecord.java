@@ -10,10 +10,10 @@ import java.util.HexFormat;
  * @param point of the partition on the ring
  * @param nameHash see {@link #hashOf}
  * @param revision of the erasing write; what the partition had before it is erased
- * @param lastAttempt no backup or moment of a higher number has the erased bytes; or {@link #PURGING}
+ * @param lastAttempt no backup or log backup of a higher number has the erased bytes; or {@link #PURGING}
  */
 public record ErasureRecord(long point, String nameHash, long revision, long timeMs, long lastAttempt) {
-  /** Stands for the last attempt while replicas still have the bytes, which any later backup may copy. */
+  /** The value of {@code lastAttempt} while replicas still have the bytes, so that any backup may copy them. */
   public static final long PURGING = Long.MAX_VALUE;
 
   /** Returns the SHA-256 of a partition's name in UTF-8, in hexadecimal digits. */

@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /**
  * Tells which clusters are <em>relatives</em>: they stem from one cluster by restores, and so may hold the same data.
- * Their ids end alike, so every ring and manifest of any feature level says it. Any thread.
+ * Their ids end alike, so a ring or a manifest of any feature level shows that. Any thread.
  */
 public final class Lineage {
   private Lineage() {}
@@ -41,7 +41,7 @@ public final class Lineage {
     return backups;
   }
 
-  /** Returns null also for a later format, so that the upgrade of one cluster stops no erasure of another. */
+  /** Returns null also for a manifest of a later format, so that an upgraded relative stops no erasure here. */
   private static Manifest readable(BackupTarget target, BackupId id) {
     try {
       return target.intactManifest(id);

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * block. The file ends with the term 0, the last index or -1, and the length -2.
  */
 public final class LogFile {
-  /** The name of the file within its moment. */
+  /** The name of the file within its log backup. */
   public static final String NAME = "log";
 
   private static final int FORMAT = 1;

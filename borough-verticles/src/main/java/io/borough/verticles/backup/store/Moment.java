@@ -14,12 +14,12 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * A cut through all shards whose messages are consistent, with the log's entries since the previous cut. It is written
- * after its files, as {@link SealedJson}.
+ * The manifest of a log backup: a cut through all shards, with the files of the log entries since the previous cut. It
+ * is written after its files, as {@link SealedJson}.
  *
- * @param number from the same sequence as those of backups. A backup has the number of the moment at which it was cut
- * @param previous the number of the moment that this one continues; 0 when the log begins here
- * @param timeMs the moment has every write that was acknowledged by then
+ * @param number from the same sequence as those of backups. A backup and the log backup of its cut have one number
+ * @param previous the number of the log backup that this one continues; 0 when a chain begins here
+ * @param timeMs the log backup has every write that was acknowledged by then
  * @param cuts without the system shard
  */
 public record Moment(String clusterId, long number, long previous, long timeMs, int featureLevel, long ringEpoch,
@@ -27,7 +27,7 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
   private static final int FORMAT = 1;
 
   /**
-   * The state of a shard after an entry.
+   * A shard's position in the cut: its state after an entry.
    *
    * @param node whose replica has uploaded the entries
    * @param index a backup of the same number has at least this entry
@@ -43,9 +43,9 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
   }
 
   /**
-   * Returns the cut of a shard.
+   * Returns a shard's position in the cut.
    *
-   * @throws BoroughException {@code CORRUPT_DATA} when the moment has none
+   * @throws BoroughException {@code CORRUPT_DATA} when the log backup has none
    */
   public Cut cut(ShardId shard) {
     return cuts.stream().filter(cut -> cut.shard().equals(shard)).findFirst().orElseThrow(() ->
@@ -72,7 +72,7 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
         .put("log", cut.log() == null ? null : JsonObject.of("bytes", cut.log().bytes(), "sha256", cut.log().sha256()));
   }
 
-  /** Reads a moment, and fails as {@link SealedJson#read} does. */
+  /** Reads a manifest, and fails as {@link SealedJson#read} does. */
   static Moment read(byte[] bytes, MomentId id, String where) {
     return SealedJson.read(bytes, FORMAT, where, json -> {
       Moment read = new Moment(json.getString("clusterId"), json.getLong("number"), json.getLong("previous"),

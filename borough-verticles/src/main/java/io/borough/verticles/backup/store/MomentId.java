@@ -4,10 +4,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a moment's manifest. It has all that a {@link Chain} needs, so that choosing reads no manifest.
+ * The name of a log backup's manifest. It has all that a {@link Chain} needs to choose a route without reading one.
  *
  * @param previous see {@link Moment}
- * @param timeMs the moment has every write that was acknowledged by then
+ * @param timeMs the log backup has every write that was acknowledged by then
  * @param untilMs it has no write that is later
  */
 public record MomentId(BackupId attempt, long previous, long timeMs, long untilMs) {
@@ -15,12 +15,12 @@ public record MomentId(BackupId attempt, long previous, long timeMs, long untilM
   private static final Pattern NAME = Pattern.compile(
       "moments/([0-9a-f]{8})/" + String.join("-", NUMBER, NUMBER, NUMBER, NUMBER) + "\\.json");
 
-  /** Returns the beginning of the names of a cluster's moments. */
+  /** Returns the beginning of the names of a cluster's log backups. */
   static String prefixLike(BackupId any) {
     return "moments/" + any.cluster() + "/";
   }
 
-  /** Returns the moment whose manifest has this name, or null. */
+  /** Returns the log backup whose manifest has this name, or null. */
   static MomentId ofManifest(String object) {
     Matcher name = NAME.matcher(object);
     return !name.matches() ? null : new MomentId(new BackupId(name.group(1), Long.parseLong(name.group(2))),
@@ -31,7 +31,7 @@ public record MomentId(BackupId attempt, long previous, long timeMs, long untilM
     return attempt.number();
   }
 
-  /** Returns the name of the moment's manifest. */
+  /** Returns the name of the log backup's manifest. */
   public String manifest() {
     return prefixLike(attempt) + number() + "-" + previous + "-" + timeMs + "-" + untilMs + ".json";
   }

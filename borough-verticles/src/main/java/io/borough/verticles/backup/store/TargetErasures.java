@@ -51,15 +51,17 @@ public final class TargetErasures {
     Map<String, BackupId> newest = new HashMap<>();
     Lineage.backupsOfRelatives(target, clusterId).forEach(its -> newest.put(its.clusterId(), BackupId.parse(its.id())));
     for (BackupId backup : newest.values()) {
-      Set<String> inherited = merged(stored(backup)).keySet(); // a restore finds some erasures open
+      // An erasure that was open in a backup goes on in the restored cluster, and the original has its record already.
+      Set<String> inherited = merged(stored(backup)).keySet();
       erasures.stream().filter(each -> !inherited.contains(keyOf(each))).forEach(each ->
           add(backup, new ErasureRecord(each.point(), each.nameHash(), BY_RELATIVE, each.timeMs(), backup.number())));
     }
   }
 
   /**
-   * Returns each erasure once, the oldest first. A relative's counts only if this cluster has no backup or moment from
-   * that time on. Otherwise it has gone on beside the relative, and its restore must not lack data that it still had.
+   * Returns each erasure once, the oldest first. An erasure by a relative counts only if this cluster has no backup or
+   * log backup from that time on. Otherwise this cluster has kept running beside the relative with the partition
+   * intact, and a restore must not drop that partition.
    *
    * @throws BoroughException also {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}: no record is passed over
    */
@@ -101,12 +103,13 @@ public final class TargetErasures {
     Map<String, ErasureRecord> stored = stored(oldest);
     Map<String, ErasureRecord> merged = merged(stored);
     stored.values().removeIf(erasure -> merged.get(keyOf(erasure)).lastAttempt() >= oldest.number());
-    for (boolean purging : List.of(true, false)) { // left alone, the first record of an erasure would stay for ever
+    // The records with PURGING go first. If a crash left one without its second record, it would never be pruned.
+    for (boolean purging : List.of(true, false)) {
       target.deleteAll(stored.keySet().stream().filter(name -> isPurging(stored.get(name)) == purging).toList());
     }
   }
 
-  /** Returns the records by the names of their objects. The remains of an interrupted put say the truth too. */
+  /** Returns the records by the names of their objects. An interrupted put counts too: the name is the record. */
   private Map<String, ErasureRecord> stored(BackupId any) {
     Map<String, ErasureRecord> stored = new HashMap<>();
     for (String object : target.list(prefixLike(any)).keySet()) {

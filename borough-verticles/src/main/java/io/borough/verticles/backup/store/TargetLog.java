@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The moments in a target, and their files. Threads and failures are those of {@link BackupTarget}. A parameter
+ * The log backups in a target, and their files. Threads and failures are those of {@link BackupTarget}. A parameter
  * {@code any} is any id of the cluster that is meant.
  */
 public final class TargetLog {
@@ -21,22 +21,25 @@ public final class TargetLog {
     this.target = target;
   }
 
-  /** Returns a cluster's moments by their numbers. */
+  /** Returns a cluster's log backups by their numbers. */
   List<MomentId> ids(BackupId any) {
     return target.list(MomentId.prefixLike(any)).keySet().stream().map(MomentId::ofManifest).filter(Objects::nonNull)
         .sorted(Comparator.comparingLong(MomentId::number)).toList();
   }
 
-  /** Lists the moments first, so that one which is pruned meanwhile is not taken for a lost one. */
+  /**
+   * Lists the log backups, and then the backups. A cleanup deletes a backup before the log backups that follow it. In
+   * the other order a reader could see the backup, miss those log backups, and report them as lost.
+   */
   public Chain chain(BackupId any) {
     List<MomentId> moments = ids(any);
     return new Chain(target, any, target.idsLike(any), moments);
   }
 
   /**
-   * Lists all moments and returns the newest, or null unless it can be continued. It may be damaged, or its manifest
-   * may have arrived after its files were discarded. A later backup that has no moment ends the log too, because a
-   * restore begins with the newest backup.
+   * Returns the newest log backup, or null if it cannot be continued. That is so when its manifest is damaged, or when
+   * a slow write of the manifest has arrived after the coordinator gave up and deleted the files. It is also so when a
+   * later backup has no log backup of its own, because a restore begins with the newest backup.
    */
   public Moment newest(BackupId any) {
     long backup = target.idsLike(any).stream().mapToLong(BackupId::number).max().orElse(0);
@@ -50,13 +53,13 @@ public final class TargetLog {
     return hasFiles || newest.number() == backup ? newest : null;
   }
 
-  /** Returns a moment, or null when its manifest is damaged or gone. */
+  /** Returns a log backup, or null when its manifest is damaged or gone. */
   public Moment intactMoment(MomentId id) {
     return BackupTarget.ifIntact(() -> moment(id));
   }
 
   /**
-   * Reads a moment's manifest.
+   * Reads a log backup's manifest.
    *
    * @throws BoroughException also {@code NOT_FOUND}, {@code CORRUPT_DATA} or {@code FORMAT_TOO_NEW}
    */
@@ -66,7 +69,7 @@ public final class TargetLog {
   }
 
   /**
-   * Opens the entries of a cut that has a file.
+   * Opens the entries of a shard, which must have a file in this log backup.
    *
    * @throws BoroughException also {@code CORRUPT_DATA} when the file is missing; {@code NOT_FOUND} when it was pruned
    */
@@ -82,7 +85,7 @@ public final class TargetLog {
     }
   }
 
-  /** Writes a moment's manifest, provided that the store has its files. Lists only those. */
+  /** Writes a log backup's manifest, provided that the store has its files. Lists only the files of that attempt. */
   public void complete(Moment moment) {
     Map<String, Long> stored = target.list(moment.id().attempt().logFile(""));
     for (Moment.Cut cut : moment.cuts()) {
@@ -104,7 +107,7 @@ public final class TargetLog {
 
   /**
    * Deletes what precedes the oldest backup, and what attempts before the newest backup have left unfinished. The
-   * oldest backup's moment keeps its manifest and loses its files, whose entries that backup has.
+   * log backup of the oldest backup keeps its manifest and loses its files, because that backup has their entries.
    */
   void prune(BackupId oldest, BackupId newest) {
     Set<String> manifests = new HashSet<>();
@@ -116,7 +119,7 @@ public final class TargetLog {
       if (id != null && id.number() < (isComplete ? oldest : newest).number()) {
         manifests.add(name);
       } else if (isComplete) {
-        needed.addAll(List.of(id.number(), id.previous())); // a lost manifest may be put back
+        needed.addAll(List.of(id.number(), id.previous())); // an operator may put a lost manifest back
       }
     }
     for (String name : target.list(oldest.logs()).keySet()) {
