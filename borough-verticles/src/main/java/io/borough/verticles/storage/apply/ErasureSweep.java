@@ -58,7 +58,8 @@ final class ErasureSweep {
       return null;
     }
     for (Expiring kind : KINDS) { // in the order of their spaces
-      byte[] first = indexOf(kind).from(); // differs between replicas, and no pointer is before it on any
+      // This key differs between replicas. But none has a pointer before its own, so all find the same pointers.
+      byte[] first = indexOf(kind).from();
       if (from == null || from[0] <= first[0]) {
         byte[] next = walk(kind, from != null && Arrays.compareUnsigned(from, first) > 0 ? from : first, from);
         if (next != null) {
@@ -76,7 +77,7 @@ final class ErasureSweep {
         byte[] pointer = pointers.key();
         if (work++ >= maxWork) {
           byte[] group = Arrays.copyOf(pointer, GROUP_BYTES);
-          if (changed || !Arrays.equals(group, begunAt)) { // or the next step would repeat this one
+          if (changed || !Arrays.equals(group, begunAt)) { // a step without progress would be repeated for ever
             return group;
           }
         }

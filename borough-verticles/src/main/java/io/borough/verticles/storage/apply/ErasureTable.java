@@ -30,7 +30,7 @@ public final class ErasureTable {
   private final ReplyTable replies;
   private final Map<Long, OpenErasure> byRevision = new TreeMap<>();
   private final NavigableSet<Long> complete = new TreeSet<>(); // revisions
-  private volatile List<OpenErasure> open; // as far as it is written
+  private volatile List<OpenErasure> open; // without the changes of an entry that is still being applied
   private boolean bounded = true;
   private boolean changed;
   private ErasureLayout.Sweep sweep; // null while none runs
