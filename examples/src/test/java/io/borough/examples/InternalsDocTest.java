@@ -3,6 +3,7 @@ package io.borough.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.UnitTest;
+import io.borough.verticles.storage.format.KeySpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The pages for contributors name classes, methods and packages that exist.
+ * The pages for contributors name classes, methods and packages that exist, and their lists are complete.
  *
  * <p>A name is a word in code font: {@code Class}, {@code Class.Nested}, {@code Class.method}, each of them with or
  * without the last parts of a package before it. Types are looked up in all sources of the project, tests included, and
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.Test;
 class InternalsDocTest {
   private static final Path ROOT = Path.of("..");
   private static final Path MAP = ROOT.resolve("docs/internals/source-map.md");
+  private static final Path DESIGN = ROOT.resolve("docs/internals/design.md");
+  private static final Path GUARANTEES = ROOT.resolve("docs/reference/guarantees.md");
+  private static final Path CONTRIBUTING = ROOT.resolve("CONTRIBUTING.md");
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
   private static final Pattern NAME = Pattern.compile(
       "(?:([a-z]\\w*(?:\\.[a-z]\\w*)*)\\.)?([A-Z]\\w*[a-z]\\w*(?:\\.[A-Z]\\w*)?)(?:\\.([a-z]\\w*))?");
@@ -38,7 +42,8 @@ class InternalsDocTest {
 
   private static final Map<String, List<Type>> TYPES = new HashMap<>(); // by simple name
   private static final Set<String> PACKAGES = new TreeSet<>();
-  private static final Set<String> MAIN_PACKAGES = new TreeSet<>();
+  private static final Set<String> TOP_PACKAGES = new TreeSet<>(); // of the product, as the source map names them
+  private static final Set<String> VERTICLES = new TreeSet<>(); // of a node
 
   /** A class in a source file; a nested one has that file too. */
   private record Type(String pkg, String name, String source) {
@@ -54,9 +59,7 @@ class InternalsDocTest {
 
   @BeforeAll
   static void readSources() throws IOException {
-    for (String module : List.of("borough-vertx", "borough-verticles", "borough-verticles/tools",
-        "borough-verticles/junit5", "borough-verticles/s3", "borough-verticles/cluster",
-        "borough-verticles/simulation", "examples")) {
+    for (String module : modulesWith("src")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
         for (Path file : files.toList()) {
           Matcher path = SOURCE.matcher(file.toString().replace('\\', '/'));
@@ -71,8 +74,11 @@ class InternalsDocTest {
 
   private static void index(String tree, String pkg, String top, String source) {
     PACKAGES.add(pkg);
-    if (tree.equals("main")) {
-      MAIN_PACKAGES.add(pkg);
+    if (tree.equals("main") && !pkg.startsWith("io.borough.examples")) {
+      TOP_PACKAGES.add(pkg.replaceFirst("^io\\.borough\\.(?:verticles\\.)?((?:impl\\.)?\\w+).*", "$1"));
+      if (pkg.matches("io\\.borough\\.(impl|verticles).*") && source.contains(top + " extends VerticleBase")) {
+        VERTICLES.add(top);
+      }
     }
     add(top, new Type(pkg, top, source));
     TYPE.matcher(source).results().map(found -> found.group(1)).distinct().filter(name -> !name.equals(top))
@@ -97,16 +103,77 @@ class InternalsDocTest {
     assertThat(missing).as("names in code font without a class, a method or a package").isEmpty();
   }
 
-  /** A package that the map lacks is a room without a door. */
   @Test
-  void everyPackageIsOnTheMap() throws IOException {
-    String map = Files.readString(MAP);
-    assertThat(MAIN_PACKAGES).filteredOn(pkg -> !pkg.startsWith("io.borough.examples"))
-        .allSatisfy(pkg -> assertThat(map).containsPattern("\\b" + Pattern.quote(shortName(pkg)) + "\\b"));
+  void theSourceMapHasExactlyTheTopPackages() throws IOException {
+    assertThat(listed(MAP, "Packages")).containsExactlyInAnyOrderElementsOf(TOP_PACKAGES);
   }
 
-  private static String shortName(String pkg) {
-    return pkg.replaceFirst("^io\\.borough\\.(impl\\.|verticles\\.)?", "");
+  @Test
+  void theDesignHasEveryVerticle() throws IOException {
+    assertThat(listed(DESIGN, "Verticles")).containsAll(VERTICLES);
+  }
+
+  @Test
+  void theDesignHasExactlyTheKeySpaces() throws IOException {
+    assertThat(listed(DESIGN, "Storage")).containsExactlyInAnyOrderElementsOf(
+        Stream.of(KeySpace.values()).map(space -> "%02X".formatted(space.id())).toList());
+  }
+
+  @Test
+  void theDesignHasExactlyTheModulesOfTheProduct() throws IOException {
+    assertThat(listed(DESIGN, "Modules")).containsExactlyInAnyOrderElementsOf(
+        modulesWith("src/main/java").stream().filter(module -> !module.equals("examples"))
+            .map(module -> module.replace("borough-verticles/", "borough-")).toList());
+  }
+
+  @Test
+  void theTreeHasEveryModuleAndOnlyFoldersThatExist() throws IOException {
+    List<String> folders = new ArrayList<>();
+    String parent = "";
+    for (String name : groups("(?m)^( *\\S+)/  ", section(CONTRIBUTING, "The repository"))) {
+      parent = name.startsWith(" ") ? parent : name;
+      folders.add(name.startsWith(" ") ? parent + "/" + name.strip() : name);
+    }
+    assertThat(folders).containsAll(modulesWith("pom.xml"))
+        .allSatisfy(folder -> assertThat(ROOT.resolve(folder)).isDirectory());
+  }
+
+  /** A promise is a row of the guarantees' operations, or any other section of that page. */
+  @Test
+  void everyPromiseHasARowWithItsTests() throws IOException {
+    List<String> promises = new ArrayList<>(groups("(?m)^## (?!Operations$)(.+)", Pages.prose(GUARANTEES)));
+    rows(GUARANTEES, "Operations").forEach(row -> promises.add(row[0].replaceAll("\\[(.+?)\\]\\(.+?\\)", "$1")));
+    List<String[]> rows = rows(MAP.resolveSibling("verification.md"), "Promises and their tests");
+    assertThat(rows).extracting(row -> row[0]).containsExactlyInAnyOrderElementsOf(promises);
+    assertThat(rows).allSatisfy(row -> assertThat(row[1]).as(row[0]).containsPattern("`\\w+Test\\b"));
+  }
+
+  /** Returns the folders of the build's modules that have a file or folder of this name. */
+  private static List<String> modulesWith(String path) throws IOException {
+    return groups("<module>(.+)</module>", Files.readString(ROOT.resolve("pom.xml"))).stream()
+        .filter(module -> Files.exists(ROOT.resolve(module).resolve(path))).toList();
+  }
+
+  /** Returns the words in code font in the first column of a section's tables. */
+  private static List<String> listed(Path page, String heading) throws IOException {
+    return rows(page, heading).stream().flatMap(row -> groups(CODE.pattern(), row[0]).stream()).toList();
+  }
+
+  /** Returns the cells of a section's tables, without the tables' heads. */
+  private static List<String[]> rows(Path page, String heading) throws IOException {
+    List<String> rows = groups("(?m)^\\| (?!---)(.+) \\|$(?!\\R\\| ---)", section(page, heading));
+    assertThat(rows).as("rows of %s in %s", heading, page).isNotEmpty();
+    return rows.stream().map(row -> row.split(" \\| ")).toList();
+  }
+
+  private static String section(Path page, String heading) throws IOException {
+    List<String> sections = groups("(?ms)^## " + heading + "$(.*?)(?=^#|\\z)", Files.readString(page));
+    assertThat(sections).as("sections %s of %s", heading, page).hasSize(1);
+    return sections.get(0);
+  }
+
+  private static List<String> groups(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(found -> found.group(1)).toList();
   }
 
   /** A name that the pattern does not read would never be missing. */
@@ -167,7 +234,7 @@ class InternalsDocTest {
 
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>(Pages.below(MAP.getParent()));
-    pages.addAll(List.of(ROOT.resolve("CONTRIBUTING.md"), ROOT.resolve("docs/reference/guarantees.md")));
+    pages.addAll(List.of(CONTRIBUTING, GUARANTEES));
     return pages;
   }
 }
