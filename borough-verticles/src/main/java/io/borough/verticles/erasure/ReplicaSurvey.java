@@ -6,6 +6,8 @@ import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.PurgeMessages.PurgeRequest;
 import io.borough.impl.message.PurgeMessages.PurgeState;
 import io.borough.impl.message.PurgeReason;
+import io.borough.impl.topology.Activity;
+import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -60,7 +62,7 @@ record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
             + (state.waitsFor().isEmpty() ? "" : ": " + state.waitsFor()));
       }
     });
-    if (row.move() != null || !row.equals(now)) {
+    if (Job.ERASURE.waitsFor(Activity.MOVE) && (row.move() != null || !row.equals(now))) {
       left.add("a replica of shard " + row.shard() + " is being moved");
     }
     return left;

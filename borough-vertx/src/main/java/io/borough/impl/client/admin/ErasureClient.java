@@ -18,8 +18,10 @@ import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
+import io.borough.impl.topology.Activity;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.Job;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
@@ -137,7 +139,8 @@ public final class ErasureClient {
 
   private Future<List<String>> unpurgedSplits() {
     return ofAllShards(false).map(lists -> lists.stream().flatMap(list ->
-        list.splitting() || isWiderThanInRing(list) ? Stream.of("shard " + list.shard() + " is being split")
+        Job.ERASURE.waitsFor(Activity.OPEN_SPLIT) && (list.splitting() || isWiderThanInRing(list))
+            ? Stream.of("shard " + list.shard() + " is being split")
             : list.open().stream().filter(each -> each.erasure().isOfSplit())
                 .map(each -> "after the split of shard " + list.shard() + ", " + each.remaining().get(0))).toList());
   }
