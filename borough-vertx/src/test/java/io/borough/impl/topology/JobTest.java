@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +42,21 @@ class JobTest {
       Activity erasure) {
     assertThat(Job.values()).extracting(other -> job.obstacle(ACTIVITIES.get(other)))
         .containsExactly(backup, log, split, move, erasure);
+  }
+
+  @Test
+  void thePageOfBackupsHasTheSameTable() throws IOException {
+    String page = Files.readString(Path.of("../docs/internals/backups.md"));
+    assertThat(page).contains("| job |" + cells(Stream.of(Job.values())));
+    for (Job job : Job.values()) {
+      assertThat(page).contains("\n|" + cells(Stream.of(job))
+          + cells(Stream.of(Job.values()).map(other -> job.obstacle(ACTIVITIES.get(other)))) + "\n");
+    }
+  }
+
+  private static String cells(Stream<? extends Enum<?>> values) {
+    return values.map(value -> value == null ? " |" : " " + value.name().replace('_', ' ') + " |")
+        .collect(Collectors.joining()).toLowerCase(Locale.ROOT);
   }
 
   @Test
