@@ -58,8 +58,11 @@ public interface FeatureLevel {
    */
   int LEVEL_11 = 11;
 
+  /** What the table of feature levels in {@code docs/reference/formats.md} lists for level 12. */
+  int LEVEL_12 = 12;
+
   /** The highest level that this version reads. */
-  int NEWEST = LEVEL_11;
+  int NEWEST = LEVEL_12;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();
