@@ -53,6 +53,17 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
     return routes.ring();
   }
 
+  /** Returns a ring as a peer must get it. A data node gets the true feature level, which it may have to refuse. */
+  static Ring ringFor(NodeAnnouncement peer, Ring ring) {
+    return peer.data() ? ring : ring.forClient(peer.node().featureLevel());
+  }
+
+  /** Returns a ring as the sender of a request must get it. */
+  Ring ringFor(BusId sender, Ring ring) {
+    return liveNodes.all().stream().filter(peer -> peer.busId().equals(sender)).findFirst()
+        .map(peer -> ringFor(peer, ring)).orElse(ring);
+  }
+
   /** Returns this node's row of the ring, or null. */
   RingNode row() {
     Ring ring = routes.ring();

@@ -107,11 +107,10 @@ final class RingReplicator {
     }
     pushing = true;
     pushed = ring;
-    RingChanged news = new RingChanged(ring);
     node.liveNodes().all().stream()
         .filter(peer -> peer.clusterId().equals(ring.clusterId()))
         .filter(peer -> !peer.busId().equals(node.busId()))
-        .forEach(peer -> node.messenger().send(peer.busId(), news));
+        .forEach(peer -> node.messenger().send(peer.busId(), new RingChanged(LocalNode.ringFor(peer, ring))));
     context.owner().setTimer(PUSH_MS, timer -> {
       pushing = false;
       if (node.coordinates()) {

@@ -111,7 +111,7 @@ final class RingRequests {
       inbound.fail(noRing());
       return;
     }
-    inbound.reply(new RingReply(ring.epoch() > epoch ? ring : null));
+    inbound.reply(new RingReply(ring.epoch() > epoch ? node.ringFor(inbound.from(), ring) : null));
     if (epoch > ring.epoch() // not from a client, which could keep this node from asking others
         && node.members(node.clusterId()).stream().anyMatch(member -> member.busId().equals(inbound.from()))) {
       replicator.pull(inbound.from());
@@ -217,7 +217,7 @@ final class RingRequests {
     } else if (node.coordinates()) {
       beforeChange.run();
       coordinator.change(name, next)
-          .onSuccess(ring -> inbound.reply(reply.apply(ring)))
+          .onSuccess(ring -> inbound.reply(reply.apply(node.ringFor(inbound.from(), ring))))
           .onFailure(failure -> inbound.fail(Failures.of(failure)));
     } else {
       passOn(inbound, firstHand);

@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
+import io.borough.impl.message.BackupMessages.ResumeRequest;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.RaftMessages.OpenGroup;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -21,6 +22,7 @@ import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.MoveCompleted;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.message.RingMessages.RingReply;
+import io.borough.impl.message.Service;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -28,17 +30,21 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
+import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeState;
 import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.ring.RingCluster.Member;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @UnitTest
 class RingVerticleTest {
@@ -532,6 +538,24 @@ class RingVerticleTest {
     await().until(() -> cluster.table().equals(second.folder.ring()));
     assertThat(cluster.table().nodes()).extracting(RingNode::featureLevel).containsOnly(FeatureLevel.NEWEST);
     assertThat(second.folder.node().format()).as("which a former version refuses").isEqualTo(NodeRecord.LEVELS);
+  }
+
+  /** Such a client ignores the pause and the split of a ring above its level, and such a data node must refuse it. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAClientOfLevel11IsToldThatLevelInRepliesAndNews(boolean data) throws Exception {
+    Member first = cluster.start("a", 100, options());
+    await(first.ring.ready());
+    Messenger released = cluster.bus.node(busId("released"));
+    Promise<Ring> pushed = Promise.promise();
+    await(released.handle(
+        new MessageDispatcher(Service.RING).on(RingChanged.class, news -> pushed.tryComplete(news.message().ring()))));
+    RingNode row = new RingNode(nodeId("released"), "", "h", 0, 0, 0, -1, "", 1, NodeState.UP, 11);
+    first.setSelf(new NodeAnnouncement(released.busId(), data, row, cluster.table().clusterId(), List.of(), false));
+
+    assertThat(List.of(released.<RingReply>request(first.busId, new GetNewerRing(0), 5_000).map(RingReply::ring),
+        released.<RingReply>request(first.busId, new ResumeRequest(), 5_000).map(RingReply::ring), pushed.future()))
+        .map(ring -> await(ring).featureLevel()).containsOnly(data ? FeatureLevel.NEWEST : 11);
   }
 
   @Test

@@ -245,6 +245,18 @@ public final class Ring implements WireMessage {
         moments, next);
   }
 
+  /**
+   * Returns this table as a client must get it. A client before level 12 ignores the backups, the moments and the split
+   * of a table whose level it does not read, so it is told the highest level that it reads.
+   *
+   * @param announced the level that the client announces, which before level 11 is the lowest one
+   */
+  public Ring forClient(int announced) {
+    int told = Math.max(announced, FeatureLevel.MESSAGES);
+    return told >= FeatureLevel.LEVEL_12 || told >= featureLevel ? this
+        : new Ring(clusterName, clusterId, epoch, redundancy, told, nodes, shards, tombstones, backups, moments, split);
+  }
+
   /** Returns a node's row as this table keeps it: without the fields of higher feature levels. */
   public RingNode row(RingNode node) {
     return row(featureLevel, node);
@@ -384,16 +396,17 @@ public final class Ring implements WireMessage {
    * @throws io.borough.error.RejectedException {@code FORMAT_TOO_NEW} when this version cannot read its feature level
    */
   public static Ring readStored(WireReader wire) {
-    Ring ring = readFrom(wire);
-    if (ring.featureLevel > FeatureLevel.NEWEST) {
-      throw FeatureLevel.tooNew("this version", FeatureLevel.NEWEST, ring.featureLevel);
-    }
+    Ring ring = read(wire, FeatureLevel.NEWEST);
     wire.end();
     return ring;
   }
 
-  /** Reads a table from a message. Ignores the fields behind those that this version knows. */
+  /** Reads a table of any feature level from a message. Ignores the fields behind those that this version knows. */
   public static Ring readFrom(WireReader wire) {
+    return read(wire, Integer.MAX_VALUE);
+  }
+
+  private static Ring read(WireReader wire, int maxLevel) {
     int version = wire.version(VERSION);
     String clusterName = wire.text();
     String clusterId = wire.text();
@@ -406,15 +419,16 @@ public final class Ring implements WireMessage {
     List<Tombstone> tombstones = version == 1 ? List.of() : wire.list(Tombstone::readFrom);
     int redundancy = version < 3 ? NO_REDUNDANCY : wire.int32();
     int featureLevel = wire.remaining() == 0 ? FeatureLevel.BASE : wire.int32();
+    if (featureLevel > maxLevel) {
+      throw FeatureLevel.tooNew("this version", maxLevel, featureLevel);
+    }
     if (featureLevel != FeatureLevel.BASE) {
       nodes.replaceAll(node -> node.withFeatureLevel(wire.int32()));
     }
     if (featureLevel >= FeatureLevel.LIVES) {
       nodes.replaceAll(node -> node.withLife(Life.readFrom(wire)));
     }
-    // Only data nodes need the backups, and they must refuse a later level by its number, whatever its fields are.
-    boolean hasBackups =
-        featureLevel >= FeatureLevel.MESSAGES && featureLevel <= FeatureLevel.NEWEST && wire.remaining() > 0;
+    boolean hasBackups = featureLevel >= FeatureLevel.MESSAGES && wire.remaining() > 0;
     RingBackups backups =
         hasBackups ? RecordCodec.of(RingBackups.class).read(wire.part(wire.int32())) : RingBackups.NONE;
     RingMoments moments = hasBackups && Feature.MOMENTS.isAvailable(featureLevel) && wire.remaining() > 0

@@ -15,7 +15,9 @@ import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.RingChanged;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingNode;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
@@ -112,11 +114,35 @@ class EarlierBuildTest {
   @Test
   void aStoredRingOfALaterLevelIsRefusedByName() {
     String later = RING + HexFormat.of().toHexDigits(FeatureLevel.NEWEST + 1) + "00000009" + "ff".repeat(18);
-    assertThat(Ring.readFrom(reader(later)).featureLevel()).as("in a message").isEqualTo(FeatureLevel.NEWEST + 1);
     assertThatThrownBy(() -> Ring.readStored(reader(later)))
         .hasMessageContaining("start the node with the version that the other nodes run")
         .isInstanceOfSatisfying(RejectedException.class,
             refused -> assertThat(refused.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
+  }
+
+  @Test
+  void aRingOfALaterLevelKeepsItsPauseAndItsSplitInAMessage() {
+    Ring later = busy(FeatureLevel.NEWEST + 1);
+    assertThat(Ring.readFrom(reader(hex(later) + "ffff"))).isEqualTo(later);
+  }
+
+  /** The releases ignore what follows the nodes' lives if the level is above their own. */
+  @Test
+  void aReleasedClientIsToldTheLevelThatItReads() {
+    Ring ring = busy(12);
+    String before = RING.replace("0000000000000002" + "00000001" + ROW, "0000000000000004" + "00000001" + ROW);
+    String after = hex(ring).substring(before.length() + 8);
+    assertThat(hex(ring)).startsWith(before + "0000000c" + "0000000c");
+    assertThat(hex(ring.forClient(11))).isEqualTo(before + "0000000b" + after);
+    assertThat(hex(ring.forClient(FeatureLevel.BASE))).startsWith(before + "0000000a" + "0000000c");
+    assertThat(Ring.readFrom(reader(hex(ring.forClient(FeatureLevel.BASE)))).backups().resting()).isTrue();
+    assertThat(busy(13).forClient(12).featureLevel()).isEqualTo(13);
+    assertThat(ring(NEW).forClient(11).featureLevel()).isEqualTo(1);
+  }
+
+  private static Ring busy(int level) {
+    return ring(OLD.withFeatureLevel(level)).withBackups(RingBackups.RESTORED)
+        .withSplit(new RingSplit(4, ShardId.of(1), 1L << 63, ShardId.of(2), new UUID(5, 6), RingSplit.State.OPEN, ""));
   }
 
   /** Such a caller could not read a handler's own failure, and must get one that it knows. */
