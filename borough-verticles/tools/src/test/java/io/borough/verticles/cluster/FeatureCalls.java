@@ -99,11 +99,12 @@ final class FeatureCalls {
     previousErrands = errands;
   }
 
-  /** Backs up the log of a cluster that has that option. */
-  void backUpLog() {
-    patiently().ignoreException(BoroughException.class)
+  /** Backs up the log of a cluster that has that option, and returns the time that can be restored. */
+  Instant backUpLog() {
+    Instant time = patiently().ignoreException(BoroughException.class)
         .until(() -> await(client.admin().backupLog()), Objects::nonNull);
     assertThat(await(client.admin().backupStatus()).log().time()).isNotNull();
+    return time;
   }
 
   /** Makes a backup of a cluster that has a target. An attempt that meets an election fails, and is made again. */

@@ -21,6 +21,7 @@ import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
+import io.borough.verticles.cli.Run;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PreviousBuild;
@@ -34,6 +35,7 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -63,26 +65,36 @@ class RollingUpgradeTest {
   @TempDir
   private Path backups;
 
+  /** The restore replays the log that the upgrade has backed up, and gives the released client a pause to see. */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void theNewestReleaseServesBesideThisBuild() throws URISyntaxException {
+  void theNewestReleaseServesBesideThisBuild() throws IOException, URISyntaxException {
     nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild.RELEASE);
+    try (ForkedCluster restored = new ForkedCluster(folder.resolve("restored")).onSockets()) {
+      ForkedNode node = restored.make();
+      Run restore = Run.of("restore", "--from=" + backups, "--data=" + node.data(), "--copies=1");
+      assertThat(restore.exitCode()).as(restore.err()).isZero();
+      awaitNewestLevel(restored.start(List.of(node)).nodes());
+      assertThat(outputOf(PreviousBuild.RELEASE, ReleasedOperator.class, node.address()))
+          .contains("resting true", "child 4");
+    }
   }
 
-  /**
-   * As long as one node reads no newer formats, every node can go back to the previous release. After that none can,
-   * unless this build has no further feature level.
-   */
+  /** As long as one node reads no newer formats, every node can go back to the previous release. Then none can. */
   @ParameterizedTest
   @EnumSource(names = {"LEVEL_10", "LEVEL_8"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild build) throws URISyntaxException {
     String classPath = withTestClasses(build);
     boolean hasMessages = build != PreviousBuild.LEVEL_8;
+    boolean hasLog = build == PreviousBuild.RELEASE;
     Class<?> main = build == PreviousBuild.LEVEL_10 ? Errands.ReleasedNode.class : Errands.Node.class;
     UnaryOperator<ForkedNode> previous = node -> node.running(classPath).withMain(hasMessages ? main : null);
     String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
     try (ForkedCluster cluster = new ForkedCluster(folder, FeatureCalls.flags(target))) {
+      if (hasLog) {
+        cluster.with("backup", JsonObject.of("logEveryMs", 10_000));
+      }
       List<ForkedNode> nodes = start(cluster, previous);
       int level = nodes.get(0).api().ring().featureLevel();
       Borough client = cluster.client(new BoroughOptions());
@@ -105,15 +117,17 @@ class RollingUpgradeTest {
           assertErrandsAreUnsupported(cluster, client, nodes.get(0));
           assertFeedsAreUnsupported(client);
         }
+        Instant logged = hasLog ? calls.backUpLog() : null;
         step.accept(0, THIS_BUILD);
         awaitNewestLevel(nodes);
         assertAFeedFollows(client);
-        if (level < FeatureLevel.NEWEST) {
-          refuseToReturn(nodes.get(1), previous);
-          cluster.awaitSettled();
-          calls.useEveryFeature();
-        } else {
-          step.accept(1, previous);
+        refuseToReturn(nodes.get(1), previous);
+        cluster.awaitSettled();
+        calls.useEveryFeature();
+        if (hasLog) {
+          Instant last = calls.backUpLog();
+          assertThat(await(client.admin().backupSpans())).as("the log from %s to %s", logged, last)
+              .anyMatch(span -> !span.from().isAfter(logged) && !span.to().isBefore(last));
         }
         assertServedWithoutDamage(load, nodes);
       }
@@ -182,10 +196,8 @@ class RollingUpgradeTest {
       awaitNewestLevel(nodes);
       await(partition.setCron("leap", leapDay, null));
 
-      Process client = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
-          release, ReleasedTimerClient.class.getName(), nodes.get(0).address(), "p", backups.resolve("p").toString())
-          .redirectErrorStream(true).start();
-      assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+      String export = backups.resolve("p").toString();
+      assertThat(outputOf(PreviousBuild.LEVEL_10, ReleasedTimerClient.class, nodes.get(0).address(), "p", export))
           .contains("leap at " + await(partition.timers(null, 1)).get(0).due() + " every null", "cannot export");
     }
   }
@@ -273,6 +285,16 @@ class RollingUpgradeTest {
   private static String withTestClasses(PreviousBuild build) throws URISyntaxException {
     Path actors = Path.of(CountingActor.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     return build.classPath() + File.pathSeparator + actors;
+  }
+
+  /** Runs a program on the jars of an earlier build. */
+  private static String outputOf(PreviousBuild build, Class<?> main, String... arguments)
+      throws IOException, URISyntaxException {
+    Stream<String> java = Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+        withTestClasses(build), main.getName());
+    Process program =
+        new ProcessBuilder(Stream.concat(java, Stream.of(arguments)).toList()).redirectErrorStream(true).start();
+    return new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   private static List<Future<Long>> addToTills(Borough client, long cents, long timeoutMs) {
