@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.logging.Logger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,6 +125,28 @@ class FencedLockTest {
         .isInstanceOf(TimeoutException.class);
     await(first.unlock());
     await(shared.fencedLock("abandoned", Duration.ofSeconds(10)));
+  }
+
+  /** The timeout of a derived future leaves such a lock. Each attempt takes another, since a stall ends a lease. */
+  @Test
+  void aLockThatNobodyCanReleaseIsNamedInTheLog() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger("io.borough.cluster.impl.RefusalLog");
+    log.setFilter(line -> lines.add(line.getMessage()));
+    try {
+      BoroughSharedData shared = on(cluster.borough(), Duration.ofSeconds(3));
+      FencedLock kept = await(shared.fencedLock("kept", HOUR));
+      AtomicInteger attempts = new AtomicInteger();
+      Awaitility.await().atMost(Futures.PATIENCE).pollInterval(SECOND).until(() -> {
+        await(shared.fencedLock("dropped " + attempts.incrementAndGet(), HOUR).map(FencedLock::token));
+        System.gc();
+        return !lines.isEmpty();
+      });
+      kept.release();
+      assertThat(lines).allMatch(line -> line.contains("the lock \"dropped ")).doesNotHaveDuplicates();
+    } finally {
+      log.setFilter(null);
+    }
   }
 
   @Test

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Warns of failed calls whose futures Vert.x and its libraries often drop. A minute has at most {@value #MAX_LINES}
- * lines, and no line twice. Thread: any.
+ * Warns of failed calls whose futures Vert.x and its libraries often drop, and of mistakes that fail no call. A minute
+ * has at most {@value #MAX_LINES} lines, and no line twice. Thread: any.
  */
 public final class RefusalLog {
   private static final System.Logger LOG = System.getLogger(RefusalLog.class.getName());
@@ -18,13 +18,17 @@ public final class RefusalLog {
   private final Set<String> logged = new HashSet<>();
 
   /** Logs that a subject, such as "A call of the map m", has failed. Both texts may come from users. */
-  public synchronized void warn(String subject, Throwable failure) {
+  public void warn(String subject, Throwable failure) {
+    warn(subject, "has failed: " + failure.getMessage());
+  }
+
+  /** Logs a sentence of a subject and what is said of it. */
+  public synchronized void warn(String subject, String predicate) {
     if (logged.isEmpty()) {
       // a timer of Vert.x would end with the calling verticle
       CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES).execute(this::forget);
     }
-    String line = subject.substring(0, Math.min(subject.length(), MAX_SUBJECT_CHARS)) + " has failed: "
-        + failure.getMessage();
+    String line = subject.substring(0, Math.min(subject.length(), MAX_SUBJECT_CHARS)) + " " + predicate;
     if (logged.size() < MAX_LINES && logged.add(line)) {
       LOG.log(Level.WARNING, line.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?"));
     }

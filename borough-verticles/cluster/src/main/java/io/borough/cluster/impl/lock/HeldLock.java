@@ -4,6 +4,7 @@ import io.borough.cluster.FencedLock;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.lang.ref.WeakReference;
 
 /**
  * A lock from its acquisition until it is released or lost: renews it, and watches the end of its lease.
@@ -27,6 +28,32 @@ final class HeldLock implements FencedLock {
   private long expiry = -1;
   private boolean ended;
   private Future<Void> removed;
+  private volatile Watch watch; // null unless the application has the lock, and once it has dropped it
+
+  /** What the application holds. The renewals refer to the lock itself, so that only this can become unreachable. */
+  private record Handle(HeldLock lock) implements FencedLock {
+    @Override
+    public long token() {
+      return lock.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return lock.isHeld();
+    }
+
+    @Override
+    public Future<Void> lost() {
+      return lock.lost();
+    }
+
+    @Override
+    public Future<Void> unlock() {
+      return lock.unlock();
+    }
+  }
+
+  private record Watch(WeakReference<Handle> handle, Runnable onDropped) {}
 
   HeldLock(LockLoop loop, LockQueue queue, Claim claim, long token, long leaseMs) {
     this.loop = loop;
@@ -46,6 +73,17 @@ final class HeldLock implements FencedLock {
     return leaseMs * 8 / 100;
   }
 
+  /**
+   * Returns the lock for the application. A dropped lock stays held, since a program may mean to keep it for its life.
+   *
+   * @param onDropped called once, at the first renewal after the garbage collector has found the result unreachable
+   */
+  FencedLock handOut(Runnable onDropped) {
+    Handle handle = new Handle(this);
+    watch = new Watch(new WeakReference<>(handle), onDropped);
+    return handle;
+  }
+
   /** Begins a lease, for a write that was sent at the given time and has succeeded. */
   void extend(long sentMs) {
     synchronized (this) {
@@ -60,6 +98,10 @@ final class HeldLock implements FencedLock {
   private void renew() {
     if (!isHeld()) {
       return;
+    }
+    if (watch != null && watch.handle().refersTo(null)) {
+      watch.onDropped().run();
+      watch = null;
     }
     long sentMs = loop.nowMs();
     claim.write().onComplete(written -> {

@@ -4,7 +4,6 @@ import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Partition;
-import io.borough.cluster.FencedLock;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
@@ -47,7 +46,7 @@ final class LockQueue {
   private long poll = -1;
 
   private static final class Waiter {
-    private final Promise<FencedLock> promise = Promise.promise();
+    private final Promise<HeldLock> promise = Promise.promise();
     private BooleanSupplier abandoned;
     private long waitMs;
     private long timer = -1;
@@ -70,7 +69,7 @@ final class LockQueue {
    * Adds a waiter. It leaves with {@code STOPPED} when {@code withdrawn} completes, which may be null, and with null
    * when it is {@code abandoned} at its turn.
    */
-  Future<FencedLock> add(long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
+  Future<HeldLock> add(long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
     if (waiters.size() >= MAX_WAITERS) {
       dropAbandoned();
     }

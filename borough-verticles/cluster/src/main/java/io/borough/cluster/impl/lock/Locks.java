@@ -1,9 +1,9 @@
 package io.borough.cluster.impl.lock;
 
 import io.borough.Borough;
-import io.borough.cluster.FencedLock;
 import io.borough.cluster.impl.ClockAndIds;
 import io.borough.cluster.impl.PartitionNames;
+import io.borough.cluster.impl.RefusalLog;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -33,6 +33,7 @@ public final class Locks {
   private final PartitionNames names;
   private final Duration lease;
   private final Map<String, LockQueue> queues = new HashMap<>(); // by partition
+  private final RefusalLog log = new RefusalLog();
   private boolean closed;
 
   /** Creates the locks of a namespace; does no I/O. */
@@ -69,7 +70,8 @@ public final class Locks {
   private <T extends Lock> void queue(LockWait<T> result, Class<T> type, String name, long waitMs, Future<?> giveUp) {
     long sinceMs = loop.nowMs();
     acquire("lock", name, waitMs, result.whileOpen(giveUp), result::isAbandoned).compose(lock -> {
-      if (lock != null && !giveUp.isComplete() && result.offer(type.cast(lock))) {
+      if (lock != null && !giveUp.isComplete()
+          && result.offer(type.cast(lock.handOut(() -> warnOfDropped(name))))) {
         return Future.succeededFuture();
       } else if (lock != null) {
         lock.release();
@@ -82,8 +84,13 @@ public final class Locks {
     }).onFailure(cause -> result.tryFail(Failures.metIn("the lock " + Json.encode(name), Failures.of(cause))));
   }
 
+  private void warnOfDropped(String name) {
+    log.warn("Nobody can release the lock " + Json.encode(name), "until its shared data is closed: the application has"
+        + " no reference to it. Has it stopped waiting by a timeout on a derived future, or ended without a release?");
+  }
+
   /** Waits for the lock of a kind and a name, as {@link LockQueue#add} does. */
-  Future<FencedLock> acquire(String kind, String name, long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
+  Future<HeldLock> acquire(String kind, String name, long waitMs, Future<?> withdrawn, BooleanSupplier abandoned) {
     return loop.call(
         () -> closed ? Future.failedFuture(stopped()) : queueOf(kind, name).add(waitMs, withdrawn, abandoned));
   }
