@@ -31,6 +31,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -236,6 +238,22 @@ class EqualKeysTest {
       assertThat(failure(one.putIfAbsent(key, 4))).hasMessageContaining("equals a stored key");
       assertThat(await(one.get(equal))).isEqualTo(3);
     });
+  }
+
+  /** Two nodes that each meet one of two equal keys store both, so the first key of such a class must tell. */
+  @Test
+  void theFirstKeyOfAClassWhoseEqualsIgnoresContentsIsNamedInTheLog() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger("io.borough.cluster.impl.RefusalLog");
+    log.setFilter(line -> lines.add(line.getMessage()));
+    try {
+      Stream.of(new Range("a", 1), new Pair("a", 1L), new Plain("a", 1), new Derived(1), DAY, new Labelled(1, "a"),
+          new Labelled(2, "b"), Host.of("example.org")).forEach(key -> await(one.put(key, "value")));
+      assertThat(lines).satisfiesExactly(line -> assertThat(line).contains("Labelled", "field label"),
+          line -> assertThat(line).contains("Host", "field name"));
+    } finally {
+      log.setFilter(null);
+    }
   }
 
   @Test

@@ -129,7 +129,9 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   }
 
   private KeyLookup lookUp(K key) {
-    return new KeyLookup(partition.name(), format.key(key), recentKeys);
+    Key encoded = format.key(key);
+    shared.checkClassOf(encoded);
+    return new KeyLookup(partition.name(), encoded, recentKeys);
   }
 
   private Future<Void> store(K key, V value, Duration ttl) {

@@ -7,6 +7,8 @@ import io.borough.cluster.impl.PartitionNames;
 import io.borough.cluster.impl.RefusalLog;
 import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.value.EntryFormat;
+import io.borough.cluster.impl.value.EntryFormat.Key;
+import io.borough.cluster.impl.value.IgnoredFields;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.vertx.core.Context;
@@ -17,7 +19,9 @@ import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
@@ -33,6 +37,7 @@ public final class SharedValues {
   private final Supplier<UUID> ids;
   private final Context context;
   private final RecentKeys recentKeys = new RecentKeys();
+  private final Set<Class<?>> keyClasses = ConcurrentHashMap.newKeySet(); // the checked ones of the allowed classes
   private final RefusalLog refusals = new RefusalLog();
   private final Map<String, CounterWriter> writers = new HashMap<>(); // of the busy counters; belongs to the context
   private volatile boolean closed;
@@ -88,6 +93,16 @@ public final class SharedValues {
         refusals.warn("A call of the shared map " + map.name(), refusal);
       }
     }));
+  }
+
+  /** Warns at the first key of a class whose equal keys may differ, because no node may ever meet two of them. */
+  void checkClassOf(Key key) {
+    String field = key.comparable() != null && keyClasses.add(key.comparable().getClass())
+        ? IgnoredFields.find(key, format) : null;
+    if (field != null) {
+      refusals.warn("Equal keys of the class " + key.comparable().getClass().getTypeName(), "may differ in the field "
+          + field + ", and then get two entries of a shared map. Let keys hold only what their equals compares");
+    }
   }
 
   /** Applies a function to a counter atomically, and returns the value before. */

@@ -33,7 +33,7 @@ final class PartCopies {
       throw new InvalidObjectException("it has too many parts, or contains itself");
     }
     if (part instanceof Record record) {
-      return copyRecord(record, depth);
+      return copyRecord(record, field -> copy(field.get(record), depth + 1));
     }
     Object copy = GuardedInput.read(ValueCodec.serialize(part), allowed);
     if (copy instanceof Object[] array) {
@@ -57,7 +57,13 @@ final class PartCopies {
     }
   }
 
-  private Object copyRecord(Record record, int depth) throws IOException, ReflectiveOperationException {
+  /** Gives a component of a record's copy. */
+  interface Component {
+    Object of(Field field) throws IOException, ReflectiveOperationException;
+  }
+
+  /** Makes a record of the same class by its canonical constructor. */
+  static Object copyRecord(Record record, Component component) throws IOException, ReflectiveOperationException {
     RecordComponent[] components = record.getClass().getRecordComponents();
     Class<?>[] types = new Class<?>[components.length];
     Object[] values = new Object[components.length];
@@ -65,7 +71,7 @@ final class PartCopies {
       Field field = record.getClass().getDeclaredField(components[i].getName());
       field.trySetAccessible();
       types[i] = field.getType();
-      values[i] = copy(field.get(record), depth + 1);
+      values[i] = component.of(field);
     }
     Constructor<?> constructor = record.getClass().getDeclaredConstructor(types);
     constructor.trySetAccessible();
