@@ -16,6 +16,7 @@ import io.borough.TypedChangeStream;
 import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.FollowingStream;
@@ -31,9 +32,11 @@ import io.borough.info.ViewInfo;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -44,9 +47,11 @@ public abstract class AbstractNode implements Borough {
     ValueWarnings.logTo(new EscapingLog(ValueWarnings.class)::warn);
   }
 
+  private static final EscapingLog LOG = new EscapingLog(AbstractNode.class);
   private static final RequestOptions DEFAULT_REQUEST = new RequestOptions(); // never changed
 
   private final ClientRuntime client;
+  private final AtomicBoolean warnedOfTurn = new AtomicBoolean();
 
   /** Makes a node that sends its calls through this client. */
   protected AbstractNode(ClientRuntime client) {
@@ -97,12 +102,23 @@ public abstract class AbstractNode implements Borough {
 
   @Override
   public final Future<Payload> request(String partition, Payload request) {
-    return client.request(partition, request, DEFAULT_REQUEST);
+    return request(partition, request, DEFAULT_REQUEST);
   }
 
   @Override
   public final Future<Payload> request(String partition, Payload request, RequestOptions requestOptions) {
+    warnOfCallFromTurn(partition);
     return client.request(partition, request, requestOptions);
+  }
+
+  /** Only the turns of services and of actors with declared state have contexts that show them. */
+  private void warnOfCallFromTurn(String called) {
+    Turn turn = warnedOfTurn.get() ? null : Contexts.localOfType(Vertx.currentContext(), Turn.class);
+    if (turn != null && !warnedOfTurn.getAndSet(true)) {
+      LOG.warn("A turn of " + turn.partition() + " calls " + called + " by Borough.request or Borough.service. Such a"
+          + " call lacks the turn's principal, leaves even a deposed leader, and may deadlock until its deadline: use"
+          + " the turn's own request or service. Further such calls are not logged");
+    }
   }
 
   @Override

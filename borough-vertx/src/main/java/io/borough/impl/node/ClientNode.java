@@ -1,5 +1,6 @@
 package io.borough.impl.node;
 
+import io.borough.ActorCalls;
 import io.borough.Borough;
 import io.borough.Cron;
 import io.borough.Interceptor;
@@ -11,6 +12,8 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.Task;
 import io.borough.Turn;
+import io.borough.View;
+import io.borough.ViewFunction;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
@@ -276,6 +279,16 @@ public final class ClientNode extends AbstractNode {
   @Override
   public Borough leftHandler(Handler<Void> handler) {
     return this; // a client is in no ring
+  }
+
+  @Override
+  public View view(String name, int version, String partitions, ViewFunction function) {
+    View view = super.view(name, version, partitions, function);
+    if (ActorCalls.declarationOf(function) != null) {
+      LOG.warn("The view " + name + " is declared on a client, which has no schemas: it reads a renamed field of an"
+          + " entry that is not migrated as null or 0. Declare the view on data nodes alone to have that checked");
+    }
+    return view;
   }
 
   @Override
