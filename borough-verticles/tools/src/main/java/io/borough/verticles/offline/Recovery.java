@@ -53,9 +53,11 @@ public final class Recovery {
   private static final int CONNECT_MS = 1_000;
 
   private final RecoveryPlan plan;
+  private final Integer redundancy;
 
-  private Recovery(RecoveryPlan plan) {
+  private Recovery(RecoveryPlan plan, Integer redundancy) {
     this.plan = plan;
+    this.redundancy = redundancy;
   }
 
   /**
@@ -99,12 +101,13 @@ public final class Recovery {
    * Recovers.
    *
    * @param folders all that the plan was made from
+   * @param redundancy of the recovered ring; null keeps the cluster's
    * @return the folders of the former groups, which are kept
    * @throws io.borough.error.BoroughException when a node of another folder still listens, or a copy cannot be used;
    *     no folder has changed then
    */
-  public static List<Path> run(RecoveryPlan plan, List<StoppedFolder> folders) throws IOException {
-    return new Recovery(plan).run(folders);
+  public static List<Path> run(RecoveryPlan plan, List<StoppedFolder> folders, Integer redundancy) throws IOException {
+    return new Recovery(plan, redundancy).run(folders);
   }
 
   private static RuntimeException refused(String why) {
@@ -196,6 +199,7 @@ public final class Recovery {
       store.leap(System.currentTimeMillis());
       if (shard.isSystem()) {
         next = recovered(plan, ringIn(store), rows);
+        next = redundancy == null ? next : next.withRedundancy(redundancy);
         storeRing(store, next);
       }
       store.snapshot(seed.snapshot(store.term(), store.index()));

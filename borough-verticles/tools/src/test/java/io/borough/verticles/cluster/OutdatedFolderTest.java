@@ -97,7 +97,7 @@ class OutdatedFolderTest {
             .as("absent folders may have newer copies of the other shards").hasMessageContaining("add --shard 2");
         RecoveryPlan plan = Recovery.plan(List.of(newest, backup), List.of());
         assertThat(plan.chosen()).as("every shard in which the backup would vote").hasSameSizeAs(plan.ring().shards());
-        Recovery.run(plan, List.of(newest, backup));
+        Recovery.run(plan, List.of(newest, backup), null);
       }
       assertThat(RingFiles.read(Path.of(witness.getDataDir())).node(new NodeId(nodeId)).life()).isEqualTo(Life.NONE);
     }

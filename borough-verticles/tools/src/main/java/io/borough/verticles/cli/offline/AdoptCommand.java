@@ -57,6 +57,8 @@ public final class AdoptCommand implements Callable<Integer> {
         : "node " + record.nodeId() + " of cluster " + record.clusterName() + " may start from this folder"
             + (always ? ", which is never again checked for being a copy" : "");
     console.print(text + "\n");
+    console.warn("borough adopt", "a copy that is older than its original loses writes and messages unnoticed. A copy"
+        + " of a whole cluster needs its own target of backups, or it deletes those of the original");
     return ExitCodes.DONE;
   }
 }

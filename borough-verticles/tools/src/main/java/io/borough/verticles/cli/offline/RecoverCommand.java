@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Recovers shards that have lost a majority of their copies for good. */
@@ -47,6 +48,9 @@ public final class RecoverCommand implements Callable<Integer> {
   })
   private List<Integer> shards = List.of();
 
+  @Mixin
+  private final CopiesFlag copies = new CopiesFlag();
+
   @Option(names = "--yes", description = "Recovers; without it nothing is written.")
   private boolean confirmed;
 
@@ -59,14 +63,19 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, CommandException {
+    Integer redundancy = copies.redundancy();
     List<StoppedFolder> folders = new ArrayList<>();
     try {
       for (Path each : data) {
         folders.add(confirmed ? StoppedFolder.openToChange(each) : StoppedFolder.open(each));
       }
       RecoveryPlan plan = Recovery.plan(folders, wanted());
-      List<Path> kept = confirmed && !plan.chosen().isEmpty() ? Recovery.run(plan, folders) : List.of();
-      String text = output == Output.JSON ? json(plan, kept).encode() : text(plan, kept);
+      if (redundancy != null && plan.chosen().isEmpty()) {
+        console.warn("borough recover", "--copies: nothing is recovered, so the cluster keeps its number of copies");
+      }
+      List<Path> kept = confirmed && !plan.chosen().isEmpty() ? Recovery.run(plan, folders, redundancy) : List.of();
+      String text = output == Output.JSON ? json(plan, kept).encode()
+          : text(plan, kept, 1 + (redundancy == null ? plan.ring().redundancy() : redundancy));
       console.print(text + "\n");
       List<ShardId> lacking = plan.withoutCopy();
       if (!lacking.isEmpty()) {
@@ -112,7 +121,7 @@ public final class RecoverCommand implements Callable<Integer> {
         .put("kept", new JsonArray(kept.stream().map(Path::toString).toList()));
   }
 
-  private String text(RecoveryPlan plan, List<Path> kept) {
+  private String text(RecoveryPlan plan, List<Path> kept, int wantedCopies) {
     TextTable table = new TextTable("SHARD", "NODE", "TERM", "LAST", "APPLIED", "REVISION", "PROBLEMS", "");
     for (RecoveryPlan.Copy copy : plan.copies()) {
       boolean stored = copy.replica().store() != null;
@@ -132,6 +141,11 @@ public final class RecoverCommand implements Callable<Integer> {
     plan.chosen().stream().filter(copy -> !copy.replica().isWhole()).forEach(copy -> text.append("The copy of shard ")
         .append(copy.replica().shard()).append(" is damaged, and is used up to the damage. Entries behind LAST are")
         .append(" lost, even acknowledged ones.\n"));
+    text.append("Where entries are lost, messages between partitions may be lost or take effect twice.\n");
+    if (wantedCopies > 1) {
+      text.append("A recovered shard has 1 of ").append(wantedCopies).append(" copies until further nodes join")
+          .append(confirmed ? ".\n" : "; for a node that stays alone, give --copies 1.\n");
+    }
     kept.forEach(path -> text.append("the former copy is kept until you delete it: ").append(path).append('\n'));
     return text.append(confirmed ? "recovered; start the nodes" : "nothing was written; --yes recovers").toString();
   }

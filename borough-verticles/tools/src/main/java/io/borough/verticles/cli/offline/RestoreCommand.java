@@ -55,9 +55,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--cluster", paramLabel = "NAME", description = "The new cluster's name; the backup's by default.")
   private String cluster;
 
-  @Option(names = "--copies", paramLabel = "COUNT",
-      description = "How many copies of each shard the new cluster wants, 1 to 7; as many as the former by default.")
-  private Integer copies;
+  @Mixin
+  private final CopiesFlag copies = new CopiesFlag();
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
   private Output output = Output.TEXT;
@@ -69,7 +68,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, CommandException {
     String name = checkedName();
-    Integer redundancy = checkedRedundancy();
+    Integer redundancy = copies.redundancy();
     BackupInfo backup;
     Chain.Route route;
     Restore restore;
@@ -113,14 +112,6 @@ public final class RestoreCommand implements Callable<Integer> {
         : Chain.Route.of(target.manifest(id));
     BackupChoice.leftOut(chain, route, isNewest).ifPresent(warning -> console.warn("borough restore", warning));
     return route;
-  }
-
-  private Integer checkedRedundancy() throws CommandException {
-    try {
-      return copies == null ? null : new BoroughOptions().setRedundancy(copies - 1).getRedundancy();
-    } catch (IllegalArgumentException e) {
-      throw new CommandException(ExitCodes.FAILED, "--copies: " + copies + " is not within 1 to 7", e);
-    }
   }
 
   private String checkedName() throws CommandException {

@@ -109,7 +109,7 @@ class RecoverCommandTest {
 
     Run done = Run.of("recover", "--data", remaining.toString(), "--yes");
     assertThat(done.err()).isEmpty();
-    assertThat(done.out()).contains("recovered; start the nodes");
+    assertThat(done.out()).contains("recovered; start the nodes", "1 of 3 copies", "lost or take effect twice");
     assertThat(Run.of("verify", "--data", remaining.toString()).out()).endsWith(" 0 problems\n");
 
     try (LocalCluster cluster = new LocalCluster(recovered)) {
@@ -118,7 +118,9 @@ class RecoverCommandTest {
       assertThat(await(node.ring()).featureLevel()).as("that its log has entries of").isEqualTo(FeatureLevel.NEWEST);
       await(node.partition("p0").put(Buffer.buffer("new"), Buffer.buffer("written after the recovery")));
 
-      assertThat(Run.of("adopt", "--data", stale.toString()).out()).contains("may start from this folder");
+      assertThat(Run.of("adopt", "--data", stale.toString())).satisfies(
+          adopted -> assertThat(adopted.out()).contains("may start from this folder"),
+          adopted -> assertThat(adopted.err()).contains("warning", "target of backups"));
       cluster.add(options(cluster, 1)); // its folder still has the former groups
       cluster.add(options(cluster, 2));
       Awaitility.await().atMost(90, TimeUnit.SECONDS).until(() -> await(node.ring()).shards().stream()
@@ -148,6 +150,20 @@ class RecoverCommandTest {
       Partition partition = cluster.add(options(cluster, 0)).partition("p0");
       assertThat(await(partition.put(Buffer.buffer("new"), Buffer.buffer("value"))))
           .isGreaterThan(lastLostRevision).isBetween(1L << 40, 1L << 53);
+    }
+  }
+
+  @Test
+  void aNodeThatStaysAloneWantsNoFurtherCopies() throws IOException {
+    Path alone = folder.resolve("alone");
+    String data = "--data=" + alone.resolve("node-0");
+    copy(early, alone.resolve("node-0"));
+    assertThat(Run.of("recover", data, "--copies=8", "--yes").err()).contains("--copies: 8 is not within");
+    assertThat(Run.of("recover", data, "--copies=1", "--yes").out()).contains("recovered;").doesNotContain("1 of ");
+    assertThat(Run.of("recover", data, "--copies=3", "--yes").err()).contains("--copies: nothing is recovered");
+
+    try (LocalCluster cluster = new LocalCluster(alone)) {
+      assertThat(await(cluster.add(options(cluster, 0)).ring()).redundancy()).isZero();
     }
   }
 
