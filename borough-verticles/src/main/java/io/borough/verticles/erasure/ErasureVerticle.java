@@ -27,8 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Keeps {@link ShardErasures} for each shard with open erasures that this node leads, and tells how far they are. A new
- * term gets a new one, so nothing that a leader has found out outlasts its leadership.
+ * Keeps {@link ShardErasures} for each shard that this node leads and that has open erasures or too wide a {@link
+ * SearchArc}, and tells how far the erasures are. A new term gets a new one, so nothing that a leader has found out
+ * outlasts its leadership.
  *
  * <p>Thread: one event loop, which never blocks; the metrics may be read from any.
  */
@@ -53,7 +54,9 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
   }
 
   private void poll() {
-    List<LeaderHint> busy = led().filter(term -> !host.open().apply(term.shard()).isEmpty()).toList();
+    List<LeaderHint> busy = led()
+        .filter(term -> !host.open().apply(term.shard()).isEmpty() || host.searchArcOf(term.shard()).mayShrink())
+        .toList();
     retain(busy);
     if (Feature.ERASURES.isAvailable(host.routes().featureLevel())) { // a restore may erase before the level rises
       busy.forEach(term -> erasuresOf(term).poll());

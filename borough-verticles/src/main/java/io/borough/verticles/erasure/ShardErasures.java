@@ -7,6 +7,7 @@ import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;
@@ -24,7 +25,8 @@ import java.util.List;
 final class ShardErasures {
   private static final long SWEEP_PAUSE_MS = 10; // about as long as a step holds up the shard's writes
   private static final long LOG_BACKUP_PAUSE_MS = 2_000;
-  private static final long SEARCH_PAUSE_MS = 2_000; // a search for the leftovers of splits asks every shard
+  private static final long SEARCH_PAUSE_MS = 2_000;
+  private static final long SHRINK_PAUSE_MS = 500; // for each shard that is asked, since all of them may search too
 
   private final Vertx vertx;
   private final ErasureHost host;
@@ -36,6 +38,7 @@ final class ShardErasures {
   private final Chore surveying;
   private final Chore backingUp;
   private final Chore completing;
+  private final Chore shrinking;
   private long recorded; // the last revision that the target has
   private ReplicaSurvey survey; // null before the first
   private List<String> leftBySplits = List.of(); // what the last search has found
@@ -54,6 +57,7 @@ final class ShardErasures {
     this.surveying = new Chore(ticker, 0);
     this.backingUp = new Chore(ticker, LOG_BACKUP_PAUSE_MS);
     this.completing = new Chore(ticker, 0);
+    this.shrinking = new Chore(ticker, ended -> SHRINK_PAUSE_MS * host.searchArcOf(shard).shardCount());
     this.nextSearch = Deadline.after(ticker, 0);
   }
 
@@ -61,6 +65,9 @@ final class ShardErasures {
   void poll() {
     views.retain(open());
     plan().steps().forEach(this::take);
+    if (mayShrink()) {
+      shrinking.run(this::shrinkSearchArc);
+    }
   }
 
   /** Lets no further step begin. Those that are under way do no harm, since every step may be repeated. */
@@ -107,13 +114,13 @@ final class ShardErasures {
   }
 
   /**
-   * Completes erasures unless a split has left bytes in some shard, which may be those of an erased partition.
+   * Completes erasures unless a split has left bytes in a shard of the search arc, which may be erased ones.
    *
    * <p>The search must follow the survey. Otherwise the search finds nothing, this shard splits and gives the bytes to
    * its child, its own replicas purge, and the survey finds nothing either.
    */
   private Future<?> completeUnlessSplit(List<OpenErasure> purged) {
-    return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits(shard)
+    return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits(host.searchArcOf(shard).arc())
         .onComplete(left -> {
           leftBySplits = left.failed() ? List.of() : left.result();
           Probes.reached("an erasure waits for the purge of a split", !leftBySplits.isEmpty());
@@ -121,6 +128,24 @@ final class ShardErasures {
           nextSearch = Deadline.after(host.messenger().ticker(), waits ? SEARCH_PAUSE_MS : 0);
         })
         .compose(left -> left.isEmpty() && open().containsAll(purged) ? complete(purged) : Future.succeededFuture());
+  }
+
+  /** While this shard's own purge after a split is open, a search would only find that. */
+  private boolean mayShrink() {
+    return !ended && host.searchArcOf(shard).mayShrink() && open().stream().noneMatch(OpenErasure::isOfSplit);
+  }
+
+  /**
+   * Logs the shard's own arc as its search arc, if no shard has leftovers. Later erasures then need no other shard.
+   *
+   * <p>The arc must be the one from before the search. Otherwise the search finds nothing, this shard splits, and the
+   * logged arc leaves out the child, which has the bytes.
+   */
+  private Future<?> shrinkSearchArc() {
+    SearchArc before = host.searchArcOf(shard);
+    return host.cluster().erasures(ErasureHost.CALL_MS).unpurgedSplits(before.arc())
+        .compose(left -> !left.isEmpty() || !mayShrink() ? Future.succeededFuture() : host.messenger().<Ack>request(
+            host.messenger().busId(), new LogSearchArc(shard, before.ring().arcOf(shard)), ErasureHost.CALL_MS));
   }
 
   private Future<Ack> complete(List<OpenErasure> purged) {

@@ -301,7 +301,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     application.registry().onChange(client.membership()::setPatterns);
     ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),
         client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,
-        data.stores()::isSweepDue),
+        data.stores()::isSweepDue, data.stores()::searchArc),
         new ErasureLedger(data.network().vertx(), client.ticker(), nodeId, data.home().backups()));
     return data.parts().deploy(dispatcher)
         .compose(deployed -> data.parts().deploy(erasures))

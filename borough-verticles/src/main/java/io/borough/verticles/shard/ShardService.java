@@ -8,6 +8,7 @@ import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
@@ -175,7 +176,7 @@ public final class ShardService implements MetricSource {
     audit = new ConsistencyChecker(messenger, peers);
     isolated = new IsolatedLeaders(messenger, peers, transfers, electionTimeoutMs);
     stepDown = new StepDownOnStop(vertx, messenger, peers, transfers);
-    purges = new ReplicaPurges(vertx, setup, messenger, peers, replicas, logs, resources.workers(), eventLoop);
+    purges = new ReplicaPurges(vertx, setup, messenger, peers, routes, replicas, logs, resources.workers(), eventLoop);
     arcs = new ArcProposer(routes, setup.features());
     splits = new SplitDriver(messenger, peers, routes, transfers, scheduler, this::changed);
     seeds = new SeedHandler(vertx, setup, replicas, routes, space, resources);
@@ -223,6 +224,7 @@ public final class ShardService implements MetricSource {
         .on(DeadLettersRequest.class, reads::read)
         .on(StoredErasuresRequest.class, reads::read)
         .on(LogErasureStep.class, writes::logErasureStep)
+        .on(LogSearchArc.class, writes::logSearchArc)
         .on(PendingRequest.class, reads::read)
         .on(SchedulesRequest.class, reads::read)
         .on(OutboxesRequest.class, reads::read)

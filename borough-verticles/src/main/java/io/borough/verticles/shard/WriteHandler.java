@@ -6,6 +6,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
@@ -22,6 +23,7 @@ import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.write.RemovalCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /**
  * Passes each write to its shard's group, or fails it when this node may not take it.
@@ -172,13 +174,22 @@ final class WriteHandler {
 
   /** Logs a step of the shard's erasures. Its sender has checked the feature level. */
   void logErasureStep(Inbound<LogErasureStep> message) {
-    Replica replica = replicas.led(message, message.message().shard());
+    int level = config.features().level();
+    log(message, message.message().shard(), timeMs -> LogEntry.erasure(level, timeMs, message.message().step()));
+  }
+
+  /** Logs the shard's search arc. Its sender has checked the feature level. */
+  void logSearchArc(Inbound<LogSearchArc> message) {
+    int level = config.features().level();
+    log(message, message.message().shard(), timeMs -> LogEntry.setSearchArc(level, timeMs, message.message().arc()));
+  }
+
+  private void log(Inbound<?> message, ShardId shard, LongFunction<byte[]> entry) {
+    Replica replica = replicas.led(message, shard);
     if (replica != null && !replica.mayPropose()) {
       replica.refuse(message);
     } else if (replica != null) {
-      int level = config.features().level();
-      replica.propose(timeMs -> LogEntry.erasure(level, timeMs, message.message().step()),
-          () -> message.reply(new Ack()));
+      replica.propose(entry, () -> message.reply(new Ack()));
     }
   }
 

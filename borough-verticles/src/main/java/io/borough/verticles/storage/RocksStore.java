@@ -200,6 +200,14 @@ final class RocksStore implements ShardStore {
     history.divertTo(consumer);
   }
 
+  /** See {@link EntryApplier#reopenSplitPurge}. */
+  synchronized void reopenSplitPurge() {
+    database.use("open a purge of shard " + shard, db -> {
+      entries.reopenSplitPurge(db);
+      return null;
+    });
+  }
+
   /** See {@link EntryApplier#leap}. */
   synchronized void leap(long revisions) {
     database.use("skip revisions of shard " + shard, db -> {
@@ -321,6 +329,10 @@ final class RocksStore implements ShardStore {
   @Override
   public List<OpenErasure> erasures() {
     return entries.erasures().open();
+  }
+
+  Arc searchArc() {
+    return entries.erasures().searchArc();
   }
 
   boolean isSweepDue() {

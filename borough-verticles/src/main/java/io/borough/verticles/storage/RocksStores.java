@@ -122,6 +122,12 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     return store == null ? List.of() : store.erasures();
   }
 
+  /** Returns the stored search arc of a shard's erasures; null when there is none, or its store is not open. */
+  public Arc searchArc(ShardId shard) {
+    RocksStore store = find(shard);
+    return store == null ? null : store.searchArc();
+  }
+
   /** Returns whether a step of the sweep would advance the erasures of a shard. */
   public boolean isSweepDue(ShardId shard) {
     RocksStore store = find(shard);

@@ -8,6 +8,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.Arc;
@@ -45,6 +46,7 @@ public final class StoreSeed implements AutoCloseable {
   private final ShardId shard;
   private final RocksStores stores;
   private final RocksStore store;
+  private boolean hasForeignBytes; // whether the files may have records that a split has removed
 
   private StoreSeed(ShardId shard, RocksStores stores, RocksStore store) {
     this.shard = shard;
@@ -89,6 +91,7 @@ public final class StoreSeed implements AutoCloseable {
     if (commands == null) {
       store.passOver(term, index);
     } else {
+      hasForeignBytes |= store.erasures().stream().anyMatch(OpenErasure::isOfSplit);
       store.apply(term, index, commands);
     }
   }
@@ -150,10 +153,16 @@ public final class StoreSeed implements AutoCloseable {
   /**
    * Skips the revisions that newer copies of the shard may have given. The leap grows with the age of this copy, so
    * that a second recovery from the same copy also skips the revisions of the first.
+   *
+   * <p>If the applied entries say that the purge after a split is complete, then the replicas have purged their files,
+   * but nobody has purged this store's. So that purge is opened again.
    */
   public void leap(long nowMs) {
     long ageMs = Math.max(0, Math.min(MAX_AGE_MS, nowMs - store.timeMs()));
     store.leap(LEAP_REVISIONS + ageMs * LEAP_REVISIONS_PER_MS);
+    if (hasForeignBytes) {
+      store.reopenSplitPurge();
+    }
   }
 
   /** Puts a value as if the log had one more entry. */

@@ -150,7 +150,7 @@ class SimulatedErasuresTest {
       return false;
     }));
     cluster.runFor(Duration.ofSeconds(10));
-    assertThat(walks).hasValueBetween(1, 6);
+    assertThat(walks).hasValueBetween(1, 6 + 2 * 7); // of the erasure, and of two shards with a wide search arc
     scan.close();
     awaitErased(UPPER, erasure);
   }

@@ -3,6 +3,7 @@ package io.borough.verticles.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
@@ -148,6 +149,9 @@ public final class CalmPhase {
         require.accept(store.arc() != null && store.arc().spans(arc.first(), arc.last()),
             () -> has + store.arc());
         require.accept(store.erasures().isEmpty(), () -> has + "an erasure");
+        Arc search = node.stores().searchArc(replica.shard());
+        require.accept(replica.shard().isSystem() || ring.featureLevel() < FeatureLevel.LEVEL_12
+            || search != null && search.spans(arc.first(), arc.last()), () -> has + "the search arc " + search);
       }
     }
     return open.stream().filter(Objects::nonNull);

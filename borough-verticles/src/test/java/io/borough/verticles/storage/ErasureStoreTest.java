@@ -23,12 +23,14 @@ import io.borough.impl.message.ErasureMessages.ErasuresRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.ErasureLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -207,6 +209,45 @@ class ErasureStoreTest extends OpenStore {
     step(ErasureStep.SWEEP);
     complete();
     assertThat(store.erasures()).isEmpty();
+  }
+
+  /** A restore applies the log to the files of an older backup, which no replica's purge has reached. */
+  @Test
+  void aStoreThatReplaysTheEndOfASplitsPurgeHasThatPurgeOpen() throws IOException {
+    apply(LogEntry.setArc(FeatureLevel.NEWEST, NOW_MS, WHOLE));
+    Path restored = root.resolve("restored");
+    try (StoreSeed seed = StoreSeed.make(SHARD, root.resolve("seed"), checkpoint())) {
+      seed.trim(new Arc(0, 9, 2, List.of(), List.of()), FeatureLevel.NEWEST);
+      for (ErasureStep step : List.of(ErasureStep.SWEEP, new ErasureStep(List.of(-seed.index()), 0))) {
+        seed.apply(1, seed.index() + 1, LogEntry.erasure(FeatureLevel.NEWEST, NOW_MS, step));
+      }
+      seed.leap(NOW_MS);
+      seed.snapshot(restored);
+    }
+
+    assertThat(stores.open(ShardId.of(2), root.resolve("replica"), restored).erasures()).singleElement()
+        .matches(OpenErasure::isOfSplit);
+  }
+
+  @Test
+  void theSearchArcIsStoredFromLevel12OnAndOutlastsATrim() throws RocksDBException {
+    Arc half = new Arc(0, 9, 2, List.of(), List.of());
+    String bytes = "01" + "0000000000000000" + "0000000000000009" + "0000000000000002" + "00000000" + "00000000";
+    assertThat(HEX.formatHex(LogEntry.setSearchArc(12, NOW_MS, half)))
+        .matches("03080c" + "00000000000003e8" + ".{8}" + bytes);
+    assertThat(apply(LogEntry.setSearchArc(11, NOW_MS, half)).get(0).status())
+        .isEqualTo(CommandResult.Status.UNSUPPORTED);
+    apply(LogEntry.setArc(11, NOW_MS, WHOLE));
+    apply(LogEntry.setArc(12, NOW_MS, WHOLE));
+    assertThat(store.searchArc()).isNull();
+
+    apply(LogEntry.setSearchArc(12, NOW_MS, half));
+    apply(LogEntry.trim(12, NOW_MS, new Arc(0, 4, 3, List.of(), List.of()), 100));
+    reopen();
+
+    assertThat(store.searchArc()).isEqualTo(half);
+    assertThat(StoreFixture.contents(checkpoint()))
+        .containsEntry("00" + HEX.formatHex(bytes("search arc").getBytes()), bytes);
   }
 
   @Test

@@ -128,6 +128,7 @@ class KeySpaceTest extends OpenStore {
     Map<String, String> after = records();
     store.erasures().stream().filter(OpenErasure::isOfSplit)
         .forEach(purge -> after.remove(text(ErasureLayout.open(purge.revision()))));
+    after.remove(text(ErasureLayout.SEARCH_ARC_KEY)); // which the store's first arc has added
     for (KeySpace space : KeySpace.values()) {
       Map<String, String> expected = in(space, full);
       switch (column.apply(space)) {

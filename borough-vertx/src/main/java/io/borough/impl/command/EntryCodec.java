@@ -92,6 +92,7 @@ final class EntryCodec {
       case TRIM -> new LogEntry.Trim(level, timeMs, Arc.readFrom(wire), limit(wire, "trims", "records"));
       case ERASURE -> ended(wire,
           new LogEntry.Erasure(level, timeMs, new ErasureStep(wire.list(WireReader::int64), wire.int64())));
+      case SET_SEARCH_ARC -> ended(wire, new LogEntry.SetSearchArc(level, timeMs, Arc.readFrom(wire)));
       case UNSUPPORTED, MALFORMED -> new LogEntry.Unsupported(level, timeMs);
     };
   }

@@ -41,6 +41,7 @@ public sealed interface LogEntry {
     HOLD(5, FeatureLevel.MESSAGES),
     TRIM(6, FeatureLevel.LEVEL_11),
     ERASURE(7, FeatureLevel.LEVEL_11),
+    SET_SEARCH_ARC(8, FeatureLevel.LEVEL_12),
     UNSUPPORTED(-1, Integer.MAX_VALUE), // these two are never written
     MALFORMED(-2, Integer.MAX_VALUE);
 
@@ -123,6 +124,11 @@ public sealed interface LogEntry {
   /** Returns an encoded entry that advances the open erasures. */
   static byte[] erasure(int level, long timeMs, ErasureStep step) {
     return EntryCodec.encode(Kind.ERASURE, level, timeMs, 0, wire -> wire.message(step));
+  }
+
+  /** Returns an encoded entry that says within which arc shards may have bytes of this shard's partitions. */
+  static byte[] setSearchArc(int level, long timeMs, Arc arc) {
+    return EntryCodec.encode(Kind.SET_SEARCH_ARC, level, timeMs, 0, wire -> wire.message(arc));
   }
 
   /**
@@ -210,6 +216,14 @@ public sealed interface LogEntry {
     @Override
     public Kind kind() {
       return Kind.ERASURE;
+    }
+  }
+
+  /** Says that no shard outside an arc has bytes of this shard's partitions. Content: an {@link Arc}. */
+  record SetSearchArc(int level, long timeMs, Arc arc) implements LogEntry {
+    @Override
+    public Kind kind() {
+      return Kind.SET_SEARCH_ARC;
     }
   }
 

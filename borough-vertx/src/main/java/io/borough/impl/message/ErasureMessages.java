@@ -3,6 +3,7 @@ package io.borough.impl.message;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
@@ -50,4 +51,7 @@ public sealed interface ErasureMessages extends RecordMessage {
 
   /** Has a leader log a step; answered with {@link Ack} when the entry was applied or has failed. */
   record LogErasureStep(ShardId shard, ErasureStep step) implements ErasureMessages {}
+
+  /** Has a leader log its shard's search arc; answered like {@link LogErasureStep}. Since feature level 12. */
+  record LogSearchArc(ShardId shard, Arc arc) implements ErasureMessages {}
 }

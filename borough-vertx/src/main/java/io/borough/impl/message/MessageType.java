@@ -32,6 +32,7 @@ import io.borough.impl.message.DeadlockMessages.WithdrawCalls;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
+import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.message.ErasureMessages.StoredErasures;
 import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHead;
@@ -319,6 +320,7 @@ public enum MessageType {
   STORED_ERASURES_REQUEST(173, StoredErasuresRequest.class, Service.RAFT, Sender.SELF),
   STORED_ERASURES(174, StoredErasures.class, null, Sender.SELF),
   LOG_ERASURE_STEP(175, LogErasureStep.class, Service.RAFT, Sender.SELF),
+  LOG_SEARCH_ARC(179, LogSearchArc.class, Service.RAFT, Sender.SELF),
 
   CHECK_ROOM(199, CheckRoom.class, Service.RAFT, Sender.NODE),
   SPLIT_REQUEST(200, SplitRequest.class, Service.RING, Sender.CLUSTER),

@@ -21,7 +21,7 @@ public enum Job {
   SPLIT(Activity.OPEN_SPLIT, Activity.MOVE, Activity.WANTED_BACKUP),
   /** A split is abandoned if the replicas of its shard change. */
   MOVE(Activity.OPEN_SPLIT),
-  /** Begins at any time. Only its completion waits, because a split or a move may copy the erased bytes. */
+  /** Begins at any time. Only its completion waits, for a split or a move that may copy the erased bytes. */
   ERASURE(Activity.OPEN_SPLIT, Activity.MOVE);
 
   private final List<Activity> awaited;

@@ -3,6 +3,7 @@ package io.borough.verticles.shard.monitor;
 import io.borough.error.Failures;
 import io.borough.impl.async.Chores;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.Ack;
@@ -11,6 +12,9 @@ import io.borough.impl.message.PurgeMessages.PurgeState;
 import io.borough.impl.message.PurgeMessages.WantEntry;
 import io.borough.impl.message.PurgeReason;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingSplit;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
@@ -35,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /**
@@ -61,6 +66,7 @@ public final class ReplicaPurges {
   private final RaftConfig setup;
   private final Messenger messenger;
   private final PeerDirectory peers;
+  private final RoutingTable routes;
   private final Replicas replicas;
   private final ShardLogs logs;
   private final Workers workers;
@@ -92,12 +98,13 @@ public final class ReplicaPurges {
     }
   }
 
-  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, Replicas replicas,
-      ShardLogs logs, Workers workers, Executor eventLoop) {
+  public ReplicaPurges(Vertx vertx, RaftConfig setup, Messenger messenger, PeerDirectory peers, RoutingTable routes,
+      Replicas replicas, ShardLogs logs, Workers workers, Executor eventLoop) {
     this.vertx = vertx;
     this.setup = setup;
     this.messenger = messenger;
     this.peers = peers;
+    this.routes = routes;
     this.replicas = replicas;
     this.logs = logs;
     this.workers = workers;
@@ -134,7 +141,7 @@ public final class ReplicaPurges {
         setup.ticker(), Math.min(MAX_INTERVAL_MS, RECLAIMS_PER_INTERVAL * setup.options().getReclaimMs()));
     progress.waitsFor = WORKING;
     progress.purgingIndex = due.stream().mapToLong(OpenErasure::purgeIndex).max().orElseThrow();
-    progress.purge = thenAwaitSeeds(progress.replica.log()
+    progress.purge = thenAwaitSeeds(progress.replica.shard(), progress.replica.log()
         .purge(due.stream().map(OpenErasure::partition).distinct().toList(), progress.purgingIndex));
     return true;
   }
@@ -143,7 +150,7 @@ public final class ReplicaPurges {
    * Adds the wait for the seeds of splits, which link the store's files. The order matters: if the purge looked for
    * seeds first, a split could then link the old files before the purge replaces them.
    */
-  private ShardStore.Purge thenAwaitSeeds(ShardStore.Purge ofReplica) {
+  private ShardStore.Purge thenAwaitSeeds(ShardId shard, ShardStore.Purge ofReplica) {
     return new ShardStore.Purge() {
       private boolean purged;
 
@@ -151,20 +158,27 @@ public final class ReplicaPurges {
       public PurgeWait advance() throws IOException {
         PurgeWait waitsFor = purged ? null : ofReplica.advance();
         purged = waitsFor == null;
-        return purged ? waitsForSeeds() : waitsFor;
+        return purged ? waitsForSeeds(seed -> !isOfOthers(seed, shard)) : waitsFor;
       }
     };
   }
 
-  private PurgeWait waitsForSeeds() throws IOException {
-    return SeedFolder.list(setup.folder()).stream().findFirst()
+  /** A seed does not name its parent, so only that of the ring's last split is known to be of other shards. */
+  private boolean isOfOthers(SeedFolder seed, ShardId shard) {
+    Ring ring = routes.ring();
+    RingSplit split = ring == null ? RingSplit.NONE : ring.split();
+    return split.groupId().equals(seed.group()) && !split.parent().equals(shard) && !split.child().equals(shard);
+  }
+
+  private PurgeWait waitsForSeeds(Predicate<SeedFolder> counts) throws IOException {
+    return SeedFolder.list(setup.folder()).stream().filter(counts).findFirst()
         .map(seed -> new PurgeWait(PurgeReason.SEED, seed.path().getFileName().toString())).orElse(null);
   }
 
   private PurgeWait waitsForClosed(UUID groupId) throws IOException {
     // A node renames a seed to the group's folder. If it did so between a look at the folder and a look at the seeds,
     // neither look would find the files. So the seeds come first.
-    PurgeWait seed = waitsForSeeds();
+    PurgeWait seed = waitsForSeeds(any -> true);
     return seed != null ? seed : logs.waitsForClosed(groupId);
   }
 

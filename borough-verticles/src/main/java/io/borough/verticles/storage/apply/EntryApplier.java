@@ -246,7 +246,11 @@ public final class EntryApplier {
       case EXPIRE -> List.of(applier.expire(((LogEntry.Expire) decoded).limit(), decoded.level()));
       case SPLIT -> appliedIf(arcs.split(changes, ((LogEntry.Split) decoded).split(), term, index));
       case SET_ARC -> {
-        arcs.set(changes, ((LogEntry.SetArc) decoded).arc());
+        Arc arc = ((LogEntry.SetArc) decoded).arc();
+        if (arcs.arc() == null && decoded.level() >= FeatureLevel.LEVEL_12) { // no split has copied this store
+          erasures.setSearchArc(changes, arc);
+        }
+        arcs.set(changes, arc);
         yield APPLIED;
       }
       case SET_CLOCK_LAG -> {
@@ -261,6 +265,10 @@ public final class EntryApplier {
       case TRIM -> applyTrim(db, applier, (LogEntry.Trim) decoded, term, index);
       case ERASURE -> {
         erasures.apply(db, changes, indexes, ((LogEntry.Erasure) decoded).step());
+        yield APPLIED;
+      }
+      case SET_SEARCH_ARC -> {
+        erasures.setSearchArc(changes, ((LogEntry.SetSearchArc) decoded).arc());
         yield APPLIED;
       }
       case UNSUPPORTED -> only(Status.UNSUPPORTED);
@@ -373,6 +381,17 @@ public final class EntryApplier {
     db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
     db.delete(writes, KeyLayout.HOLD_KEY);
     hold = MessageHold.State.NONE;
+  }
+
+  /** Opens the purge that follows a split once more. Like {@link #leap}, it is only for the store of a new group. */
+  public void reopenSplitPurge(RocksDB db) throws RocksDBException {
+    RawWriteBatch changes = new RawWriteBatch(0);
+    erasures.begin(applied.index(), LogEntry.timersMs(applied.timeMs(), clockLagMs));
+    erasures.trimmed(changes, arcs.arc());
+    try (WriteBatch batch = changes.toBatch()) {
+      db.write(writes, batch);
+    }
+    erasures.written();
   }
 
   /** Writes the index of entries that were passed over since the last write. */

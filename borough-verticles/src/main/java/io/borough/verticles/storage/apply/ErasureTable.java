@@ -6,9 +6,12 @@ import io.borough.impl.command.OpenErasure;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.storage.format.ErasureLayout;
 import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -31,6 +34,7 @@ public final class ErasureTable {
   private final Map<Long, OpenErasure> byRevision = new TreeMap<>();
   private final NavigableSet<Long> complete = new TreeSet<>(); // revisions
   private volatile List<OpenErasure> open; // without the changes of an entry that is still being applied
+  private volatile Arc searchArc; // null until an entry says it
   private boolean bounded = true;
   private boolean changed;
   private ErasureLayout.Sweep sweep; // null while none runs
@@ -51,6 +55,7 @@ public final class ErasureTable {
     read(db, KeySpace.OPEN_ERASURE, OpenErasure.class, each -> table.byRevision.put(each.revision(), each));
     read(db, KeySpace.COMPLETE_ERASURE, CompleteErasure.class, each -> table.complete.add(each.revision()));
     table.sweep = ErasureLayout.read(ErasureLayout.Sweep.class, db.get(ErasureLayout.SWEEP_KEY));
+    table.searchArc = GuardedRocksDb.arcOf(db.get(ErasureLayout.SEARCH_ARC_KEY), Path.of(db.getName()));
     table.open = List.copyOf(table.byRevision.values());
     return table;
   }
@@ -73,6 +78,16 @@ public final class ErasureTable {
   /** Returns the open erasures by ascending revision. */
   public List<OpenErasure> open() {
     return open;
+  }
+
+  /** Returns the arc outside of which no shard has bytes of this shard's partitions; null when no entry has said it. */
+  public Arc searchArc() {
+    return searchArc;
+  }
+
+  void setSearchArc(RawWriteBatch batch, Arc arc) {
+    batch.put(ErasureLayout.SEARCH_ARC_KEY, WireWriter.bytesOf(arc));
+    searchArc = arc;
   }
 
   /** Returns the revision of a partition's last open erasure, or 0. */

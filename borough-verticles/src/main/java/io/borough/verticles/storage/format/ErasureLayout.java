@@ -14,12 +14,14 @@ import io.borough.impl.wire.WireWriter;
  *
  * <pre>
  * 00 | "erasure sweep" -> {@link Sweep}, while one runs
+ * 00 | "search arc"    -> {@link io.borough.impl.topology.Arc} as it writes itself; since feature level 12
  * 0E | int64 revision  -> {@link io.borough.impl.command.OpenErasure}
  * 0F | int64 revision  -> {@link io.borough.impl.command.CompleteErasure}
  * </pre>
  */
 public final class ErasureLayout {
   public static final byte[] SWEEP_KEY = KeyLayout.metadata("erasure sweep");
+  public static final byte[] SEARCH_ARC_KEY = KeyLayout.metadata("search arc");
 
   private static final int VERSION = 1;
 

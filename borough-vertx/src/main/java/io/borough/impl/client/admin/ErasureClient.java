@@ -23,8 +23,6 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.OwnPartitions;
-import io.borough.impl.topology.Ring;
-import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.ErasureInfo;
 import io.vertx.core.Future;
@@ -115,30 +113,16 @@ public final class ErasureClient {
 
   /** Returns the erasures of all shards, the oldest first. */
   public Future<List<ErasureInfo>> list() {
-    return ofAllShards(true).map(lists -> lists.stream().flatMap(each -> infosOf(each, null).stream())
-        .sorted(Comparator.comparingLong(ErasureInfo::timeMs)).toList());
+    return ofShards(0, ShardWalk.LAST_HASH, true).map(lists -> lists.stream()
+        .flatMap(each -> infosOf(each, null).stream()).sorted(Comparator.comparingLong(ErasureInfo::timeMs)).toList());
   }
 
   /**
-   * Returns a sentence for each shard whose files may still hold bytes of the given shard's partitions. A split copies
-   * a shard's files to the new shard, so both have bytes of the other half until they have purged them.
-   *
-   * <p>Usually all shards are asked. If this node's ring records no split and no restore, the shard has no parent. The
-   * ring may be out of date, however, so this method asks the shard whether it has a child. If the shard's store has
-   * the whole arc that the ring gives it and is not being split, it has none, and no other shard is asked.
+   * Returns a sentence for each shard within an arc whose files may hold bytes of other shards' partitions. A split
+   * copies a shard's files to the new shard, so both have bytes of the other half until they have purged them.
    */
-  public Future<List<String>> unpurgedSplits(ShardId shard) {
-    Ring ring = state.parts().routes().ring();
-    if (!ring.split().equals(RingSplit.NONE) || ring.mayBeRestored()) {
-      return unpurgedSplits();
-    }
-    Arc arc = ring.arcOf(shard);
-    return guarded(() -> walkFrom(arc.first(), false).next(1)).map(page -> page.get(0)).compose(own ->
-        !own.splitting() && own.last() == arc.last() ? Future.succeededFuture(List.of()) : unpurgedSplits());
-  }
-
-  private Future<List<String>> unpurgedSplits() {
-    return ofAllShards(false).map(lists -> lists.stream().flatMap(list ->
+  public Future<List<String>> unpurgedSplits(Arc within) {
+    return ofShards(within.first(), within.last(), false).map(lists -> lists.stream().flatMap(list ->
         Job.ERASURE.waitsFor(Activity.OPEN_SPLIT) && (list.splitting() || isWiderThanInRing(list))
             ? Stream.of("shard " + list.shard() + " is being split")
             : list.open().stream().filter(each -> each.erasure().isOfSplit())
@@ -150,15 +134,17 @@ public final class ErasureClient {
     return arc == null || Long.compareUnsigned(list.last(), arc.last()) > 0;
   }
 
-  private Future<List<ErasureList>> ofAllShards(boolean drops) {
-    return guarded(() -> walkFrom(0, drops).list(Integer.MAX_VALUE, CallerContext.promise(state.parts().vertx())));
+  private Future<List<ErasureList>> ofShards(long first, long last, boolean drops) {
+    return guarded(() ->
+        walk(first, last, drops).list(Integer.MAX_VALUE, CallerContext.promise(state.parts().vertx())));
   }
 
-  /** Returns a walk in which each shard answers with one page, whose only item is the shard's list. */
-  private ShardWalk<Void, ErasureList> walkFrom(long point, boolean drops) {
-    return new ShardWalk<>(new Position<>(point, null), (from, limit) -> ShardWalk.ask(state, from.point(),
+  /** Returns a walk from a point to another. Each shard answers with one page, whose only item is its list. */
+  private ShardWalk<Void, ErasureList> walk(long first, long last, boolean drops) {
+    return new ShardWalk<>(new Position<>(first, null), (from, limit) -> ShardWalk.ask(state, from.point(),
         (shard, busId) -> request(shard, null, 0, drops, from.point()), RetryPolicy.LONG_READ, timeoutMs,
-        (ErasureList list) -> new Page<>(List.of(list), null, list.last())));
+        (ErasureList list) -> new Page<>(List.of(list), null,
+            Long.compareUnsigned(list.last(), last) < 0 ? list.last() : ShardWalk.LAST_HASH)));
   }
 
   private Future<List<ErasureInfo>> ask(String partition, long revision, boolean drops) {

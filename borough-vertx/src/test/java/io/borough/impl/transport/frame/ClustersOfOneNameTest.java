@@ -234,7 +234,7 @@ class ClustersOfOneNameTest {
       case DUE_TASKS_REQUEST, DUE_TASKS, END_TASK, TASK_TURN_ENDED, FIND_TASK, FOUND_TASK, STORED_TASKS_REQUEST,
           STORED_TASKS -> true;
       case WANT_BACKUP, BEGIN_BACKUP, END_BACKUP, END_CLEANUP, CHECKPOINT_REQUEST, BEGIN_MOMENT, END_MOMENT -> true;
-      case STORED_ERASURES_REQUEST, STORED_ERASURES, LOG_ERASURE_STEP -> true;
+      case STORED_ERASURES_REQUEST, STORED_ERASURES, LOG_ERASURE_STEP, LOG_SEARCH_ARC -> true;
       default -> false;
     });
     if (type.sender() != MessageType.Sender.SELF || type.service() == null) {

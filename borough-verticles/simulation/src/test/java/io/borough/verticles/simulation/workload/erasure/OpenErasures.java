@@ -40,8 +40,8 @@ public record OpenErasures(SimulatedCluster cluster) {
         .flatMap(led -> node.stores().erasures(led.shard()).stream()).filter(each -> !each.isOfSplit())
         .mapToLong(OpenErasure::timeMs).reduce(nowMs, Math::min);
     // The host has only what the metric reads.
-    ErasureHost host = new ErasureHost(
-        node.nodeId(), null, node.routes(), null, null, null, node.life().clock(), node.stores()::erasures, null);
+    ErasureHost host = new ErasureHost(node.nodeId(), null, node.routes(), null, null, null, node.life().clock(),
+        node.stores()::erasures, null, null);
     new ErasureVerticle(host, null).registerMetrics((name, text, value) ->
         assertThat(value.getAsLong()).as("%s of %s", name, node).isEqualTo((nowMs - oldestMs) / 1_000));
   }
