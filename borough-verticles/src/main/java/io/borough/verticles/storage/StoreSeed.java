@@ -233,6 +233,17 @@ public final class StoreSeed implements AutoCloseable {
     }
   }
 
+  /** Returns whether the store knows that its files may have bytes of the other half of a split. */
+  public boolean hasForeignBytes() {
+    return untrimmed() != null || store.erasures().stream().anyMatch(OpenErasure::isOfSplit);
+  }
+
+  /** Gives the store all points, so that the next {@link #fit} trims it, and so opens the purge of all other points. */
+  public void widen() {
+    Arc all = new Arc(0, -1, arc().epoch() + 1, List.of(), List.of());
+    apply(term(), index() + 1, LogEntry.setArc(Feature.SPLITS.level(), store.timeMs(), all));
+  }
+
   /** Frees the store's files of all that was removed or overwritten. Needs space for a second copy of them. */
   public void rewrite() {
     store.rewriteAll();

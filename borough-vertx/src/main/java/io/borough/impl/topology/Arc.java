@@ -32,7 +32,7 @@ public record Arc(long first, long last, long epoch, List<String> in, List<Strin
    * @param bytes hold the name in UTF-8, from {@code at} on
    */
   public boolean contains(long point, byte[] bytes, int at, int length) {
-    boolean within = Long.compareUnsigned(first, point) <= 0 && Long.compareUnsigned(point, last) <= 0;
+    boolean within = hasPoint(point);
     List<String> apart = within ? out : in;
     return apart.isEmpty() ? within
         : within != apart.contains(new String(bytes, at, length, StandardCharsets.UTF_8));
@@ -42,6 +42,11 @@ public record Arc(long first, long last, long epoch, List<String> in, List<Strin
   public boolean contains(String partition) {
     byte[] name = partition.getBytes(StandardCharsets.UTF_8);
     return contains(PartitionHash.of(name), name, 0, name.length);
+  }
+
+  /** Returns whether a point lies between the first and the last one. */
+  public boolean hasPoint(long point) {
+    return Long.compareUnsigned(first, point) <= 0 && Long.compareUnsigned(point, last) <= 0;
   }
 
   /** Returns whether the arc begins and ends at these points. */

@@ -2,6 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.BackupSpan;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -234,9 +236,18 @@ public final class Chain {
 
   /** Returns a clause that names the gap at which a route ends, or null when the route ends with the log. */
   public String gapAfter(Route route) {
-    Long next = moments.higherKey(endOf(route));
-    return next == null ? null
-        : "the log has a gap after " + Instant.ofEpochMilli(route.timeMs()) + ": " + whyGap(next);
+    return gapAfter(endOf(route), route.timeMs());
+  }
+
+  private String gapAfter(long number, long timeMs) {
+    Long next = moments.higherKey(number);
+    return next == null ? null : "the log has a gap after " + Instant.ofEpochMilli(timeMs) + ": " + whyGap(next);
+  }
+
+  /** Returns a clause for each gap that follows a span, the oldest first. */
+  public List<String> gaps() {
+    return runs.stream().map(Chain::last).map(end -> gapAfter(end.number(), end.timeMs())).filter(Objects::nonNull)
+        .toList();
   }
 
   /** Returns the newest log backup, unless a route ends with it or later. */
@@ -258,7 +269,8 @@ public final class Chain {
     Long lower = moments.lowerKey(number);
     Moment before = lower == null ? null : target.log().intactMoment(moments.get(lower));
     Moment after = target.log().intactMoment(moments.get(number));
-    return before != null && after != null && before.cuts().size() < after.cuts().size();
+    return before != null && after != null && before.featureLevel() < FeatureLevel.LEVEL_12
+        && before.cuts().size() < after.cuts().size();
   }
 
   private String reach() {

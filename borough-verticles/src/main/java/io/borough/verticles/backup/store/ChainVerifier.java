@@ -102,12 +102,14 @@ public final class ChainVerifier {
     if (previous == null) {
       return;
     }
-    Moment.Cut before = previous.cut(cut.shard());
+    Moment.Split origin =
+        moment.splits().stream().filter(split -> split.child().equals(cut.shard())).findFirst().orElse(null);
+    long before = origin != null ? origin.index() : previous.cut(cut.shard()).index();
     String named = target.describe(moment.id().manifest()) + " does not continue shard " + cut.shard() + ": ";
-    if (!before.groupId().equals(cut.groupId())) {
+    if (origin == null && !previous.cut(cut.shard()).groupId().equals(cut.groupId())) {
       problems.add(named + "its entries are of another group");
-    } else if (cut.index() - count > before.index()) {
-      problems.add(named + "it lacks the entries " + (before.index() + 1) + " to " + (cut.index() - count));
+    } else if (cut.index() - count > before) {
+      problems.add(named + "it lacks the entries " + (before + 1) + " to " + (cut.index() - count));
     }
   }
 

@@ -21,10 +21,12 @@ import java.util.UUID;
  * @param previous the number of the log backup that this one continues; 0 when a chain begins here
  * @param timeMs the log backup has every write that was acknowledged by then
  * @param cuts without the system shard
+ * @param splits those that were committed since the previous cut, in their order
  */
 public record Moment(String clusterId, long number, long previous, long timeMs, int featureLevel, long ringEpoch,
-    List<Cut> cuts) {
+    List<Cut> cuts, List<Split> splits) {
   private static final int FORMAT = 1;
+  private static final int FORMAT_WITH_SPLITS = 2;
 
   /**
    * A shard's position in the cut: its state after an entry.
@@ -36,6 +38,19 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
    */
   public record Cut(ShardId shard, UUID groupId, NodeId node, long term, long index, long revision, long digest,
       long timeMs, BackupFile log) {}
+
+  /**
+   * The origin of a shard. The child's store is the parent's after an entry, and its log begins with the next index.
+   *
+   * @param point the first point of the child's arc, unsigned
+   */
+  public record Split(ShardId parent, long index, ShardId child, long point) {}
+
+  /** Creates the manifest of a log backup that has no split. */
+  public Moment(String clusterId, long number, long previous, long timeMs, int featureLevel, long ringEpoch,
+      List<Cut> cuts) {
+    this(clusterId, number, previous, timeMs, featureLevel, ringEpoch, cuts, List.of());
+  }
 
   public MomentId id() {
     return new MomentId(BackupId.of(clusterId, number), previous, timeMs,
@@ -58,10 +73,17 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
   }
 
   byte[] toBytes() {
-    return SealedJson.write(new JsonObject().put("format", FORMAT).put("clusterId", clusterId).put("number", number)
-        .put("previous", previous).put("time", Instant.ofEpochMilli(timeMs).toString())
-        .put("featureLevel", featureLevel).put("ringEpoch", ringEpoch)
-        .put("shards", new JsonArray(cuts.stream().map(Moment::jsonOf).toList())));
+    JsonObject json = new JsonObject().put("format", splits.isEmpty() ? FORMAT : FORMAT_WITH_SPLITS)
+        .put("clusterId", clusterId).put("number", number).put("previous", previous)
+        .put("time", Instant.ofEpochMilli(timeMs).toString()).put("featureLevel", featureLevel)
+        .put("ringEpoch", ringEpoch).put("shards", new JsonArray(cuts.stream().map(Moment::jsonOf).toList()));
+    return SealedJson.write(
+        splits.isEmpty() ? json : json.put("splits", new JsonArray(splits.stream().map(Moment::jsonOf).toList())));
+  }
+
+  private static JsonObject jsonOf(Split split) {
+    return JsonObject.of("parent", split.parent().number(), "index", split.index(), "child", split.child().number(),
+        "point", HexFormat.of().toHexDigits(split.point()));
   }
 
   private static JsonObject jsonOf(Cut cut) {
@@ -74,10 +96,11 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
 
   /** Reads a manifest, and fails as {@link SealedJson#read} does. */
   static Moment read(byte[] bytes, MomentId id, String where) {
-    return SealedJson.read(bytes, FORMAT, where, json -> {
+    return SealedJson.read(bytes, FORMAT_WITH_SPLITS, where, json -> {
       Moment read = new Moment(json.getString("clusterId"), json.getLong("number"), json.getLong("previous"),
           timeOf(json), json.getInteger("featureLevel"), json.getLong("ringEpoch"),
-          SealedJson.objects(json.getJsonArray("shards")).map(cut -> cutOf(id.attempt(), cut)).toList());
+          SealedJson.objects(json.getJsonArray("shards")).map(cut -> cutOf(id.attempt(), cut)).toList(),
+          SealedJson.objects(json.getJsonArray("splits", new JsonArray())).map(Moment::splitOf).toList());
       if (!read.id().equals(id)) {
         throw new IllegalArgumentException("its name must be " + read.id().manifest());
       }
@@ -92,6 +115,11 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
         json.getLong("term"), json.getLong("index"), json.getLong("revision"),
         HexFormat.fromHexDigitsToLong(json.getString("digest")), timeOf(json),
         log == null ? null : fileOf(attempt, shard, log));
+  }
+
+  private static Split splitOf(JsonObject json) {
+    return new Split(ShardId.of(json.getInteger("parent")), json.getLong("index"), ShardId.of(json.getInteger("child")),
+        HexFormat.fromHexDigitsToLong(json.getString("point")));
   }
 
   private static BackupFile fileOf(BackupId attempt, ShardId shard, JsonObject json) {

@@ -108,9 +108,20 @@ class LogFileTest {
   }
 
   @Test
+  void aMomentWithSplitsHasFormatTwo() {
+    Moment plain = Moment.read(MOMENT.getBytes(StandardCharsets.UTF_8), ID, "it");
+    Moment moment = new Moment(StoredChain.CLUSTER, 17, 15, plain.timeMs(), 12, 40, plain.cuts(),
+        List.of(new Moment.Split(SHARD, 7, ShardId.of(3), 3L << 62)));
+
+    assertThat(new String(moment.toBytes(), StandardCharsets.UTF_8).replaceAll("\\s", "")).contains("{\"format\":2,",
+        "\"splits\":[{\"parent\":2,\"index\":7,\"child\":3,\"point\":\"c000000000000000\"}]}");
+    assertThat(Moment.read(moment.toBytes(), ID, "it")).isEqualTo(moment);
+  }
+
+  @Test
   void laterFormatsRenamedMomentsAndPathsForHashesAreRefused() {
     assertThatThrownBy(() -> read(hex("02424c4f4700000002 d9211702"))).hasMessageContaining("it has format 2");
-    assertThatThrownBy(() -> readMomentWith("\"format\" : 1", "\"format\" : 2")).hasMessageContaining("has format 2");
+    assertThatThrownBy(() -> readMomentWith("\"format\" : 1", "\"format\" : 3")).hasMessageContaining("has format 3");
     assertThatThrownBy(() -> readMomentWith(": 15", ": 16")).hasMessageContaining("must be moments/0123abcd/17-16-");
     assertThatThrownBy(() -> readMomentWith("abab", "../a")).hasMessageContaining("is no SHA-256");
   }

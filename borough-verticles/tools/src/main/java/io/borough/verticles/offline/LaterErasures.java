@@ -1,6 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -44,12 +45,12 @@ final class LaterErasures {
    *
    * @param revision the store's, before its leap
    */
-  int applyTo(Manifest.Shard shard, StoreSeed store, long revision) {
+  int applyTo(Arc arc, StoreSeed store, long revision) {
     if (erasures.isEmpty()) {
       return 0;
     }
     List<ErasureRecord> lacking = erasures.stream()
-        .filter(each -> each.revision() > revision && ShardReplay.shardAt(backup, each.point()).equals(shard)).toList();
+        .filter(each -> each.revision() > revision && arc.hasPoint(each.point())).toList();
     Set<String> hashes = lacking.stream().map(ErasureRecord::nameHash).collect(Collectors.toSet());
     List<String> names = store.partitionsAt(lacking.stream().map(ErasureRecord::point).collect(Collectors.toSet()))
         .stream().filter(name -> hashes.contains(ErasureRecord.hashOf(name))).toList();

@@ -1,6 +1,7 @@
 package io.borough.verticles.offline;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Environment;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.SizeLimits;
@@ -25,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Reads the past of one partition from a target, by replaying its shard in a scratch folder. It reveals nothing that
- * the partition had before an erasure.
+ * Reads the past of one partition from a target, by replaying its shard in a scratch folder. At a split it follows the
+ * half that has the partition. It reveals nothing that the partition had before an erasure.
  *
  * <p>One thread; blocks. An {@link IOException} is a failure of the scratch folder. A gap or a damaged file gives
  * {@code CORRUPT_DATA}, after which the replay can only be closed.
@@ -62,8 +63,11 @@ public final class Replay implements AutoCloseable {
         .max(Comparator.comparingLong(ErasureRecord::revision)).orElse(null);
     folder = new ScratchFolder(scratch);
     try {
-      shard = new ShardReplay(target, route, ShardReplay.shardAt(route.base(), PartitionHash.of(partition)),
-          folder.path(), progress);
+      long point = PartitionHash.of(partition);
+      ShardReplay.Start start =
+          ShardReplay.Start.download(target, route, ShardReplay.shardAt(route.base(), point), folder.path(), progress);
+      shard = new ShardReplay(target, start, folder.path(),
+          (replay, split) -> Long.compareUnsigned(point, split.point()) >= 0, progress, Environment.SYSTEM);
     } catch (IOException | RuntimeException e) {
       folder.close();
       throw e;

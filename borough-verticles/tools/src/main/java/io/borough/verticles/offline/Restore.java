@@ -20,8 +20,12 @@ import io.borough.verticles.storage.StoreSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 
 /**
@@ -39,7 +43,11 @@ public final class Restore {
   private final Manifest backup;
   private final LongConsumer progress;
   private final Environment environment;
+  private final Deque<Child> children = new ArrayDeque<>(); // whose parents' replays have passed their splits
   private int erased;
+
+  /** A shard that a split in the log makes, with its group in the new cluster. */
+  private record Child(ShardReplay.Start start, UUID group) {}
 
   /** Prepares the restore of a backup without its log. */
   public Restore(BackupTarget target, Manifest backup, LongConsumer progress) {
@@ -79,21 +87,25 @@ public final class Restore {
     requireReadable(backup);
     int level = backup.featureLevel();
     long epoch = backup.ringEpoch();
+    int shards = backup.shards().size();
     if (!route.moments().isEmpty()) {
       Moment last = target.log().moment(route.moments().get(route.moments().size() - 1));
       requireReadable("moment " + last.id(), last.featureLevel());
       level = last.featureLevel();
       epoch = last.ringEpoch();
+      shards = last.cuts().size();
     }
     LaterErasures erasures = new LaterErasures(target, backup);
     level = Math.max(level, erasures.level());
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName, environment.strongRandom())) {
       try {
         requireSpace(folder.shards(), backup.info().bytes() + erasures.spareBytes() + SPARE_BYTES);
-        Ring ring = ring(clusterName, redundancy, folder.row(level), level, epoch);
-        for (Manifest.Shard shard : backup.shards()) {
-          seed(shard, erasures, new GroupSeed(folder.shards(), ring.shard(shard.shard()).groupId()));
+        RingNode node = folder.row(level);
+        List<RingShard> rows = seedAll(folder.shards(), erasures, node.nodeId());
+        if (rows.size() != shards) {
+          throw ErrorCode.CORRUPT_DATA.failure("the log leads to " + rows.size() + " shards instead of " + shards);
         }
+        Ring ring = ring(clusterName, redundancy, node, rows, level, epoch);
         seedSystem(ring, new GroupSeed(folder.shards(), ring.shard(ShardId.SYSTEM).groupId()));
         folder.finish(ring);
         return ring;
@@ -128,26 +140,51 @@ public final class Restore {
     }
   }
 
-  private Ring ring(String clusterName, int redundancy, RingNode node, int level, long epoch) {
-    List<NodeId> replicas = List.of(node.nodeId());
-    List<RingShard> rows = new ArrayList<>();
-    rows.add(new RingShard(ShardId.SYSTEM, 0, environment.uuid(), 1, node.nodeId(), replicas, null));
-    backup.shards().forEach(shard ->
-        rows.add(new RingShard(shard.shard(), shard.arcStart(), environment.uuid(), 1, node.nodeId(), replicas, null)));
+  private Ring ring(String clusterName, int redundancy, RingNode node, List<RingShard> data, int level, long epoch) {
+    List<RingShard> rows = new ArrayList<>(data);
+    rows.add(rowOf(ShardId.SYSTEM, 0, environment.uuid(), node.nodeId()));
+    rows.sort(Comparator.comparingInt(row -> row.shard().number()));
     String clusterId = Lineage.successorOf(backup.clusterId(), environment.uuid());
     return new Ring(clusterName, clusterId, epoch + Recovery.LEAP, List.of(), rows, List.of())
         .withFeatureLevel(level, List.of(node)).withRedundancy(redundancy).withBackups(RingBackups.RESTORED);
   }
 
-  private void seed(Manifest.Shard shard, LaterErasures erasures, GroupSeed group) throws IOException {
+  private static RingShard rowOf(ShardId shard, long arcStart, UUID group, NodeId node) {
+    return new RingShard(shard, arcStart, group, 1, node, List.of(node), null);
+  }
+
+  /** Makes the data shards one at a time, each before its children, and returns their rows. */
+  private List<RingShard> seedAll(Path groups, LaterErasures erasures, NodeId node) throws IOException {
+    List<RingShard> rows = new ArrayList<>();
+    children.clear();
+    for (Manifest.Shard shard : backup.shards()) {
+      UUID group = environment.uuid();
+      seed(ShardReplay.Start.download(target, route, shard, new GroupSeed(groups, group).folder(), progress), erasures,
+          groups, group);
+      rows.add(rowOf(shard.shard(), shard.arcStart(), group, node));
+      for (Child child = children.poll(); child != null; child = children.poll()) {
+        seed(child.start(), erasures, groups, child.group());
+        rows.add(rowOf(child.start().shard(), child.start().arc().first(), child.group(), node));
+      }
+    }
+    return rows;
+  }
+
+  private void seed(ShardReplay.Start start, LaterErasures erasures, Path groups, UUID groupId) throws IOException {
+    GroupSeed group = new GroupSeed(groups, groupId);
+    ShardReplay.SplitListener seedsChild = (parent, split) -> {
+      UUID child = environment.uuid();
+      children.add(new Child(parent.seed(split, groups.resolve(".child-" + child)), child));
+      return false;
+    };
     long term;
-    try (ShardReplay replay = new ShardReplay(target, route, shard, group.folder(), progress, environment)) {
+    try (ShardReplay replay = new ShardReplay(target, start, group.folder(), seedsChild, progress, environment)) {
       replay.advance(Replay.END);
+      replay.trim(); // before the erasures, whose rewrite then drops the other half's bytes too
       StoreSeed store = replay.store();
-      store.fit(backup.arcOf(shard)); // before the erasures, whose rewrite then drops the other half's bytes too
       long revision = store.revision();
       store.leap(environment.now().toEpochMilli());
-      erased += erasures.applyTo(shard, store, revision);
+      erased += erasures.applyTo(replay.arc(), store, revision);
       term = store.term();
       store.snapshot(group.snapshot(term, store.index()));
     }

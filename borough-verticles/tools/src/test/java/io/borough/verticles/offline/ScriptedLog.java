@@ -1,13 +1,19 @@
 package io.borough.verticles.offline;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandBatch;
+import io.borough.impl.command.ErasureStep;
+import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.BackupMessages.Checkpointed;
 import io.borough.impl.stream.Digests;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
@@ -30,26 +36,67 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Fills a target from a real store of one shard, with entries whose times and contents a test chooses. */
+/**
+ * Fills a target from real stores, with entries whose times and contents a test chooses. It begins with one shard, and
+ * entries go to the shard that was chosen last.
+ */
 public final class ScriptedLog implements AutoCloseable {
   static final int LEVEL = FeatureLevel.NEWEST;
-
   private static final ShardId SHARD = ShardId.of(1);
   private static final NodeId NODE = new NodeId("n1");
 
   private final UUID cluster = UUID.randomUUID();
   private final Path folder;
   private final BackupTarget target;
-  private final StoreSeed store;
-  private final List<LogFile.Entry> pending = new ArrayList<>();
+  private final List<Shard> shards = new ArrayList<>();
+  private final List<Moment.Split> splits = new ArrayList<>();
+  private StoreSeed store;
+  private List<LogFile.Entry> pending;
   private long number;
   private boolean anew; // the next moment continues none
+
+  private record Shard(ShardId id, StoreSeed store, List<LogFile.Entry> pending) {}
 
   public ScriptedLog(Path folder) throws IOException {
     this.folder = folder;
     target = new BackupTarget(BackupStores.open("--from", folder.resolve("target").toString()));
-    store = StoreSeed.make(SHARD, folder.resolve("store"), null);
-    store.apply(1, 1, null);
+    shards.add(new Shard(SHARD, StoreSeed.make(SHARD, folder.resolve("store"), null), new ArrayList<>()));
+    choose(1).store.apply(1, 1, null);
+  }
+
+  /** Sends the next entries to a shard. */
+  ScriptedLog choose(int shard) {
+    store = shards.get(shard - 1).store();
+    pending = shards.get(shard - 1).pending();
+    return this;
+  }
+
+  /** Splits a shard at a point, trims both halves, and completes their purges. */
+  void split(long timeMs, int parent, long point) throws IOException {
+    Arc whole = choose(parent).store.arc();
+    ShardId child = ShardId.of(shards.size() + 1);
+    long epoch = whole.epoch() + 1;
+    append(LogEntry.split(LEVEL, timeMs,
+        new RingSplit(epoch, ShardId.of(parent), point, child, UUID.randomUUID(), RingSplit.State.OPEN, "")));
+    splits.add(new Moment.Split(ShardId.of(parent), store.index(), child, point));
+    Path seed = folder.resolve("seed-" + child);
+    store.snapshot(seed);
+    shards.add(new Shard(child, StoreSeed.make(child, folder.resolve("store-" + child), seed), new ArrayList<>()));
+    trim(timeMs, new Arc(whole.first(), point - 1, epoch + 1, List.of(), List.of()));
+    choose(child.number()).trim(timeMs, new Arc(point, whole.last(), epoch + 1, List.of(), List.of()));
+  }
+
+  private void trim(long timeMs, Arc arc) {
+    append(LogEntry.trim(LEVEL, timeMs, arc, 1_000));
+    long purge = -store.index();
+    append(LogEntry.erasure(LEVEL, timeMs, ErasureStep.SWEEP));
+    append(LogEntry.erasure(LEVEL, timeMs, new ErasureStep(List.of(purge), 0)));
+    assertThat(store.hasForeignBytes()).isFalse();
+  }
+
+  /** Returns the splits that the next moment lists, which a test may change. */
+  List<Moment.Split> splits() {
+    return splits;
   }
 
   BackupTarget target() {
@@ -97,18 +144,27 @@ public final class ScriptedLog implements AutoCloseable {
     long previous = anew ? 0 : number;
     anew = false;
     number++;
+    List<Moment.Cut> cuts = new ArrayList<>();
+    for (Shard shard : shards) {
+      cuts.add(cut(shard, untilMs));
+    }
+    Moment moment = new Moment(cluster.toString(), number, previous, timeMs, LEVEL, number, cuts, List.copyOf(splits));
+    splits.clear();
+    target.log().complete(moment);
+    return moment;
+  }
+
+  private Moment.Cut cut(Shard shard, long timeMs) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    LogFile.Writer writer = new LogFile.Writer(bytes, SHARD);
-    for (LogFile.Entry entry : pending) {
+    LogFile.Writer writer = new LogFile.Writer(bytes, shard.id());
+    for (LogFile.Entry entry : shard.pending()) {
       writer.append(entry.term(), entry.index(), entry.commands());
     }
     writer.finish();
-    BackupFile file = pending.isEmpty() ? null : upload(LogFile.NAME, bytes.toByteArray(), id()::logFile);
-    pending.clear();
-    Moment moment = new Moment(cluster.toString(), number, previous, timeMs, LEVEL, number, List.of(
-        new Moment.Cut(SHARD, cluster, NODE, 1, store.index(), store.revision(), store.digest(), untilMs, file)));
-    target.log().complete(moment);
-    return moment;
+    BackupFile file = shard.pending().isEmpty() ? null : upload(LogFile.NAME, bytes.toByteArray(), id()::logFile);
+    shard.pending().clear();
+    StoreSeed at = shard.store();
+    return new Moment.Cut(shard.id(), cluster, NODE, 1, at.index(), at.revision(), at.digest(), timeMs, file);
   }
 
   /** Makes a full backup. As in a cluster, its checkpoint has an entry more than its moment. */
@@ -140,7 +196,7 @@ public final class ScriptedLog implements AutoCloseable {
 
   @Override
   public void close() {
-    store.close();
+    shards.forEach(shard -> shard.store().close());
     target.close();
   }
 }

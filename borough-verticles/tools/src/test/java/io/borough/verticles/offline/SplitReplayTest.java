@@ -7,12 +7,16 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.ChainVerifier;
+import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.ring.StoppedFolder;
+import io.borough.verticles.storage.StoreSeed;
 import io.borough.verticles.storage.StoreVerifier;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -21,12 +25,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups and logs that were cut in the middle of a split. */
+/** Logs that cross splits, and backups that were cut in the middle of one. */
 @UnitTest
 class SplitReplayTest {
   private static final long MIDDLE = Long.MIN_VALUE;
@@ -112,6 +117,90 @@ class SplitReplayTest {
       assertThat(times).containsExactly(4_000L);
     }
     assertThat(restore(chain().toMoment(2_500))).containsExactly((long) NAMES.size());
+  }
+
+  /** Writes a key into every partition, in the shard whose arc begins at the last of some points before it. */
+  private void putAll(long timeMs, String key, Long... arcStarts) {
+    for (String name : NAMES) {
+      long start = Stream.of(arcStarts).filter(each -> Long.compareUnsigned(each, PartitionHash.of(name)) <= 0)
+          .max(Long::compareUnsigned).orElseThrow();
+      log.choose(1 + List.of(arcStarts).indexOf(start));
+      put(timeMs, name, key);
+    }
+  }
+
+  /** Between two moments shard 1 splits twice, and its first child once. */
+  private void splitThreeTimes() throws IOException {
+    log.backup(1_000);
+    log.split(2_000, 1, MIDDLE);
+    putAll(2_100, "b", 0L, MIDDLE);
+    log.split(3_000, 2, 3L << 62);
+    log.split(3_000, 1, 1L << 62);
+    putAll(3_100, "c", 0L, MIDDLE, 3L << 62, 1L << 62);
+  }
+
+  @Test
+  void everyPartitionIsFollowedThroughSeveralSplitsBetweenTwoMoments() throws IOException {
+    splitThreeTimes();
+    log.moment(4_000);
+    putAll(4_100, "d", 0L, MIDDLE, 3L << 62, 1L << 62);
+    log.moment(5_000);
+
+    assertThat(NAMES.stream().map(name -> PartitionHash.of(name) >>> 62).distinct()).hasSize(4);
+    for (String name : NAMES) {
+      try (Replay replay = Replay.open(log.target(), log.id(), name, 2_000, folder, bytes -> { })) {
+        assertThat(replay.export(line -> { }).entries()).isOne();
+        List<Long> times = new ArrayList<>();
+        replay.advance(Replay.END, write -> times.add(write.timeMs()));
+        assertThat(times).containsExactly(2_100L, 3_100L, 4_100L);
+        assertThat(replay.export(line -> { }).entries()).isEqualTo(4);
+      }
+    }
+    assertThat(new ChainVerifier(log.target(), line -> { }).verify(log.id(), true).problems()).isEmpty();
+    assertThat(restore(chain().toNewest())).containsExactlyElementsOf(Stream.of(0, 2, 3, 1)
+        .map(quarter -> 4 * NAMES.stream().filter(name -> PartitionHash.of(name) >>> 62 == quarter).count()).toList());
+  }
+
+  /** Otherwise an erasure in the new cluster would leave its partition's bytes in the other half's files. */
+  @Test
+  void theRestoredHalvesPurgeEachOthersBytesAgain() throws IOException {
+    log.backup(1_000);
+    log.split(2_000, 1, MIDDLE);
+    log.moment(3_000);
+    restore(chain().toNewest());
+
+    try (StoppedFolder data = StoppedFolder.open(folder.resolve("data"))) {
+      for (Verification.Replica half : FolderVerifier.verify(data).replicas().subList(1, 3)) {
+        try (StoreSeed store =
+            StoreSeed.make(half.shard(), folder.resolve("half-" + half.shard()), half.snapshots().get(0).folder())) {
+          assertThat(store.hasForeignBytes()).isTrue();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aChildWithoutItsFirstEntryIsRefused() throws IOException {
+    log.backup(1_000);
+    log.split(2_000, 1, MIDDLE);
+    log.pending().remove(0);
+    log.moment(3_000);
+
+    assertThat(new ChainVerifier(log.target(), line -> { }).verify(log.id(), true).problems()).singleElement()
+        .asString().contains("does not continue shard 2");
+    assertThatThrownBy(() -> open(Replay.END)).hasMessageContainingAll("the log of shard 2", "has a gap");
+    assertThatThrownBy(() -> restore(chain().toNewest())).hasMessageContainingAll("the log of shard 2", "has a gap");
+  }
+
+  @Test
+  void aSplitAtAnotherEntryIsRefused() throws IOException {
+    log.backup(1_000);
+    log.split(2_000, 1, MIDDLE);
+    log.splits().replaceAll(split -> new Moment.Split(split.parent(), split.index() + 1, split.child(), MIDDLE));
+    log.moment(3_000);
+
+    assertThatThrownBy(() -> open(Replay.END)).hasMessageContaining("lacks the split that makes shard 2");
+    assertThatThrownBy(() -> restore(chain().toNewest())).hasMessageContaining("lacks the split that makes shard 2");
   }
 
   /** Right after the commit, the child's store is the same as the parent's. */
