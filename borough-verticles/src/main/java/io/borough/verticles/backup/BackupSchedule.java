@@ -17,6 +17,7 @@ final class BackupSchedule {
   static final Backoff AGAIN = new Backoff(250, 8_000);
 
   private static final long RETRY_MS = 300_000; // after a scheduled backup has failed
+  private static final long MOVE_RETRY_MS = 5_000;
 
   private BackupSchedule() {}
 
@@ -50,6 +51,12 @@ final class BackupSchedule {
   static boolean isMovingAway(RingShard before, RingShard now) {
     long left = now == null ? 0 : before.replicas().stream().filter(now.replicas()::contains).count();
     return left <= 1 && left < before.replicas().size();
+  }
+
+  /** Returns whether a log backup is due because moves wait for it. A failed one is repeated after a pause. */
+  static boolean isAwaitedByMoves(Ring ring, long nowMs) {
+    RingBackups.Outcome ended = ring.moments().ended();
+    return (!ended.hasFailed() || isOlder(ended, MOVE_RETRY_MS, nowMs)) && !RingMoments.atRisk(ring).isEmpty();
   }
 
   private static boolean mayBegin(RingBackups backups, long everyMs, long nowMs) {

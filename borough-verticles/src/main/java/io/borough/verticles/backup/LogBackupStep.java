@@ -39,7 +39,7 @@ enum LogBackupStep {
     boolean isDue = BackupSchedule.isLogBackupDue(ring.moments(), everyMs, nowMs);
     if (ring.moments().hasBase(ring.backups())) {
       boolean isMovingAway = before.stream().anyMatch(row -> BackupSchedule.isMovingAway(row, ring.shard(row.shard())));
-      return isDue || isRequested || isMovingAway ? ATTEMPT : NOT_DUE;
+      return isDue || isRequested || isMovingAway || BackupSchedule.isAwaitedByMoves(ring, nowMs) ? ATTEMPT : NOT_DUE;
     }
     boolean isBaseComing = ring.backups().isWanted() || BackupSchedule.isBaseDue(ring, everyMs, nowMs);
     if (isRequested && !isBaseComing) {

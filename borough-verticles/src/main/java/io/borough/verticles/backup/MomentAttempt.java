@@ -8,10 +8,13 @@ import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.Moment;
 import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,18 +44,23 @@ final class MomentAttempt {
 
   /** Returns a log backup without entries, with which a chain begins. */
   Moment first() {
-    return moment(0, shard -> cutOf(shard, shard.replicas().get(0), null));
+    return moment(0, List.of(), shard -> cutOf(shard, shard.replicas().get(0), null));
   }
 
   /**
    * Uploads the entries since the previous log backup.
    *
    * @param ofAllShards whether a shard uploads its entries even if they are only the steps of holds
+   * @param awaitsReplicas whether the attempt fails with {@code NO_QUORUM} if only a replica that is down may have them
    * @return the manifest, which is not written yet; fails with {@code COMPACTED} when no replica has the entries
    */
-  Future<Moment> after(Moment previous, boolean ofAllShards) {
+  Future<Moment> after(Moment previous, boolean ofAllShards, boolean awaitsReplicas) {
     Map<UUID, Moment.Cut> before = previous.cuts().stream().collect(Collectors.toMap(Moment.Cut::groupId, at -> at));
-    if (!before.keySet().equals(cut.shards().stream().map(RingShard::groupId).collect(Collectors.toSet()))) {
+    List<Moment.Split> splits = splitsSince(previous);
+    Map<UUID, Long> ends = new HashMap<>(); // the entry of each group after which the upload begins
+    before.forEach((group, at) -> ends.put(group, at.index()));
+    splits.forEach(split -> ends.put(cut.ring().shard(split.child()).groupId(), split.index()));
+    if (!ends.keySet().equals(cut.shards().stream().map(RingShard::groupId).collect(Collectors.toSet()))) {
       return Future.failedFuture(ErrorCode.COMPACTED.failure("the groups of the shards have changed"));
     }
     // An idle shard may upload nothing and repeat its previous position, with two exceptions. If a backup has begun
@@ -61,11 +69,35 @@ final class MomentAttempt {
     boolean sparesIdle = !ofAllShards && previous.number() > cut.ring().backups().begun()
         && cut.ring().epoch() == previous.ringEpoch() + EPOCHS_OF_A_MOMENT;
     return Future.join(cut.shards().stream().filter(shard -> !sparesIdle || !isIdle(before.get(shard.groupId())))
-            .map(shard -> link(shard, before.get(shard.groupId()).index() + 1, new HashSet<>())).toList())
+            .map(shard -> link(shard, ends.get(shard.groupId()) + 1, new HashSet<>(), awaitsReplicas)).toList())
         .compose(linked -> uploads.upload(sources.values()))
-        .map(files -> moment(previous.number(), shard -> sources.containsKey(shard.shard())
+        .map(files -> moment(previous.number(), splits, shard -> sources.containsKey(shard.shard())
             ? cutOf(shard, sources.get(shard.shard()), fileOf(shard.shard(), files))
             : repeated(before.get(shard.groupId()))));
+  }
+
+  /**
+   * Returns the origins of the shards that the previous log backup lacks. Their marks are still their splits' entries,
+   * unless the target has lost a later log backup.
+   */
+  private List<Moment.Split> splitsSince(Moment previous) {
+    RingMoments moments = cut.ring().moments();
+    List<Moment.Split> splits = new ArrayList<>();
+    for (int number = previous.cuts().size() + 1; number <= cut.shards().size(); number++) {
+      RingShard child = cut.ring().shard(ShardId.of(number));
+      RingMoments.Mark mark = moments.markOf(child.groupId());
+      if (mark != null && previous.number() >= moments.complete().number()) {
+        splits.add(new Moment.Split(parentOf(child), mark.index(), child.shard(), child.arcStart()));
+      }
+    }
+    return splits;
+  }
+
+  /** Shards are numbered in the order of their splits, so the parent is the nearest older one on the ring. */
+  private ShardId parentOf(RingShard child) {
+    return cut.shards().stream().filter(row -> row.shard().number() < child.shard().number()
+            && Long.compareUnsigned(row.arcStart(), child.arcStart()) < 0)
+        .max(Comparator.comparing(RingShard::arcStart, Long::compareUnsigned)).orElseThrow().shard();
   }
 
   private boolean isIdle(Moment.Cut before) {
@@ -75,17 +107,18 @@ final class MomentAttempt {
   }
 
   /** Asks one live replica after another, until one has the entries. */
-  private Future<Void> link(RingShard shard, long first, Set<NodeId> lacking) {
+  private Future<Void> link(RingShard shard, long first, Set<NodeId> lacking, boolean awaitsReplicas) {
     NodeId node = uploads.source(shard, null, routes.leaderOf(shard.shard()), lacking);
     long last = cut.atCut(shard.shard()).index();
     if (node == null || last < first) {
-      return Future.failedFuture((node == null && lacking.isEmpty() ? ErrorCode.NO_QUORUM : ErrorCode.COMPACTED)
+      boolean mayReturn = lacking.isEmpty() || awaitsReplicas && lacking.size() < shard.replicas().size();
+      return Future.failedFuture((node == null && mayReturn ? ErrorCode.NO_QUORUM : ErrorCode.COMPACTED)
           .failure("no live replica of shard " + shard.shard() + " has its log from entry " + first + " on"));
     }
     sources.put(shard.shard(), node);
     return uploads.linkFiles(node, shard, last, first).<Void>mapEmpty().recover(cause -> {
       lacking.add(node);
-      return isGap(cause) ? link(shard, first, lacking) : Future.failedFuture(cause);
+      return isGap(cause) ? link(shard, first, lacking, awaitsReplicas) : Future.failedFuture(cause);
     });
   }
 
@@ -114,11 +147,11 @@ final class MomentAttempt {
         cut.atCut(at.shard()).timeMs(), null);
   }
 
-  private Moment moment(long previous, Function<RingShard, Moment.Cut> cuts) {
+  private Moment moment(long previous, List<Moment.Split> splits, Function<RingShard, Moment.Cut> cuts) {
     Ring ring = cut.ring();
     long firstCutMs = cut.shards().stream().mapToLong(shard -> cut.atCut(shard.shard()).timeMs()).min().orElseThrow();
     long timeMs = firstCutMs - 1; // more entries of the same millisecond may follow a cut
     return new Moment(ring.clusterId(), uploads.id().number(), previous, timeMs, ring.featureLevel(), ring.epoch(),
-        cut.shards().stream().map(cuts).toList());
+        cut.shards().stream().map(cuts).toList(), splits);
   }
 }

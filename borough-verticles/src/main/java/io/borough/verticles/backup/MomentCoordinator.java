@@ -116,7 +116,7 @@ final class MomentCoordinator {
             ? make(begun, nowMs).recover(cause -> failed(begun, Failures.of(cause))) : awaitBackup());
   }
 
-  /** The ring has ended the chain because of a split, which makes a backup due. That is no failure. */
+  /** The ring has ended the chain because of a split below level 12, which makes a backup due. That is no failure. */
   private Future<Void> awaitBackup() {
     LOG.info("The cluster has a new shard, so the backup of the log begins anew with a full backup");
     attempts = 0;
@@ -133,8 +133,10 @@ final class MomentCoordinator {
         return Future.failedFuture(ErrorCode.NO_QUORUM.failure("shard " + shard.shard() + " has no live majority"));
       }
     }
+    boolean awaitsReplicas = RingMoments.crossesSplits(ring) && attempts + 1 < BackupSchedule.maxAttempts();
     return complete(ring, nowMs, previous(ring).compose(previous -> leadership.unlessEnded(() ->
-        cut.make(ClusterCut.Checkpoints.NONE).compose(made -> attempt.after(previous, !served.isEmpty())))))
+        cut.make(ClusterCut.Checkpoints.NONE)
+            .compose(made -> attempt.after(previous, !served.isEmpty(), awaitsReplicas)))))
         .map(ended -> {
           if (ended.moments().hasBase(ended.backups())) {
             served.forEach(request -> request.reply(new MomentMade(last.untilMs())));
@@ -154,7 +156,8 @@ final class MomentCoordinator {
       return Future.succeededFuture();
     }
     MomentAttempt attempt = begin(cut);
-    Future<Moment> continued = previous(ring).compose(previous -> attempt.after(previous, true));
+    Future<Moment> continued =
+        previous(ring).compose(previous -> attempt.after(previous, true, RingMoments.crossesSplits(ring)));
     ofBackup = complete(ring, timeMs, continued.recover(cause -> {
       if (!MomentAttempt.isGap(cause) && ring.backups().attempts() < BackupSchedule.maxAttempts()) {
         return Future.failedFuture(cause);
@@ -206,7 +209,7 @@ final class MomentCoordinator {
       last = moment.id();
       return end(ring, new EndMoment(Outcome.complete(moment.number(), timeMs),
           moment.previous() == 0 ? moment.number() : ring.moments().first(),
-          moment.cuts().stream().map(cut -> new RingMoments.Mark(cut.groupId(), cut.index())).toList()));
+          moment.cuts().stream().map(cut -> RingMoments.Mark.of(ring, cut.shard(), cut.index())).toList()));
     });
   }
 

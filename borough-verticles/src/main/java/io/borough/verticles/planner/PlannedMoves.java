@@ -2,11 +2,13 @@ package io.borough.verticles.planner;
 
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.topology.ShardMove;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** The moves that one step of a plan begins. Counts them, with the moves under way, against the planner's limits. */
 final class PlannedMoves {
@@ -15,12 +17,14 @@ final class PlannedMoves {
   private final NodeLoads loads;
   private final int[] movesByNode;
   private final Map<ShardId, RingShard> begun = new HashMap<>();
+  private final Set<ShardId> atRisk;
   private int moveCount;
 
   PlannedMoves(Planner limits, Ring ring, NodeIndex nodes) {
     this.limits = limits;
     this.nodes = nodes;
     this.loads = NodeLoads.afterMoves(ring, nodes);
+    this.atRisk = limits.backsUpLog() ? RingMoments.atRisk(ring) : Set.of();
     this.movesByNode = new int[nodes.count()];
     ring.shards().stream().filter(row -> row.move() != null).forEach(row -> count(row.move()));
   }
@@ -36,6 +40,11 @@ final class PlannedMoves {
    */
   boolean isFree(int node) {
     return node == NodeIndex.UNKNOWN || !nodes.isLive(nodes.id(node)) || movesByNode[node] < limits.maxMovesPerNode();
+  }
+
+  /** Returns whether a move that is not urgent must wait for a log backup, which needs the shard's older replica. */
+  boolean awaitsLogBackup(RingShard row) {
+    return atRisk.contains(row.shard());
   }
 
   boolean hasBegun(RingShard row) {

@@ -2,6 +2,7 @@ package io.borough.verticles.planner;
 
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
@@ -23,9 +24,15 @@ import java.util.Set;
  * @param redundancy replicas of a shard besides the first one, when there are enough nodes
  * @param maxMovesPerNode most moves at once that add a replica to a node or remove one from it
  * @param maxMovesPerCluster most moves at once in the cluster
+ * @param backsUpLog whether balancing leaves out the shards whose log is {@link RingMoments#atRisk at risk}
  * @see "docs/internals/decisions/0005-own-placement.md"
  */
-public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluster) {
+public record Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluster, boolean backsUpLog) {
+  /** Creates the planner of a cluster without log backups. */
+  public Planner(int redundancy, int maxMovesPerNode, int maxMovesPerCluster) {
+    this(redundancy, maxMovesPerNode, maxMovesPerCluster, false);
+  }
+
   /**
    * Returns the next ring, one epoch later, or nothing when no ring is better.
    *

@@ -37,6 +37,7 @@ final class ReplicaBalance {
     loads = moves.loadsAfter();
     ranking = new CandidateRanking(ring, nodes, loads);
     rows = ring.shards().stream().filter(row -> row.move() == null && !moves.hasBegun(row))
+        .filter(row -> !moves.awaitsLogBackup(row))
         .map(row -> new Movable(row, nodes.of(row.replicas())))
         .filter(row -> IntStream.of(row.holders).allMatch(nodes::isUp)).toList();
     zoneCount = nodes.upZoneCount();

@@ -350,7 +350,7 @@ public final class RingVerticle extends VerticleBase {
     planning = true;
     Ring ring = input.ring;
     Planner planner = new Planner(ring.redundancy(), node.options().getPlacement().getMaxMovesPerNode(),
-        node.options().getPlacement().getMaxMovesPerCluster());
+        node.options().getPlacement().getMaxMovesPerCluster(), node.options().getBackup().getLogEveryMs() > 0);
     Callable<Optional<Ring>> step = () -> planner.next(ring, input.live, input.expired, input.failed, input.unfit);
     context.executeBlocking(step, false).onComplete(planned -> {
       planning = false;

@@ -8,6 +8,7 @@ import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Job;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -84,6 +85,7 @@ final class SplitTransitions {
       failure = "the replicas of shard " + split.parent() + " have changed";
     }
     int length = Math.min(MAX_FAILURE_CHARS, failure.codePointCount(0, failure.length()));
-    return ring.withSplit(split.ended(failure.substring(0, failure.offsetByCodePoints(0, length))));
+    Ring next = ring.withSplit(split.ended(failure.substring(0, failure.offsetByCodePoints(0, length))));
+    return failure.isEmpty() && end.index() > 0 ? RingMoments.markChild(next, end.index()) : next;
   }
 }

@@ -60,6 +60,9 @@ public final class Attention {
     }
     status.unkeptViews().forEach(attention::judgeUnkept);
     attention.judgeBackups(status.backup());
+    if (status.backup().log() != null) {
+      attention.judgeLog(status.backup().log(), status.backup().running());
+    }
     attention.judgeAbandoned(status.split().abandoned());
     return attention.concerns.stream()
         .sorted(Comparator.comparing((Concern each) -> !each.critical()).thenComparing(Concern::kind))
@@ -201,7 +204,6 @@ public final class Attention {
       ofNode(Kind.RESTING, false, null, "The cluster was restored, and its timers, messages and tasks wait. "
           + "Run \"borough resume\" when they may go on.");
     }
-    ClusterStatus.LogAge log = backup.log();
     if (backup.failed()) {
       ofNode(Kind.BACKUP, false, null, "The last backup has failed. \"borough backups\" says why; repair the cause "
           + "and start another.");
@@ -210,18 +212,24 @@ public final class Attention {
     } else if (backup.everyMs() > 0 && backup.ageMs() / 2 > backup.everyMs()) {
       ofNode(Kind.BACKUP, false, null, "The last backup began " + duration(backup.ageMs()) + " ago, more than twice "
           + "backup.everyMs. \"borough backups\" shows how far the next one is.");
-    } else if (log != null && log.failed()) {
-      ofNode(Kind.BACKUP, false, null, "The last backup of the log has failed. \"borough backups\" says why; repair "
-          + "the cause.");
-    } else if (log != null && log.ageMs() < 0 && !backup.running()) {
-      ofNode(Kind.BACKUP, false, null, "The log is not backed up yet. That needs feature level 11, and "
-          + "backup.logEveryMs on every node.");
-    } else if (log != null && log.ageMs() > 2 * log.everyMs() + LOG_UPLOAD_MS) {
-      ofNode(Kind.BACKUP, false, null, "The last backup of the log began " + duration(log.ageMs()) + " ago. The "
-          + "target or backup.bytesPerSecond may be too slow for the writes.");
     } else if (backup.cleanupFailed()) {
       ofNode(Kind.BACKUP, false, null, "Old backups or their files cannot be deleted, so the target grows. "
           + "\"borough backups\" says why; repair the cause and start a backup.");
+    }
+  }
+
+  private void judgeLog(ClusterStatus.LogAge log, boolean isBackingUp) {
+    if (log.failed()) {
+      ofNode(Kind.BACKUP, false, null, "The last backup of the log has failed. \"borough backups\" says why; repair "
+          + "the cause.");
+    } else if (log.ageMs() < 0) {
+      ofNode(Kind.BACKUP, false, null, isBackingUp
+          ? "The log has no base: the newest writes cannot be restored until the running backup is complete."
+          : "The log is not backed up yet. That needs a complete backup, feature level 11, and backup.logEveryMs on "
+              + "every node.");
+    } else if (log.ageMs() > 2 * log.everyMs() + LOG_UPLOAD_MS) {
+      ofNode(Kind.BACKUP, false, null, "The last backup of the log began " + duration(log.ageMs()) + " ago. The "
+          + "target or backup.bytesPerSecond may be too slow for the writes.");
     }
   }
 

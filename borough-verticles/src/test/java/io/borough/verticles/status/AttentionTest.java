@@ -183,7 +183,7 @@ class AttentionTest {
 
   @ParameterizedTest
   @CsvSource({"180000, false, false, ''", "180001, false, false, BACKUP", "0, true, false, BACKUP",
-      "-1, false, false, BACKUP", "-1, false, true, ''"})
+      "-1, false, false, BACKUP", "-1, false, true, BACKUP"})
   void theLogOfEachMinuteIsMissedLikewise(long ageMs, boolean failed, boolean running, String expected) {
     backup = new BackupAge(true, 0, 0, false, running, false, new ClusterStatus.LogAge(60_000, ageMs, failed));
     assertThat(kinds()).isEqualTo(expected);

@@ -4,6 +4,7 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordMessage;
 import java.util.List;
 import java.util.UUID;
@@ -44,10 +45,16 @@ public sealed interface SplitMessages extends RecordMessage {
    *
    * @param seeds the nodes that have a seed
    * @param failure why the split must be abandoned; empty when all replicas have a seed
+   * @param index of the split's entry; 0 with a failure, and from a node of level 11
    */
-  record EndSplit(long number, List<NodeId> seeds, String failure) implements SplitMessages {
+  record EndSplit(long number, List<NodeId> seeds, String failure, @Added long index) implements SplitMessages {
     public EndSplit {
       seeds = List.copyOf(seeds);
+    }
+
+    /** Creates an outcome that does not name the split's entry. */
+    public EndSplit(long number, List<NodeId> seeds, String failure) {
+      this(number, seeds, failure, 0);
     }
   }
 }

@@ -2,9 +2,15 @@ package io.borough.impl.topology;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.RingBackups.Outcome;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * What the ring knows of log backups, which the formats call moments. Log backups and backups share one sequence of
@@ -23,8 +29,53 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
   /** The state of a cluster that has never backed up its log. */
   public static final RingMoments NONE = new RingMoments(0, Long.MAX_VALUE, Outcome.NONE, Outcome.NONE, List.of(), 0);
 
-  /** The last entry of a group that the backup does not need any more. */
-  public record Mark(UUID groupId, long index) {}
+  /**
+   * The last entry of a group that the backup does not need any more. A child's first mark is the entry of its split.
+   *
+   * @param replicas those that have the later entries, since a move adds a replica from a snapshot; none below level 12
+   */
+  public record Mark(UUID groupId, long index, @Added List<NodeId> replicas) {
+    /** Returns the mark of a shard, at an entry that is not older than its replicas. */
+    public static Mark of(Ring ring, ShardId shard, long index) {
+      RingShard row = ring.shard(shard);
+      return new Mark(row.groupId(), index, ring.featureLevel() < FeatureLevel.LEVEL_12 ? List.of() : row.replicas());
+    }
+  }
+
+  /** Returns a group's mark, or null. */
+  public Mark markOf(UUID groupId) {
+    return marks.stream().filter(mark -> mark.groupId().equals(groupId)).findFirst().orElse(null);
+  }
+
+  /** Returns whether a ring has a chain that can be restored, and that a split must not end. */
+  public static boolean crossesSplits(Ring ring) {
+    return ring.featureLevel() >= FeatureLevel.LEVEL_12 && ring.moments().hasBase(ring.backups());
+  }
+
+  /** Gives the child of the split that a ring has just committed its first mark, within the same epoch. */
+  public static Ring markChild(Ring ring, long splitIndex) {
+    if (!crossesSplits(ring)) {
+      return ring;
+    }
+    RingMoments now = ring.moments();
+    List<Mark> marks = new ArrayList<>(now.marks);
+    marks.add(Mark.of(ring, ring.split().child(), splitIndex));
+    return ring.withMoments(new RingMoments(now.begun, now.first, now.ended, now.complete, marks, now.changes))
+        .withEpoch(ring.epoch());
+  }
+
+  /** Returns the shards that one more move could leave without a replica that has the entries after their marks. */
+  public static Set<ShardId> atRisk(Ring ring) {
+    Map<UUID, List<NodeId>> holders = new HashMap<>();
+    if (crossesSplits(ring)) {
+      ring.moments().marks.forEach(mark -> holders.put(mark.groupId(), mark.replicas()));
+    }
+    return ring.shards().stream().filter(row -> {
+      List<NodeId> marked = holders.getOrDefault(row.groupId(), List.of());
+      long left = row.replicas().stream().filter(marked::contains).count();
+      return !marked.isEmpty() && left <= 1 && left < row.replicas().size();
+    }).map(RingShard::shard).collect(Collectors.toSet());
+  }
 
   /** Returns whether there is a log backup that the next one may continue. */
   public boolean hasChain() {
@@ -42,8 +93,8 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
   }
 
   /**
-   * Gives the next number to an attempt at a log backup. Ends the chain if a shard was split since the last log backup,
-   * because no backup has the child.
+   * Gives the next number to an attempt at a log backup. Ends the chain if a shard has no mark, as the child of a split
+   * below level 12.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} while a split is open
    */
@@ -69,7 +120,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
 
   /**
    * Gives a number to an attempt at a backup. A number that skips others ends the chain: the target then has attempts
-   * which this ring has forgotten, so the logs may have forgotten their entries. A split ends the chain too.
+   * which this ring has forgotten, so the logs may have forgotten their entries. So does a shard without a mark.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when the number is taken, no backup is wanted, or a
    *     split is open
@@ -89,7 +140,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
    * Ends the log backup of the last attempt.
    *
    * @param first where the chain begins from now on
-   * @param marks ignored after a failure
+   * @param marks ignored after a failure. The child of a split that was committed after the cut keeps its mark
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when a later attempt has begun
    */
   public static Ring end(Ring ring, Outcome outcome, long first, List<Mark> marks) {
@@ -97,7 +148,11 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
       throw ErrorCode.STALE_EPOCH.failure("moment " + outcome.number() + " was replaced by " + ring.lastAttempt());
     }
     RingMoments now = ring.moments();
+    Set<UUID> uncut = ring.shards().stream().map(RingShard::groupId).collect(Collectors.toSet());
+    marks.forEach(mark -> uncut.remove(mark.groupId()));
+    List<Mark> next = new ArrayList<>(marks);
+    now.marks.stream().filter(mark -> uncut.contains(mark.groupId())).forEach(next::add);
     return ring.withMoments(new RingMoments(now.begun, first, outcome, outcome.hasFailed() ? now.complete : outcome,
-        outcome.hasFailed() ? now.marks : marks, now.changes + 1));
+        outcome.hasFailed() ? now.marks : next, now.changes + 1));
   }
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.topology.RingBackups.Outcome;
+import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.info.NodeState;
 import io.borough.testing.UnitTest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
@@ -19,6 +21,8 @@ class RingMomentsTest {
   private static final RingNode NODE =
       new RingNode(new NodeId("n"), "i", "h", 1, 2, 3, 4, "", 1, NodeState.UP, FeatureLevel.NEWEST);
   private static final Ring PLAIN = Ring.founded("c", "id", NODE, UUID.randomUUID(), 1, UUID::randomUUID);
+  private static final RingSplit SPLIT =
+      new RingSplit(9, ShardId.of(1), 1L << 63, ShardId.of(2), new UUID(7, 9), RingSplit.State.OPEN, "");
   private static final Ring UPLOADING = complete(beginBackup(PLAIN, 1), 1);
 
   private static Ring beginBackup(Ring ring, long number) {
@@ -26,7 +30,40 @@ class RingMomentsTest {
   }
 
   private static Ring complete(Ring ring, long number) {
-    return RingMoments.end(ring, Outcome.complete(number, 5), 1, List.of(new RingMoments.Mark(new UUID(7, 8), 9)));
+    return RingMoments.end(ring, Outcome.complete(number, 5), 1,
+        List.of(new RingMoments.Mark(new UUID(7, 8), 9, List.of(NODE.nodeId()))));
+  }
+
+  private static Ring cutFirstShard(Ring ring, long index) {
+    return RingMoments.end(ring, Outcome.complete(ring.lastAttempt(), 5), 1,
+        List.of(RingMoments.Mark.of(ring, ShardId.of(1), index)));
+  }
+
+  /** Returns a ring of some level that has committed a split after the cut of a log backup which still runs. */
+  private static Ring splitAfterCut(int level) {
+    Ring ring = cutFirstShard(beginBackup(PLAIN.withFeatureLevel(level, List.of(NODE)), 1), 9);
+    ring = RingMoments.begin(ring.withBackups(ring.backups().end(Outcome.complete(1, 5))));
+    return cutFirstShard(RingMoments.markChild(ring.withSplit(SPLIT.ended("")), 20), 15);
+  }
+
+  @Test
+  void fromLevelTwelveOnAChildHasAMarkAndTheChainContinues() {
+    Ring ring = splitAfterCut(12);
+
+    assertThat(ring.moments().marks()).map(RingMoments.Mark::index).containsExactly(15L, 20L);
+    assertThat(RingMoments.begin(ring).moments().hasChain()).isTrue();
+    assertThat(beginBackup(ring, 3).moments().hasChain()).isTrue();
+    assertThat(RingMoments.begin(splitAfterCut(11)).moments().hasChain()).isFalse();
+  }
+
+  @Test
+  void aShardIsAtRiskWhenOnlyOneOfItsReplicasHasTheEntriesAfterItsMark() {
+    Ring ring = splitAfterCut(12);
+    List<RingShard> rows = new ArrayList<>(ring.shards());
+    rows.set(2, rows.get(2).withReplicas(List.of(NODE.nodeId(), new NodeId("added"))));
+
+    assertThat(RingMoments.atRisk(ring)).isEmpty();
+    assertThat(RingMoments.atRisk(ring.withShards(rows))).containsExactly(ShardId.of(2));
   }
 
   @Test
@@ -43,15 +80,13 @@ class RingMomentsTest {
   }
 
   @Test
-  void noAttemptBeginsWhileASplitIsOpenAndOnlyACommittedOneEndsTheChain() {
-    RingSplit split =
-        new RingSplit(9, ShardId.of(1), 1L << 63, ShardId.of(2), new UUID(7, 9), RingSplit.State.OPEN, "");
-    Ring open = UPLOADING.withSplit(split);
+  void noAttemptBeginsWhileASplitIsOpenAndOnlyAChildWithoutAMarkEndsTheChain() {
+    Ring open = UPLOADING.withSplit(SPLIT);
     assertThatThrownBy(() -> RingMoments.begin(open)).hasMessageContaining("shard 1 is being split");
     assertThatThrownBy(() -> beginBackup(open, 2)).hasMessageContaining("shard 1 is being split");
-    assertThat(RingMoments.begin(open.withSplit(split.ended("a replica is away"))).moments().hasChain()).isTrue();
+    assertThat(RingMoments.begin(open.withSplit(SPLIT.ended("a replica is away"))).moments().hasChain()).isTrue();
 
-    Ring grown = open.withSplit(split.ended(""));
+    Ring grown = open.withSplit(SPLIT.ended(""));
     assertThat(RingMoments.begin(grown).moments()).returns(false, RingMoments::hasChain)
         .returns(false, moments -> moments.ended().hasFailed());
     assertThat(beginBackup(grown, 2).moments().first()).isEqualTo(2);
@@ -71,10 +106,14 @@ class RingMomentsTest {
     byte[] bytes = WireWriter.bytesOf(ring);
     assertThat(Ring.readStored(new WireReader(bytes))).isEqualTo(ring);
     assertThat(HexFormat.of().formatHex(bytes)).endsWith("""
-        00000070 0000000000000002 0000000000000001
+        00000079 0000000000000002 0000000000000001
         00000018 0000000000000001 0000000000000005 00000000 00000000
         00000018 0000000000000001 0000000000000005 00000000 00000000
-        00000001 00000018 0000000000000007 0000000000000008 0000000000000009 0000000000000002""".replaceAll("\\s", ""));
+        00000001 00000021 0000000000000007 0000000000000008 0000000000000009 00000001 00000001 6e
+        0000000000000002""".replaceAll("\\s", ""));
+    assertThat(RecordCodec.of(RingMoments.Mark.class).read(new WireReader(
+        HexFormat.of().parseHex("0000000000000007" + "0000000000000008" + "0000000000000009"))))
+        .as("a mark of level 11").isEqualTo(new RingMoments.Mark(new UUID(7, 8), 9, List.of()));
     assertThatThrownBy(() -> RingMoments.begin(PLAIN.withFeatureLevel(10, List.of(NODE))))
         .hasMessageContaining("a backup of the log needs feature level 11");
   }

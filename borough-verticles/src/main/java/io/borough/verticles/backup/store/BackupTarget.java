@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Environment;
 import io.borough.impl.message.BackupMessages.BackupFile;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.verticles.io.SystemErrors;
 import java.io.ByteArrayInputStream;
@@ -211,8 +212,8 @@ public final class BackupTarget implements AutoCloseable {
   /**
    * Keeps {@code keep} complete backups, counted back from {@code newest}, and deletes the older ones. Also deletes the
    * files of earlier attempts that no remaining backup has. A backup that lacks a file does not count. Nor does one
-   * with more shards than the one before it, because a split may have forced it. Later attempts and other clusters are
-   * left alone. The log backups and the records of erasures stay from the oldest remaining backup on.
+   * below level 12 with more shards than the one before it, which a split may have forced. Later attempts and other
+   * clusters are left alone. The log backups and the records of erasures stay from the oldest remaining backup on.
    */
   public void prune(BackupId newest, int keep) {
     Set<String> spared = new HashSet<>();
@@ -236,7 +237,7 @@ public final class BackupTarget implements AutoCloseable {
         spared.addAll(objectsOf(manifest));
         if (id.number() <= newest.number() && areIn(stored, manifest)) {
           complete++;
-          countedShards = manifest.shards().size();
+          countedShards = manifest.featureLevel() < FeatureLevel.LEVEL_12 ? manifest.shards().size() : 0;
         }
       } else if (id.equals(newest)) {
         throw ErrorCode.BACKUP_FAILED.failure(describe(id.manifest()) + " was written, and cannot be read");

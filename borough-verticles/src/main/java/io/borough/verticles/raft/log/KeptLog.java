@@ -29,10 +29,14 @@ public final class KeptLog {
   private final Path folder;
   private final AtomicReference<Need> need = new AtomicReference<>(); // null until it is known
 
-  /** The entries after an index are needed, as far as their files fit into some bytes. */
-  public record Need(long afterIndex, long maxBytes) {
+  /**
+   * The entries after an index are needed, as far as their files fit into some bytes.
+   *
+   * @param isFirm whether a purge must wait for their backup, however long that takes
+   */
+  public record Need(long afterIndex, long maxBytes, boolean isFirm) {
     /** Nothing is kept. */
-    public static final Need NOTHING = new Need(Long.MAX_VALUE, 0);
+    public static final Need NOTHING = new Need(Long.MAX_VALUE, 0, false);
   }
 
   /** Keeps files of the log in the given folder. */
@@ -100,8 +104,12 @@ public final class KeptLog {
     return SegmentFile.list(folder).stream().anyMatch(file -> file.first() <= index);
   }
 
-  /** Deletes the kept files that have an entry at or before an index, although the backup needs them. */
+  /** Deletes the kept files that have an entry at or before an index, unless the backup's need is firm. */
   public synchronized void drop(long index) throws IOException {
+    Need now = need.get();
+    if (now != null && now.isFirm()) {
+      return;
+    }
     for (SegmentFile file : SegmentFile.list(folder)) {
       if (file.first() <= index) {
         Files.delete(file.path());

@@ -2,6 +2,7 @@ package io.borough.verticles.raft.monitor;
 
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingMoments;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.log.KeptLog;
 import java.util.Collection;
@@ -43,7 +44,7 @@ public final class LogKeeper implements GroupMonitor {
     for (HostedGroup group : open) {
       KeptLog kept = group.stateMachine().keptLog();
       if (kept.need(!keeps || group.shard().isSystem() ? KeptLog.Need.NOTHING
-          : new KeptLog.Need(marks.getOrDefault(group.groupId(), -1L), maxBytes))) {
+          : new KeptLog.Need(marks.getOrDefault(group.groupId(), -1L), maxBytes, RingMoments.crossesSplits(ring)))) {
         workers.execute(kept::trim);
       }
     }

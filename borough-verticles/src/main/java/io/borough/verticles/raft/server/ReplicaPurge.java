@@ -26,7 +26,7 @@ import org.apache.ratis.server.RaftServer;
 public final class ReplicaPurge implements ShardStore.Purge {
   /**
    * How long the purge keeps the log for a follower that is catching up, and then for the log backup. After that time
-   * the follower needs a snapshot, and the next backup must be a full one.
+   * the follower needs a snapshot. The log backup loses its entries only if its need is not firm.
    */
   private static final long PATIENCE_MS = 90_000;
 

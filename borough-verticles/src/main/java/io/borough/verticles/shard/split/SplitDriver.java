@@ -156,7 +156,8 @@ public final class SplitDriver {
     RingSplit split = ring.split();
     List<RingNode> voters = votersOf(replica, ring);
     return askAll(voters, new PrepareSeed(split, untrimmed.term(), untrimmed.index(), voters), WAIT_MS).compose(
-        prepared -> report(new EndSplit(split.number(), voters.stream().map(RingNode::nodeId).toList(), "")),
+        prepared -> report(
+            new EndSplit(split.number(), voters.stream().map(RingNode::nodeId).toList(), "", untrimmed.index())),
         cause -> abandon(split, cause));
   }
 

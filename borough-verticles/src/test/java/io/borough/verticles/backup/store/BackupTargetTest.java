@@ -159,9 +159,9 @@ class BackupTargetTest {
     assertThat(notes).exists();
   }
 
-  private BackupId completeAndKeepTwo(String cluster, long number, int shards) {
+  private BackupId completeAndKeepTwo(String cluster, long number, int shards, int level) {
     List<BackupFile> files = List.of(upload(cluster, number, "file" + number));
-    Manifest manifest = new Manifest("shop", cluster, number, 0, 11, 40, 2, 7, IntStream.rangeClosed(1, shards)
+    Manifest manifest = new Manifest("shop", cluster, number, 0, level, 40, 2, 7, IntStream.rangeClosed(1, shards)
         .mapToObj(shard -> new Manifest.Shard(ShardId.of(shard), shard - 1, new NodeId("n1"),
             new Checkpointed(3, 4, 5), files)).toList());
     target.complete(manifest);
@@ -171,17 +171,25 @@ class BackupTargetTest {
 
   @Test
   void aBackupWithMoreShardsThanTheOneBeforeItInItsClusterDoesNotCountAndGoesWithTheOlderOnes() {
-    BackupId other = completeAndKeepTwo(OTHER, 1, 1);
+    BackupId other = completeAndKeepTwo(OTHER, 1, 1, 11);
     int[] shards = {3, 3, 4, 6, 6, 7, 7, 7};
     long[] oldestKept = {1, 1, 1, 1, 2, 2, 5, 7};
 
     for (int number = 1; number <= shards.length; number++) {
-      BackupId newest = completeAndKeepTwo(CLUSTER, number, shards[number - 1]);
+      BackupId newest = completeAndKeepTwo(CLUSTER, number, shards[number - 1], 11);
 
       assertThat(target.idsLike(newest).stream().map(BackupId::number).sorted())
           .isEqualTo(LongStream.rangeClosed(oldestKept[number - 1], number).boxed().toList());
       assertThat(target.ids()).contains(other).flatMap(id -> target.manifest(id).files()).allMatch(this::has);
     }
+  }
+
+  @Test
+  void fromLevelTwelveOnABackupWithMoreShardsCounts() {
+    completeAndKeepTwo(CLUSTER, 1, 3, 12);
+    List<BackupId> later = List.of(completeAndKeepTwo(CLUSTER, 2, 4, 12), completeAndKeepTwo(CLUSTER, 3, 5, 12));
+
+    assertThat(target.ids()).isEqualTo(later);
   }
 
   @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which files of a log stay for its backup. */
 @UnitTest
@@ -47,15 +48,24 @@ class KeptLogTest {
   @ParameterizedTest
   @CsvSource({"8, 30, 3", "9, 30, 2", "-1, 29, 2", "29, 30, 0", "-1, 0, 0"})
   void theNewestOfTheNeededFilesStayWithinTheirBytes(long afterIndex, long maxBytes, int count) throws IOException {
-    kept.need(new KeptLog.Need(afterIndex, maxBytes));
+    kept.need(new KeptLog.Need(afterIndex, maxBytes, false));
     purge(29);
     assertThat(firsts("kept")).isEqualTo(List.of(0L, 10L, 20L).subList(3 - count, 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPurgeDropsKeptFilesUnlessTheirNeedIsFirm(boolean isFirm) throws IOException {
+    kept.need(new KeptLog.Need(-1, 100, isFirm));
+    purge(19);
+    kept.drop(19);
+    assertThat(kept.has(19)).isEqualTo(isFirm);
   }
 
   @Test
   void aRestartedReplicaKeepsItsLogBeforeItKnowsTheRing() throws IOException {
     purge(9);
-    kept.need(new KeptLog.Need(-1, 100));
+    kept.need(new KeptLog.Need(-1, 100, false));
     kept.trim();
     kept = new KeptLog(log);
     purge(19);
@@ -67,7 +77,7 @@ class KeptLogTest {
 
   @Test
   void entriesAreLinkedFromBothFoldersUnlessOneIsMissing() throws IOException {
-    kept.need(new KeptLog.Need(-1, 100));
+    kept.need(new KeptLog.Need(-1, 100, false));
     purge(19);
     assertThat(kept.link(19, 30, replica.resolve("whole"))).isTrue();
     assertThat(firsts("whole")).containsExactly(10L, 20L, 30L);

@@ -2,6 +2,7 @@ package io.borough.verticles.simulation.log;
 
 import io.borough.impl.async.Deadline;
 import io.borough.impl.message.PurgeReason;
+import io.borough.impl.topology.RingMoments;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.statemachine.PurgeWait;
 import io.borough.verticles.statemachine.ShardStore;
@@ -95,7 +96,8 @@ final class MemoryPurge implements ShardStore.Purge {
   }
 
   private PurgeWait awaitMoment() {
-    boolean isKept = host.config.keptLogBytes() > 0 && !member.group.shard.isSystem() && !patience.hasPassed()
+    boolean isKept = host.config.keptLogBytes() > 0 && !member.group.shard.isSystem()
+        && (!patience.hasPassed() || RingMoments.crossesSplits(host.routes.ring()))
         && host.routes.ring().moments().marks().stream()
             .noneMatch(mark -> mark.groupId().equals(groupId) && mark.index() >= index);
     return isKept ? new PurgeWait(PurgeReason.KEPT_FOR_BACKUP) : null;

@@ -5,9 +5,6 @@ package io.borough.verticles.simulation.workload;
  * {@code -Dborough.strict=NAME} withdraws one of them, so that seeds fail by it.
  */
 public enum KnownGap {
-  /** The log's backup ends at a split, so that restores, histories and rewinds cannot reach the times around it. */
-  LOG_BACKUP_ENDS_AT_SPLIT,
-
   /** A restored cluster delivers the messages from and to a partition that was erased after the restore's time. */
   RESTORE_DELIVERS_ERASED_MESSAGES,
 

@@ -108,6 +108,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
       console.warn(command.qualifiedName(), "the log before backup " + id + " is not verified; --of-cluster "
           + id.cluster() + " in place of --backup reads all of it");
     }
+    chain.gaps().forEach(gap -> console.warn(command.qualifiedName(), gap));
     if (found.moments() > 0 && !chain.isWhole()) {
       console.warn(command.qualifiedName(), "no complete backup leads to the log's last moment, so the newest writes"
           + " cannot be restored; make a backup");

@@ -127,13 +127,14 @@ class SplitToolsTest {
   }
 
   @Test
-  void aPartitionThatHasMovedIsExportedOnBothSidesAndItsHistoryNamesTheSplit() {
+  void aPartitionThatHasMovedIsExportedOnBothSidesAndItsHistoryCrossesTheSplit() {
     String moved = NAMES.stream().filter(name -> grown.shardOf(name).shard().number() == 2).findFirst().orElseThrow();
 
     assertThat(from("export", moved, "--at=" + before).out()).contains("\"before\"");
     assertThat(from("export", moved).out()).contains("\"after\"");
-    assertThat(from("history", moved, "--since=" + before)).returns(ExitCodes.FAILED, Run::exitCode)
-        .extracting(Run::err).asString().contains("the log has a gap", "a shard was split");
+    assertThat(from("history", moved, "--since=" + before)).returns(ExitCodes.DONE, Run::exitCode)
+        .extracting(Run::out).asString().contains("after").doesNotContain("before");
+    assertThat(shared.resolve("target/backups").toFile().list()).as("the full backups").hasSize(1);
   }
 
   /** Copies a folder, and gives it a ring that is made of the last one. */

@@ -19,7 +19,6 @@ import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -117,18 +116,9 @@ public final class BackupHistory {
         moments.tailMap(oldest, false).values().stream().flatMap(moment -> moment.files().stream()));
   }
 
-  /** Returns the numbers of the backups that the cleanup keeps. The first after a split does not count. */
+  /** Returns the numbers of the backups that the cleanup keeps. */
   List<Long> kept(NavigableMap<Long, Manifest> all) {
-    List<Long> kept = new ArrayList<>();
-    int counted = 0;
-    for (Manifest backup : all.descendingMap().values()) {
-      if (counted < keep) {
-        Map.Entry<Long, Manifest> before = all.lowerEntry(backup.number());
-        counted += before != null && before.getValue().shards().size() < backup.shards().size() ? 0 : 1;
-        kept.add(backup.number());
-      }
-    }
-    return kept;
+    return all.descendingKeySet().stream().limit(keep).toList();
   }
 
   private void add(Moment moment) {
@@ -136,13 +126,12 @@ public final class BackupHistory {
     Ring ring = cluster.ring();
     if (before != null) {
       assertThat(moment.cuts().stream().map(Moment.Cut::groupId).toList()).as("the groups of moment %s", moment.id())
-          .isEqualTo(before.cuts().stream().map(Moment.Cut::groupId).toList());
+          .containsExactlyElementsOf(Stream.concat(before.cuts().stream().map(Moment.Cut::groupId),
+              moment.splits().stream().map(split -> moment.cut(split.child()).groupId())).toList());
     } else if (!everMoments.isEmpty() && moment.number() == ring.lastAttempt()) { // else its coordinator is deposed
-      boolean isSplit = everMoments.lastEntry().getValue().cuts().size() < moment.cuts().size();
       boolean isNamed = cluster.logs().hasLackedEntries() || ring.backups().attempts() >= 3 // may be the last attempt
           || ring.backups().complete().number() < beginning; // so no restorable time is lost
-      assertThat(isNamed || KnownGap.LOG_BACKUP_ENDS_AT_SPLIT.excuses(isSplit))
-          .as("the gap before moment %s has a cause", moment.id()).isTrue();
+      assertThat(isNamed).as("the gap before moment %s has a cause", moment.id()).isTrue();
       Probes.reached("the backup of the log begins anew");
     }
     beginning = before == null ? Math.max(beginning, moment.number()) : beginning;

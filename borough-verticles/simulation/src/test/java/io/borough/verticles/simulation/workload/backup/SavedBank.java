@@ -35,7 +35,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -61,11 +60,11 @@ final class SavedBank {
     try {
       Manifest backup = target.manifest(id);
       for (Manifest.Shard shard : backup.shards()) {
-        Path checkpoint = Files.createDirectories(scratch.resolve("checkpoint"));
+        Path checkpoint = Files.createDirectories(scratch.resolve(shard.shard().toString()).resolve("checkpoint"));
         for (BackupFile file : shard.files()) {
           target.download(id, file, checkpoint.resolve(file.name()));
         }
-        read(replay(target.log(), moments, shard.shard(), backup.arcOf(shard), checkpoint));
+        replay(target.log(), moments, shard.shard(), backup.arcOf(shard), checkpoint);
         DurableFiles.delete(scratch);
       }
     } catch (IOException | RocksDBException e) {
@@ -73,26 +72,41 @@ final class SavedBank {
     }
   }
 
-  /** Returns the checkpoint that the log leads to, trimmed as by a restore. */
-  private static Path replay(TargetLog log, List<MomentId> moments, ShardId shard, Arc arc, Path base)
-      throws IOException {
+  /** Reads the state that the log leads to, trimmed as by a restore, of a shard and of those that split from it. */
+  private void replay(TargetLog log, List<MomentId> moments, ShardId shard, Arc first, Path base)
+      throws IOException, RocksDBException {
+    Arc arc = first;
     try (StoreSeed store = StoreSeed.make(shard, base.resolveSibling("store"), base)) {
       for (MomentId id : moments) {
         Moment moment = log.moment(id);
         Moment.Cut cut = moment.cut(shard);
-        if (cut.log() != null) {
-          try (LogFile.Reader entries = log.open(moment, cut)) {
-            Stream.generate(entries::next).takeWhile(Objects::nonNull)
-                .forEach(entry -> store.apply(entry.term(), entry.index(), entry.commands()));
+        for (Moment.Split split : moment.splits()) {
+          if (split.parent().equals(shard) && arc.hasPoint(split.point())) {
+            apply(log, moment, cut, split.index(), store);
+            Path seed = Files.createDirectory(base.resolveSibling(split.child().toString())).resolve("checkpoint");
+            store.snapshot(seed);
+            replay(log, moments.subList(moments.indexOf(id), moments.size()), split.child(),
+                new Arc(split.point(), arc.last(), 0, List.of(), List.of()), seed);
+            arc = new Arc(arc.first(), split.point() - 1, 0, List.of(), List.of());
           }
         }
+        apply(log, moment, cut, cut.index(), store);
         assertThat(store.digest()).as("the digest of shard %s at moment %s", shard, id).isEqualTo(cut.digest());
       }
       assertThat(store.storedArc().mismatch(arc)).as("what is wrong with the arc of shard %s", shard).isNull();
       store.fit(arc);
-      Path replayed = base.resolveSibling("replayed");
-      store.snapshot(replayed);
-      return replayed;
+      store.snapshot(base.resolveSibling("replayed"));
+    }
+    read(base.resolveSibling("replayed"));
+  }
+
+  private static void apply(TargetLog log, Moment moment, Moment.Cut cut, long lastIndex, StoreSeed store) {
+    if (cut.log() != null) {
+      try (LogFile.Reader entries = log.open(moment, cut)) {
+        Stream.generate(entries::next).takeWhile(entry -> entry != null && entry.index() <= lastIndex)
+            .filter(entry -> entry.index() > store.index())
+            .forEach(entry -> store.apply(entry.term(), entry.index(), entry.commands()));
+      }
     }
   }
 

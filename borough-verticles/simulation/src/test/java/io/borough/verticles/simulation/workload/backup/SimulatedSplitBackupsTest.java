@@ -2,6 +2,7 @@ package io.borough.verticles.simulation.workload.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.topology.RingMoments;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.BackupInfo;
@@ -13,12 +14,14 @@ import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.cluster.SimulatedTarget;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.work.Transfers;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,7 +112,7 @@ class SimulatedSplitBackupsTest {
 
   /** Without the check of the hold's arc, the moment would continue the chain with the lower half alone. */
   @Test
-  void aMomentThatASplitOvertakesBeginsAgainWithAFullBackup() {
+  void aMomentThatASplitOvertakesBeginsAgainWithBothHalves() {
     long attempt = cluster.ring().lastAttempt() + 1;
     Future<Instant> moment = cluster.clients().get(0).call(node -> node.admin().backupLog());
     cluster.runUntil("the moment begins", () -> cluster.ring().lastAttempt() == attempt);
@@ -121,10 +124,29 @@ class SimulatedSplitBackupsTest {
     assertThat(scenario.await(split).failure()).isEmpty();
     List<Long> acknowledged = transfers.acknowledged();
     scenario.await(moment);
-    assertThat(chain().toNewest().base().shards()).hasSize(3);
+    assertThat(target.ids()).containsExactly(first);
     assertNoFailureWasShown();
     audit(chain().toNewest(), acknowledged);
-    audit(chain().from(first), List.of());
+  }
+
+  /** The new nodes would take all replicas of some shards, and with them the entries that the target lacks. */
+  @Test
+  void splitsAndMovesDuringAnOutageOfTheTargetLeaveNoGap() {
+    cluster.target().set(SimulatedTarget.Health.AWAY);
+    for (int shard : List.of(1, 3, 1)) {
+      cluster.awaitSettled();
+      assertThat(scenario.await(cluster.split(ShardId.of(shard))).failure()).isEmpty();
+    }
+    List<Long> acknowledged = transfers.acknowledged();
+    IntStream.range(0, 6).forEach(added -> cluster.await(cluster.join().started()));
+    cluster.runFor(Duration.ofSeconds(15));
+    assertThat(RingMoments.atRisk(cluster.ring())).as("the shards whose moves wait").isNotEmpty();
+    cluster.target().set(SimulatedTarget.Health.WELL);
+    users.await(node -> node.admin().backupLog());
+
+    assertThat(target.ids()).containsExactly(first);
+    assertThat(chain().spans()).hasSize(1);
+    audit(chain().toNewest(), acknowledged);
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.borough.info.BackupStatus;
 import io.borough.options.BackupOptions;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.simulation.cluster.SimulatedTarget;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import io.vertx.core.Future;
 import java.util.List;
@@ -33,9 +32,6 @@ record TargetDrills(Users users, BackupHistory history, BackupOptions options) {
     SimulatedTarget target = users.cluster().target();
     List<Runnable> drills = List.of(() -> away(target), () -> appendOnly(target), () -> full(target));
     users.cluster().awaitSettled();
-    if (KnownGap.LOG_BACKUP_ENDS_AT_SPLIT.excuses(options.getLogEveryMs() > 0)) {
-      users.await(node -> node.admin().backupLog()); // the last split may have left the log without a backup
-    }
     users.cluster().runUntil("the end of all backups", () -> !users.cluster().ring().backups().isWanted());
     drills.get(random.nextInt(drills.size())).run();
     target.set(SimulatedTarget.Health.WELL);

@@ -17,7 +17,6 @@ import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.offline.BackupChoice;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.borough.verticles.simulation.workload.backup.BackupHistory;
@@ -242,9 +241,7 @@ public final class Histories implements Workload {
     Terminal history = history(partition, before.fromMs(), UNKNOWN_MS);
     Probes.reached("a history meets a gap in the log");
     assertThat(history.failure()).as("the failure of a history across a gap").contains("the log has a gap");
-    if (!KnownGap.LOG_BACKUP_ENDS_AT_SPLIT.excuses(true)) {
-      assertThat(history.failure()).as("the cause of a gap").doesNotContain("a shard was split");
-    }
+    assertThat(history.failure()).as("the cause of a gap").doesNotContain("a shard was split");
   }
 
   /** Checks that {@code --since} leaves out its own millisecond, and that {@code --until} includes it. */

@@ -242,9 +242,7 @@ public final class Rewinds implements Workload {
       Terminal result = Terminal.run(users, new RewindCommand(), command -> command.rewindThrough(gateway), flags);
       users.cluster().world().trace().add("run", "a rewind of " + partition + " after " + sequel
           + (result.failure().isEmpty() ? " ends" : " fails") + " with " + result.lines().size() + " lines");
-      if (!KnownGap.LOG_BACKUP_ENDS_AT_SPLIT.excuses(true)) {
-        assertThat(result.toString()).as("what a rewind says").doesNotContain("a shard was split");
-      }
+      assertThat(result.toString()).as("what a rewind says").doesNotContain("a shard was split");
       Map<String, String> wanted = new TreeMap<>(past);
       wanted.keySet().removeIf(key -> noTimers && key.startsWith(TIMER));
       if (result.lines().isEmpty()) {
