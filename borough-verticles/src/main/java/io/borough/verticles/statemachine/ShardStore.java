@@ -4,6 +4,7 @@ import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
@@ -138,6 +139,9 @@ public interface ShardStore {
 
   /** Returns the erasures that are not complete, by ascending revision. Any thread. */
   List<OpenErasure> erasures();
+
+  /** Returns whether a write would change nothing now, because it has a result or its session is gone. Any thread. */
+  boolean isSettled(WriteId id);
 
   /** Returns where the store was after the last step of a hold since it was opened, or null. Any thread. */
   MessageHold.Position heldAt();

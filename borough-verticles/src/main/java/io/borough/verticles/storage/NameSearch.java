@@ -7,11 +7,12 @@ import io.borough.verticles.storage.format.KeySpace.Trait;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Finds the names of partitions of which only the points on the ring are known. One thread; blocks on the disk. */
+/** Finds the names of partitions by their points on the ring, or by their beginning. One thread; blocks on the disk. */
 final class NameSearch {
   private final RocksDB db;
   private final Set<String> names = new TreeSet<>();
@@ -25,7 +26,7 @@ final class NameSearch {
     NameSearch search = new NameSearch(db);
     for (KeySpace space : KeySpace.where(each -> each.is(Trait.CONTENT) && each.isByPartition())) {
       for (long point : points) {
-        search.addKeys(space.key(KeyLayout.from(point)));
+        search.addKeys(space.key(KeyLayout.from(point)), name -> true);
       }
     }
     for (KeyLayout.Expiring kind : KeyLayout.Expiring.values()) {
@@ -36,11 +37,21 @@ final class NameSearch {
     return search.names;
   }
 
-  private void addKeys(byte[] prefix) throws RocksDBException {
+  /** Returns the partitions that have entries, and whose names begin with a text. */
+  static Set<String> of(RocksDB db, String beginning) throws RocksDBException {
+    NameSearch search = new NameSearch(db);
+    search.addKeys(KeySpace.ENTRY.prefix(), name -> name.startsWith(beginning));
+    return search.names;
+  }
+
+  private void addKeys(byte[] prefix, Predicate<String> isWanted) throws RocksDBException {
     try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
       RocksIterator keys = range.first();
       for (; keys.isValid(); keys.seek(KeyLayout.afterAll(KeyLayout.prefixOf(keys.key())))) {
-        names.add(KeyLayout.partition(keys.key()));
+        String name = KeyLayout.partition(keys.key());
+        if (isWanted.test(name)) {
+          names.add(name);
+        }
       }
       keys.status(); // throws after a failure, which looks like the end
     }

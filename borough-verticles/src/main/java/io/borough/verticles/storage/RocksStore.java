@@ -10,6 +10,7 @@ import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.WriteId;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -116,7 +117,7 @@ final class RocksStore implements ShardStore {
     return entries;
   }
 
-  /** Returns the sessions. May be read only while nothing is applied. */
+  /** Returns the sessions. */
   SessionTable sessions() {
     return entries.sessions();
   }
@@ -178,11 +179,6 @@ final class RocksStore implements ShardStore {
     if (!entries.applied().covers(shard, term, index)) {
       entries.passOver(term, index);
     }
-  }
-
-  /** See {@link io.borough.verticles.storage.apply.ErasureTable#liftBound}. */
-  synchronized void liftErasureBound() {
-    entries.erasures().liftBound();
   }
 
   /** Rewrites all tables, and their list, which names keys. Only for a store that nothing else uses. */
@@ -333,6 +329,11 @@ final class RocksStore implements ShardStore {
 
   Arc searchArc() {
     return entries.erasures().searchArc();
+  }
+
+  @Override
+  public boolean isSettled(WriteId id) {
+    return sessions().isSettled(id);
   }
 
   boolean isSweepDue() {

@@ -27,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -175,23 +174,8 @@ public final class StoreSeed implements AutoCloseable {
     }
   }
 
-  /** Returns the names of the partitions at some points of the ring, if the store has anything of them. */
-  public Set<String> partitionsAt(Set<Long> points) {
-    return points.isEmpty() ? Set.of()
-        : store.onCurrent(current -> current.use("find partitions", db -> NameSearch.at(db, points)));
-  }
-
-  /** Begins erasures as if the log had one more entry. The cluster that starts from the store completes them. */
-  public void erase(List<String> partitions, int level) {
-    store.liftErasureBound();
-    List<CommandBatch.Item> commands = partitions.stream()
-        .map(name -> new CommandBatch.Item(null, Command.of(name, new Mutation.Erase()).toBytes())).toList();
-    byte[] entry = new CommandBatch(store.timeMs(), commands).toBytes(level);
-    for (CommandResult result : store.apply(term(), index() + 1, entry)) {
-      if (result.status() != CommandResult.Status.APPLIED) {
-        throw new IllegalStateException("an erasure in shard " + shard + " had the result " + result.status());
-      }
-    }
+  RocksStore store() {
+    return store;
   }
 
   /** Returns the partitions that the store holds; null when no entry has said it. */
@@ -242,11 +226,6 @@ public final class StoreSeed implements AutoCloseable {
   public void widen() {
     Arc all = new Arc(0, -1, arc().epoch() + 1, List.of(), List.of());
     apply(term(), index() + 1, LogEntry.setArc(Feature.SPLITS.level(), store.timeMs(), all));
-  }
-
-  /** Frees the store's files of all that was removed or overwritten. Needs space for a second copy of them. */
-  public void rewrite() {
-    store.rewriteAll();
   }
 
   /** Returns a value, or null when there is none. */

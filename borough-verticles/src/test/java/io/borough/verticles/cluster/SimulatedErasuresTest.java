@@ -15,7 +15,9 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.WriteId;
 import io.borough.impl.message.ErasureMessages.ErasureList;
+import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
@@ -256,6 +258,27 @@ class SimulatedErasuresTest {
     assertThat(parent.appliedIndex()).isGreaterThan(before);
     assertThat(parent.log().linkEntries(before + 1, parent.appliedIndex(), cluster.folder().resolve("log"))).isTrue();
     assertThat(left(UPPER)).isEmpty();
+  }
+
+  @Test
+  void aLateCopyOfAnErasedWriteGetsItsFirstResultAndLeavesNoByteInTheLog() throws IOException {
+    UUID session = new UUID(1, 2);
+    byte[] put = Command.of(UPPER, new Mutation.Put(KEY, Buffer.buffer(markers.of(UPPER + " value")))).toBytes();
+    write(WriteId.registering(session), Command.of(UPPER, new Mutation.Delete(KEY)).toBytes());
+    WriteReply first = write(new WriteId(session, 1, 1), put);
+    awaitErased(UPPER, borough.admin().erase(UPPER));
+    Replica replica = cluster.leaderOf(FIRST).shards().replicas().of(cluster.ring().shard(FIRST).groupId());
+    long before = replica.appliedIndex();
+
+    assertThat(write(new WriteId(session, 1, 1), put)).isEqualTo(first);
+    assertThat(replica.log().linkEntries(before + 1, replica.appliedIndex(), cluster.folder().resolve("log"))).isTrue();
+    assertThat(left(UPPER)).isEmpty();
+  }
+
+  private WriteReply write(WriteId id, byte[] command) {
+    SimulatedNode leader = cluster.leaderOf(FIRST);
+    return scenario.await(leader.call(node -> leader.messenger()
+        .<WriteReply>request(leader.messenger().busId(), new WriteRequest(FIRST, id, command), LIMIT.toMillis())));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.borough.error.StorageException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
@@ -46,6 +47,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   @Override
   public List<OpenErasure> erasures() {
     return store.erasures();
+  }
+
+  @Override
+  public boolean isSettled(WriteId id) {
+    return store.isSettled(id);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 
@@ -157,6 +158,11 @@ final class ViewLayout {
         : end.length() <= WHOLE_KEY_BYTES ? prefix.copy().appendBuffer(end)
         : KeyRange.prefix(prefix.copy().appendBuffer(cut(end))).endExclusive();
     return KeyRange.all().gte(prefix.copy().appendBuffer(cut(keys.startInclusive()))).lt(behind);
+  }
+
+  /** Returns the stored keys of all sources of a partition, given the SHA-256 of its name in hexadecimal digits. */
+  static KeyRange sourcesOf(long generation, String nameHash) {
+    return KeyRange.prefix(section(generation, 's').appendBytes(HexFormat.of().parseHex(nameHash), 0, DIGEST_BYTES));
   }
 
   private static Buffer sourcePrefix(long generation, String partition) {

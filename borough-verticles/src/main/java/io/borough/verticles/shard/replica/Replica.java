@@ -5,7 +5,6 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
-import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
@@ -66,12 +65,17 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), features, this::clockAllows, this::awaitsTime,
-        entry -> log.submit(entry.within(settledArc()), this), gathering, ticker);
+        entry -> log.submit(redacted(entry), this), gathering, ticker);
   }
 
-  /** Returns the store's arc, or null while the store has none or the arc may still widen. */
-  protected Arc settledArc() {
-    return isUntrimmed() ? null : store().arc();
+  /**
+   * Has an entry leave out the keys and values that cannot take effect. An arc that may still widen does not tell that,
+   * and neither does a store that has not applied the earlier terms, whose entries may register a session.
+   */
+  protected InFlightEntry redacted(InFlightEntry entry) {
+    ShardStore store = store();
+    return entry.within(isUntrimmed() ? null : store.arc())
+        .without(store.appliedTerm() >= role().term() ? store::isSettled : id -> false);
   }
 
   private boolean clockAllows(int level) {

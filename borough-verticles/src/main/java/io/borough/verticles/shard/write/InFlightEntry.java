@@ -6,8 +6,10 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.shard.read.RaftReplica;
@@ -28,6 +30,7 @@ import java.util.function.Predicate;
  */
 public final class InFlightEntry {
   private static final Command.Condition NEVER_MET = new Command.Condition(Buffer.buffer(), Long.MAX_VALUE);
+  private static final long NO_TERM = Long.MAX_VALUE;
 
   private final List<Inbound<WriteRequest>> writes;
   private final LongFunction<byte[]> encoder;
@@ -36,7 +39,8 @@ public final class InFlightEntry {
   private final long sentNanos;
   private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
   private volatile boolean appended;
-  private Arc kept; // null when every command is logged as it is
+  private Arc kept; // null when the commands of all partitions are logged as they are
+  private Predicate<WriteId> isSettled = id -> false;
 
   /**
    * Makes an entry of writes.
@@ -77,9 +81,24 @@ public final class InFlightEntry {
     return this;
   }
 
+  /**
+   * Keeps the keys and values of late copies out of the log, which an erasure may have purged since their first copy.
+   * Such a copy is logged for its session's answer. If the session has none after all, the copy is fenced, which its
+   * caller takes for an unknown outcome.
+   *
+   * @param settled is asked when the entry is encoded
+   */
+  public InFlightEntry without(Predicate<WriteId> settled) {
+    isSettled = settled;
+    return this;
+  }
+
   private byte[] commandOf(WriteRequest write) {
     byte[] command = write.command();
-    if (kept == null || kept.contains(CommandView.partitionOf(command, 0, command.length))) {
+    if (write.id() != null && isSettled.test(write.id())) {
+      Probes.reached("a late copy is logged without its data");
+      return new Command(CommandView.partitionOf(command, 0, command.length), NO_TERM, List.of(), List.of()).toBytes();
+    } else if (kept == null || kept.contains(CommandView.partitionOf(command, 0, command.length))) {
       return command;
     }
     CommandView foreign = CommandView.checked(command);

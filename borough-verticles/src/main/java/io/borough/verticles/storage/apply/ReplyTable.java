@@ -113,6 +113,14 @@ public final class ReplyTable {
     }
   }
 
+  /**
+   * Has the next entry remove all records. No log entry records that, so it is only for the store that all replicas of
+   * a new group copy.
+   */
+  public void expireAll() {
+    expire(Long.MAX_VALUE);
+  }
+
   private synchronized void expire(long timeMs) {
     long nextMs = ExpiryIndex.NEVER;
     for (ReplySession session : byId.values()) {

@@ -24,7 +24,7 @@ import org.rocksdb.RocksDBException;
  * <p>The table is the same on every replica, because only the log, with its clock, decides. A session is removed when
  * it has written nothing for an hour of that clock; when there are too many sessions, the one idle for longest is
  * removed. A write of a removed session, or one below its session's first open write, is answered as EXPIRED. One
- * thread. The table must not be used after a failed write.
+ * thread changes the table, and any may call {@link #isSettled}. The table must not be used after a failed write.
  *
  * @see "docs/internals/decisions/0006-sessions.md"
  */
@@ -68,7 +68,7 @@ public final class SessionTable {
   }
 
   /** Begins an entry, and removes the sessions that were idle for too long. */
-  void begin(long entryIndex, long entryTimeMs) {
+  synchronized void begin(long entryIndex, long entryTimeMs) {
     index = entryIndex;
     timeMs = entryTimeMs;
     while (!bySilence.isEmpty() && timeMs - bySilence.first().lastTimeMs() > IDLE_MS) {
@@ -80,7 +80,7 @@ public final class SessionTable {
    * Returns the known result of a write: APPLIED for a registration, the first result of a repeated write, or EXPIRED.
    * Returns null when the write is new and may happen.
    */
-  CommandResult answer(WriteId id) {
+  synchronized CommandResult answer(WriteId id) {
     WriteSession session = byId.get(id.session());
     if (session == null) {
       if (!id.registers()) {
@@ -101,6 +101,12 @@ public final class SessionTable {
     return session.answer(id.sequence());
   }
 
+  /** See {@link io.borough.verticles.statemachine.ShardStore#isSettled}. */
+  public synchronized boolean isSettled(WriteId id) {
+    WriteSession session = byId.get(id.session());
+    return !id.registers() && (session == null || session.answer(id.sequence()) != null);
+  }
+
   private void touch(WriteSession session) {
     if (touched.add(session)) {
       bySilence.remove(session);
@@ -109,7 +115,7 @@ public final class SessionTable {
   }
 
   /** Keeps the result of a new write. */
-  void add(WriteId id, CommandResult outcome) {
+  synchronized void add(WriteId id, CommandResult outcome) {
     WriteSession session = byId.get(id.session());
     answers -= session.size();
     session.add(id.sequence(), outcome, bounds.answersOfOne);
@@ -117,7 +123,7 @@ public final class SessionTable {
   }
 
   /** Ends an entry: adds the changed sessions to its batch. */
-  void finish(RawWriteBatch batch) {
+  synchronized void finish(RawWriteBatch batch) {
     bySilence.addAll(touched);
     for (WriteSession session : touched) {
       batch.put(KeyLayout.session(session.id(), index), session.take());

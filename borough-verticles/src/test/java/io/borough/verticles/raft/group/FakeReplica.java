@@ -4,7 +4,6 @@ import static io.borough.testing.Ids.nodeId;
 import static io.borough.verticles.raft.Stubs.stub;
 
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
@@ -16,6 +15,7 @@ import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.shard.write.EntryGathering;
+import io.borough.verticles.shard.write.InFlightEntry;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -113,8 +113,8 @@ public final class FakeReplica {
       }
 
       @Override
-      protected Arc settledArc() {
-        return null;
+      protected InFlightEntry redacted(InFlightEntry entry) {
+        return entry;
       }
     };
   }

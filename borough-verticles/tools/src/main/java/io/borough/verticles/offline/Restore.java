@@ -44,7 +44,16 @@ public final class Restore {
   private final LongConsumer progress;
   private final Environment environment;
   private final Deque<Child> children = new ArrayDeque<>(); // whose parents' replays have passed their splits
-  private int erased;
+  private Erased erased;
+
+  /**
+   * What a restore has left out, because partitions were erased after its moment.
+   *
+   * @param partitions how many of these had data at that moment
+   * @param messages how many messages and dead letters from and to them were dropped
+   * @param peers up to 100 of the other senders and receivers of those messages
+   */
+  public record Erased(int partitions, long messages, List<String> peers) {}
 
   /** A shard that a split in the log makes, with its group in the new cluster. */
   private record Child(ShardReplay.Start start, UUID group) {}
@@ -95,7 +104,7 @@ public final class Restore {
       epoch = last.ringEpoch();
       shards = last.cuts().size();
     }
-    LaterErasures erasures = new LaterErasures(target, backup);
+    LaterErasures erasures = new LaterErasures(target, route);
     level = Math.max(level, erasures.level());
     try (RestoredFolder folder = RestoredFolder.open(data, clusterName, environment.strongRandom())) {
       try {
@@ -108,6 +117,7 @@ public final class Restore {
         Ring ring = ring(clusterName, redundancy, node, rows, level, epoch);
         seedSystem(ring, new GroupSeed(folder.shards(), ring.shard(ShardId.SYSTEM).groupId()));
         folder.finish(ring);
+        erased = erasures.result();
         return ring;
       } catch (IOException | RuntimeException e) {
         folder.empty();
@@ -116,8 +126,8 @@ public final class Restore {
     }
   }
 
-  /** Returns how many partitions the restore has left out, because they were erased after its moment. */
-  public int erased() {
+  /** Returns what {@link #into} has left out. */
+  public Erased erased() {
     return erased;
   }
 
@@ -184,7 +194,7 @@ public final class Restore {
       StoreSeed store = replay.store();
       long revision = store.revision();
       store.leap(environment.now().toEpochMilli());
-      erased += erasures.applyTo(replay.arc(), store, revision);
+      erasures.applyTo(replay.arc(), store, revision);
       term = store.term();
       store.snapshot(group.snapshot(term, store.index()));
     }

@@ -3,12 +3,17 @@ package io.borough.verticles.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.Payload;
 import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.ErasureRecord;
@@ -151,7 +156,7 @@ class ReplayTest {
   private int restore(long timeMs) throws IOException {
     Restore restore = new Restore(log.target(), log.target().log().chain(log.id()).toMoment(timeMs), bytes -> { });
     restore.into(folder.resolve("data"), "borough");
-    return restore.erased();
+    return restore.erased().partitions();
   }
 
   @Test
@@ -201,6 +206,38 @@ class ReplayTest {
     List.of("p", "q", "absent").forEach(name -> recordErasure(name, revision + 1));
 
     assertThat(restore(2_500)).isEqualTo(2);
+  }
+
+  private static Command send(String sender, String receiver, String text, long delayMs) {
+    return Command.of(sender, new OutboxChange.Send(receiver, messageOf(text), delayMs));
+  }
+
+  private static Buffer messageOf(String text) {
+    return new StoredMessage(StoredMessage.encode(Payload.of(text)), null, null).toBuffer();
+  }
+
+  /** Only others have anything of the partition "empty". The restored moment has the erasure of "early". */
+  @Test
+  void aRestoreDropsTheMessagesAndRepliesOfLaterErasuresFromItsFiles() throws IOException {
+    RandomMarkers markers = new RandomMarkers();
+    recordErasure("early", log.write(2_000, Command.of("early", new Mutation.Erase())));
+    Buffer refusal = new StoredMessage.Refusal(7, new HandlerRefusal(409, "NO", "no", null), "not undone").toBuffer();
+    Buffer request = new GeneratedId(new UUID(1, 2), 1).toBuffer();
+    long revision = log.write(2_000, send("p", "p", markers.of("to itself"), 60_000),
+        send("p", "a", markers.of("from it"), 0), send("b", "empty", markers.of("to it"), 0),
+        send("b", "empty", markers.of("delayed"), 60_000), send("b", "a", markers.of("of others"), 0),
+        send("a", "early", markers.of("after the erasure"), 60_000),
+        Command.of("c", new OutboxChange.AddDeadLetter(7, "empty", messageOf(markers.of("letter")), refusal)),
+        Command.of("p", new Mutation.StoreReply(Buffer.buffer("id"), Buffer.buffer(markers.of("reply")), 60_000)),
+        Command.of("empty", new Mutation.StoreReply(request, Buffer.buffer(markers.of("in a session")), 60_000, 1)));
+    log.moment(2_500);
+    List.of("p", "empty").forEach(name -> recordErasure(name, revision + 1));
+    String data = "--data=" + folder.resolve("data");
+
+    assertThat(Run.of("restore", "--from=" + folder.resolve("target"), data).out())
+        .contains("were erased: 1\n", "erased partitions dropped: 5\n", "are named): a, b, c\n");
+    assertThat(markers.in(folder.resolve("data"))).containsOnlyKeys("of others", "after the erasure");
+    assertThat(Run.of("verify", data).out()).contains(" 0 problems");
   }
 
   @ParameterizedTest

@@ -15,6 +15,7 @@ import io.borough.verticles.cli.shell.ProgressLines;
 import io.borough.verticles.cli.shell.TextTable;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.offline.Restore;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,21 +88,31 @@ public final class RestoreCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandException(ExitCodes.FAILED, "--data: " + data + " cannot be written: " + e, e);
     }
+    Restore.Erased erased = restore.erased();
     JsonObject json = JsonObject.of("backup", backup.toJson(), "clusterName", ring.clusterName(),
         "clusterId", ring.clusterId(), "nodeId", ring.nodes().get(0).nodeId().text(),
-        "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size(), "erased", restore.erased());
+        "time", TimeFlag.text(route.timeMs()), "moments", route.moments().size(), "erased", erased.partitions(),
+        "droppedMessages", erased.messages(), "droppedMessagePeers", new JsonArray(erased.peers()));
     console.print(output == Output.JSON ? json.encode() + "\n"
         : "backup " + backup.id() + " of " + backup.time() + " is restored as the new cluster "
             + TextTable.cell(ring.clusterName()) + " (" + ring.clusterId() + ")\n"
             + "it has every write that was acknowledged by " + TimeFlag.text(route.timeMs())
             + (route.moments().isEmpty() ? "" : ", from the backup and its log") + "\n"
-            + (restore.erased() == 0 ? "" : "partitions left out because they were erased: " + restore.erased() + "\n")
+            + textOf(erased)
             + "start its first node from " + TextTable.cell(data) + ", and let empty nodes join it\n"
             + "timers, messages and tasks rest until 'borough resume'\n");
     if (ring.wantedCopies() > 1) {
       console.err().println("each shard has 1 of " + ring.wantedCopies() + " copies until further nodes join");
     }
     return ExitCodes.DONE;
+  }
+
+  private static String textOf(Restore.Erased erased) {
+    return (erased.partitions() == 0 ? ""
+        : "partitions left out because they were erased: " + erased.partitions() + "\n")
+        + (erased.messages() == 0 ? "" : "messages from and to erased partitions dropped: " + erased.messages() + "\n")
+        + (erased.peers().isEmpty() ? "" : "these partitions may wait for them in vain (at most 100 are named): "
+            + TextTable.cell(String.join(", ", erased.peers())) + "\n");
   }
 
   private Chain.Route route(BackupTarget target) {
