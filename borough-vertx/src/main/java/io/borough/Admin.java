@@ -133,9 +133,10 @@ public interface Admin {
    * Erases a partition, and waits until no replica's file, stored reply, feed or view has its data. No restore or
    * rewind brings the data back.
    *
-   * <p>The partition is dropped at once, and its actor gets no turn. Messages that it has sent are still delivered, its
-   * name may stay in files, and what is written to it afterwards is kept. The wait takes up to some minutes, and as
-   * long as a replica is down. The cluster goes on with the erasure when this call fails after its write.
+   * <p>The partition is dropped at once, and its actor gets no turn. Messages between it and other partitions are still
+   * delivered, its name may stay in files, and what is written to it afterwards is kept. The wait takes up to some
+   * minutes, and as long as a replica is down. The cluster goes on with the erasure when this call fails after its
+   * write.
    *
    * @param partition the name
    * @return the complete erasure, with the backups that still hold bytes. Fails as {@link #startErasure} does, as a

@@ -18,6 +18,7 @@ import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.ErasureMessages.ErasuresRequest;
 import io.borough.impl.topology.Arc;
@@ -27,6 +28,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.format.ErasureLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
@@ -118,6 +120,25 @@ class ErasureStoreTest extends OpenStore {
     assertThat(replyTo("p", bytes("2"))).isEqualTo(Buffer.buffer());
     apply(LogEntry.expire(FeatureLevel.NEWEST, 2 * HOUR_MS, 10));
     assertThat(replyTo("p", bytes("2"))).isNull();
+  }
+
+  /** One message of each kind is stored before the erasure's entry, and another is sent in that entry. */
+  @Test
+  void anErasureRemovesTheMessagesToItsOwnPartitionFromLevel12On() throws RocksDBException {
+    Command queued = Command.of("p", new OutboxChange.Send("p", SECRET, 0));
+    Command delayed = Command.of("p", new OutboxChange.Send("p", SECRET, HOUR_MS));
+    apply(NOW_MS, queued, delayed, Command.of("p", new OutboxChange.Send("q", bytes("m"), 0)));
+    apply(new CommandBatch(NOW_MS, List.of(new CommandBatch.Item(null, erase("p").toBytes())))
+        .toBytes(FeatureLevel.LEVEL_11));
+    assertThat(store.outboxTotals()).isEqualTo(new OutboxTotals(2, 1, 0));
+
+    long last = (store.revision() + 1) * OutboxChange.MAX_MESSAGES;
+    apply(NOW_MS, queued, delayed, erase("p"), Command.of("p", new OutboxChange.Send("p", bytes("later"), 0)));
+    assertThat(store.outboxTotals()).isEqualTo(new OutboxTotals(2, 0, 0));
+    assertThat(store.nextMessageMs()).isEqualTo(ShardStore.NEVER);
+    assertThat(spacesWithTheSecret()).isEmpty();
+    assertThat(apply(NOW_MS, put("p", "k", "v").with(new OutboxCondition.MarkIs("p", last).toCondition())))
+        .map(CommandResult::status).containsExactly(CommandResult.Status.APPLIED);
   }
 
   @Test

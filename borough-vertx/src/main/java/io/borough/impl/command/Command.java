@@ -324,7 +324,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
     /**
      * Drops the partition, removes its dead letters, and begins an {@link OpenErasure}. It is its command's only
-     * mutation, and is refused while the shard has {@link OpenErasure#MAX_OPEN} of its kind.
+     * mutation, and is refused while the shard has {@link OpenErasure#MAX_OPEN} of its kind. From feature level 12 on,
+     * it also removes the messages that the partition has sent to itself.
      */
     record Erase() implements Mutation {}
 

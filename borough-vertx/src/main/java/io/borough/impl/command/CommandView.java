@@ -26,6 +26,7 @@ public final class CommandView {
   private final int mutationsAt;
   private final int mutations;
   private final boolean supported;
+  private final int entryLevel;
   private int level = FeatureLevel.BASE; // the first one that has every mutation
   private final int start;
   private final int end;
@@ -70,6 +71,7 @@ public final class CommandView {
     if (read == mutations) { // nobody knows where a mutation of an unknown kind ends
       wire.end();
     }
+    this.entryLevel = level;
     this.supported = read == mutations && level() <= level;
   }
 
@@ -337,6 +339,11 @@ public final class CommandView {
   /** Returns whether the command could not be read. Then it is refused, and only its id is known. */
   public boolean isMalformed() {
     return malformed;
+  }
+
+  /** Returns the feature level by whose rules the command is applied. */
+  public int entryLevel() {
+    return entryLevel;
   }
 
   /** Returns the feature level from which on every node can apply the command. */

@@ -501,6 +501,9 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   public void erase() throws RocksDBException {
     drop();
     outboxes().erase(prefix, revision);
+    if (current.entryLevel() >= FeatureLevel.LEVEL_12) {
+      outboxes().eraseOwnMessages();
+    }
   }
 
   private void noteCleared(byte[] first, byte[] end) {

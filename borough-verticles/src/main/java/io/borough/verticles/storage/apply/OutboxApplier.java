@@ -102,7 +102,7 @@ final class OutboxApplier {
     }
     long dueMs = after(send.delayMs());
     byte[] key = OutboxLayout.message(KeySpace.DELAYED, OutboxLayout.queue(prefix, send.receiver()), nextNumber());
-    batch.put(key, OutboxLayout.value(revision, dueMs, send.message()));
+    set(key, OutboxLayout.value(revision, dueMs, send.message()));
     delayedIndex.add(batch, key, dueMs);
     delayed++;
   }
@@ -193,21 +193,56 @@ final class OutboxApplier {
   void erase(byte[] partition, long ofCommand) throws RocksDBException {
     prefix = partition;
     revision = ofCommand;
-    byte[] first = KeySpace.DEAD_LETTER.key(prefix);
-    Set<ByteBuffer> letters = new HashSet<>();
-    RangeIterator.forEach(db, first, each -> letters.add(ByteBuffer.wrap(each.key())));
-    records.forEachChange((key, value) -> {
-      if (value == null) {
-        letters.remove(ByteBuffer.wrap(key));
-      } else if (Arrays.mismatch(first, key) == first.length) {
-        letters.add(ByteBuffer.wrap(key));
-      }
-    });
+    List<byte[]> letters = keysOf(KeySpace.DEAD_LETTER.key(prefix));
     if (!letters.isEmpty()) {
-      letters.forEach(key -> set(key.array(), null));
+      letters.forEach(key -> set(key, null));
       dead -= letters.size();
       count(-letters.size());
     }
+  }
+
+  /**
+   * Removes the messages that the partition of the last {@link #erase} has sent to itself. The leader may be delivering
+   * one of them, so the partition's mark passes them all.
+   */
+  void eraseOwnMessages() throws RocksDBException {
+    String name = KeyLayout.partition(prefix);
+    byte[] key = OutboxLayout.queue(prefix, name);
+    List<byte[]> waiting = keysOf(KeySpace.DELAYED.key(key));
+    for (byte[] each : waiting) {
+      delayedIndex.removePointer(batch, each, KeyLayout.expiresMs(get(each)));
+      set(each, null);
+    }
+    delayed -= waiting.size();
+    int removed = 0;
+    Queue queue = queue(key);
+    if (queue != null) {
+      List<NewMessage> unwritten =
+          added.stream().filter(each -> each.receiver().equals(name) && each.message().sender().equals(name)).toList();
+      added.removeAll(new HashSet<>(unwritten));
+      unwritten.forEach(each -> batch.delete(OutboxLayout.message(KeySpace.MESSAGE, key, each.message().number())));
+      removed = unwritten.size() + (int) RangeIterator.forEach(db,
+          OutboxLayout.message(KeySpace.MESSAGE, key, queue.first()),
+          OutboxLayout.message(KeySpace.MESSAGE, key, queue.last() + 1), message -> batch.delete(message.key()));
+      queued -= removed;
+      set(key, null);
+      set(OutboxLayout.mark(prefix, name), OutboxLayout.numberValue(revision, queue.last()));
+    }
+    count(-removed - waiting.size());
+  }
+
+  /** Returns the keys of the dead letters or delayed messages that begin with some bytes, with this entry's changes. */
+  private List<byte[]> keysOf(byte[] first) throws RocksDBException {
+    Set<ByteBuffer> keys = new HashSet<>();
+    RangeIterator.forEach(db, first, each -> keys.add(ByteBuffer.wrap(each.key())));
+    records.forEachChange((key, value) -> {
+      if (value == null) {
+        keys.remove(ByteBuffer.wrap(key));
+      } else if (Arrays.mismatch(first, key) == first.length) {
+        keys.add(ByteBuffer.wrap(key));
+      }
+    });
+    return keys.stream().map(ByteBuffer::array).toList();
   }
 
   /** Removes a message or a dead letter of a partition that has left the shard. Its other records stay. */

@@ -35,7 +35,7 @@ public enum KeySpace {
   /** Outlives its partition, so that a request that is sent again does not take effect twice. */
   REPLY(0x03, BY_PARTITION, KEPT, EMPTIED, CLEARED, CONTENT),
   TIMER(0x04, BY_PARTITION, CLEARED, CLEARED, REMOVED, CONTENT, LISTED, EXPORTED),
-  /** Outlives its partition, since the message was sent. */
+  /** Outlives its partition, since the message was sent. An erasure removes those to the partition itself. */
   MESSAGE(0x05, BY_PARTITION, KEPT, KEPT, REMOVED, CONTENT),
   /** Outlives its partition, so that a late copy of a message does not take effect. */
   MARK(0x06, BY_PARTITION, KEPT, KEPT, CLEARED),

@@ -118,10 +118,10 @@ final class RaftGroup {
     return commitTimes.getOrDefault(index, world.nowMs());
   }
 
-  Stream<byte[]> keptEntries(NodeId node, long untilMs) {
+  Stream<byte[]> keptEntries(NodeId node) {
     return disks.keySet().stream().filter(peer -> PeerDirectory.nodeIdOf(peer).equals(node)).map(disks::get)
         .flatMap(disk -> IntStream.rangeClosed(disk.firstIndex, disk.lastIndex())
-            .filter(index -> commitMs(index) <= untilMs).mapToObj(index -> disk.entries.get(index).content()))
+            .mapToObj(index -> disk.entries.get(index).content()))
         .filter(Objects::nonNull);
   }
 

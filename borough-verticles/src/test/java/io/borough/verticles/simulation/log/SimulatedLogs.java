@@ -122,9 +122,9 @@ public final class SimulatedLogs {
     return hasLackedEntries;
   }
 
-  /** Returns the content of the entries that a node's logs have not purged, and that were committed up to a time. */
-  public Stream<byte[]> keptEntries(NodeId node, long untilMs) {
-    return groups.values().stream().flatMap(group -> group.keptEntries(node, untilMs));
+  /** Returns the content of the entries that a node's logs have not purged. */
+  public Stream<byte[]> keptEntries(NodeId node) {
+    return groups.values().stream().flatMap(group -> group.keptEntries(node));
   }
 
   /** Has a node apply each entry so long after its commit, until the delay is set to zero. */

@@ -5,18 +5,6 @@ package io.borough.verticles.simulation.workload;
  * {@code -Dborough.strict=NAME} withdraws one of them, so that seeds fail by it.
  */
 public enum KnownGap {
-  /** A restored cluster delivers the messages from and to a partition that was erased after the restore's time. */
-  RESTORE_DELIVERS_ERASED_MESSAGES,
-
-  /**
-   * A restored view shows the rows of a partition that was erased after the restore's time, until it is purged. They
-   * stay if the restored partition has nothing to erase again.
-   */
-  RESTORED_VIEW_SHOWS_ERASED_ROWS,
-
-  /** A late copy of an erased write is refused, but its bytes may enter the shard's log after the purge. */
-  LATE_COPY_OF_ERASED_WRITE_IS_LOGGED,
-
   /** A task that starts again after a restore has another id. */
   RESTORE_CHANGES_TASK_IDS,
 

@@ -78,23 +78,34 @@ public final class ErasureCommands {
 
     @Override
     protected int run(GatewayClient gateway) throws IOException, CommandException {
+      List<String> senders = new ArrayList<>();
       for (String partition : partitions) { // an invalid name fails here, before anything is erased
         String refusal = ErasureClient.refusalOf(partition);
         if (refusal != null) {
           throw new CommandException(ExitCodes.FAILED, ErrorCode.NAME_INVALID + ": " + refusal);
         }
-        JsonArray outbox = send(gateway,
-            GatewayRequest.get(withTimeout(uri(partition, "outbox")).parameter("limit", 1))).orFail().array();
-        if (!outbox.isEmpty()) {
-          console().warn("borough erase", partition + " has sent messages that have not arrived; they are not erased");
+        if (hasMessages(gateway, partition)) {
+          senders.add(partition);
+        }
+      }
+      Map<String, Long> revisions = begin(gateway);
+      for (String partition : senders) { // the erasure has removed the messages to the partition itself
+        if (hasMessages(gateway, partition)) {
+          console().warn("borough erase", partition + " has sent messages that have not arrived; they are not erased,"
+              + " and a refused one comes back. Erase it again when 'borough outbox' lists none");
         }
       }
       JsonArray erasures = new JsonArray();
-      for (Map.Entry<String, Long> begun : begin(gateway).entrySet()) {
+      for (Map.Entry<String, Long> begun : revisions.entrySet()) {
         erasures.add(await(gateway, begun.getKey(), begun.getValue()));
       }
       print(erasures, tableOf(erasures));
       return ExitCodes.DONE;
+    }
+
+    private boolean hasMessages(GatewayClient gateway, String partition) throws IOException, CommandException {
+      return !send(gateway, GatewayRequest.get(withTimeout(uri(partition, "outbox")).parameter("limit", 1))).orFail()
+          .array().isEmpty();
     }
 
     private Map<String, Long> begin(GatewayClient gateway) throws IOException, CommandException {

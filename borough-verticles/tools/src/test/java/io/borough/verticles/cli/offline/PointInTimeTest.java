@@ -199,6 +199,7 @@ class PointInTimeTest {
       public Future<Payload> turn(Turn turn) {
         turn.put(Buffer.buffer(markers.of("key")), Buffer.buffer(markers.of("value")));
         turn.setTimer(markers.of("timer"), Duration.ofDays(1), Payload.of(null));
+        turn.sendAfter(Duration.ofDays(1), "customer/1", Payload.of(markers.of("message")));
         return Future.succeededFuture(Payload.of(markers.of("reply")));
       }
     }, new ActorOptions()));
@@ -214,7 +215,9 @@ class PointInTimeTest {
     assertRefused(from(target, "export", "customer/1", "--backup", backup), "was erased at");
     assertThat(from(target, "restore", "--data=" + folder.resolve("last")).exitCode()).isZero();
     assertThat(markers.in(folder)).containsOnlyKeys("kept");
-    assertThat(from(target, "restore", "--data", data(), "--backup", backup).out()).contains("were erased: 1");
+    assertThat(from(target, "restore", "--data", data(), "--backup", backup).out())
+        .contains("were erased: 1", "erased partitions dropped: 1");
+    assertThat(markers.in(folder)).containsOnlyKeys("kept");
     assertThat(Run.of("verify", "--data", data()).out()).contains(" 0 problems");
     try (LocalCluster next = new LocalCluster(folder)) {
       Borough restored = next.add(options(next));

@@ -12,7 +12,6 @@ import io.borough.info.NodeState;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.erasure.Secrets.Secret;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,17 +37,15 @@ final class Customer {
   private final NavigableMap<Long, Erasure> erasures = new TreeMap<>();
   private final NavigableSet<Long> complete = new TreeSet<>();
 
-  /** An erasure, with the time and the ring when it became known. */
+  /** An erasure, with the ring when it became known. */
   private static final class Erasure {
-    private final long knownMs;
     private final Ring ring;
     private long timeMs; // 0 until it is listed
     private long completedMs; // likewise
     private boolean isRecorded; // in the target of backups, by what the erasure has shown
     private long lastAttempt; // at a backup, when it showed as complete
 
-    Erasure(long knownMs, Ring ring) {
-      this.knownMs = knownMs;
+    Erasure(Ring ring) {
       this.ring = ring;
     }
   }
@@ -96,7 +93,7 @@ final class Customer {
 
   /** Notes that an erasure has begun. */
   void begun(long revision) {
-    erasures.computeIfAbsent(revision, first -> new Erasure(cluster.world().nowMs(), cluster.ring()));
+    erasures.computeIfAbsent(revision, first -> new Erasure(cluster.ring()));
     assertThat(erasures.keySet()).as("the erasures of %s", name).hasSizeLessThanOrEqualTo(attempts);
   }
 
@@ -163,8 +160,7 @@ final class Customer {
       // The guide leaves the folder of a removed node to the operator, and a node drains because it was removed.
       if (member != null && member.state() != NodeState.DRAINING && member.state() != NodeState.LEFT) {
         Secrets.filesBelow(node.folder()).forEach(file -> requireNone(erased, secrets.in(file), file.toString()));
-        long untilMs = KnownGap.LATE_COPY_OF_ERASED_WRITE_IS_LOGGED.excuses(true) ? erasure.knownMs : Long.MAX_VALUE;
-        cluster.logs().keptEntries(node.nodeId(), untilMs)
+        cluster.logs().keptEntries(node.nodeId())
             .forEach(entry -> requireNone(erased, secrets.in(entry), "a log of " + node));
       }
     }

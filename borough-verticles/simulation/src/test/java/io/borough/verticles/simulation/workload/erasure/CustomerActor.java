@@ -31,7 +31,8 @@ final class CustomerActor extends PartitionActor {
     switch (words[0]) {
       case "REPLY" -> turn.put(Buffer.buffer(id), Buffer.buffer(text));
       case "TASK" -> turn.startTask(text, TASK, Payload.of(text));
-      case "LETTER" -> turn.send(turn.partition(), Payload.of("refuse " + id + " " + text));
+      case "LETTER" -> turn.sendAfter(Duration.ofMillis(Long.parseLong(words[4])), turn.partition(),
+          Payload.of("refuse " + id + " " + text));
       case "MESSAGE" -> turn.sendAfter(Duration.ofMillis(Long.parseLong(words[4])), words[3],
           Payload.of("forward " + id + " " + text));
       case "forward" -> turn.send(LEDGER, Payload.of("count " + id + " -"));

@@ -23,8 +23,8 @@ import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.ListStream;
 import io.borough.verticles.kit.history.ViewWorkload;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Outcomes;
 import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
@@ -156,8 +156,8 @@ public final class Erasures implements Workload {
 
   /** Sends the request of a secret, which is the same each time, and returns the revision of its turn. */
   private Future<Long> ask(Borough node, Customer customer, Secret secret) {
-    String body = secret.kind + " " + secret.id + " " + secret.text + " " + customers.get((int) secret.id % ERASED).name
-        + " " + secret.id % 3 * 700;
+    Customer other = customers.get((customers.indexOf(customer) + 1 + (int) secret.id % (ERASED - 1)) % ERASED);
+    String body = secret.kind + " " + secret.id + " " + secret.text + " " + other.name + " " + secret.id / 3 % 3 * 700;
     RequestOptions options = new RequestOptions().setTimeoutMs(2_000).setRequestId(requestIdOf(secret));
     return node.request(customer.name, Payload.of(body), options).map(reply -> {
       assertThat(reply.<String>body()).as("the reply to %s", secret).isEqualTo(secret.text);
@@ -188,13 +188,13 @@ public final class Erasures implements Workload {
     }));
   }
 
-  /** A text that was sent is erased only if its message had arrived, as the guide says. */
+  /** A text that was sent to another customer is erased only if its message had arrived, as the guide says. */
   private Future<String> erase(Borough node) {
     Customer customer = anyOf(ERASED);
     List<Secret> earlier = customer.written.stream().filter(each -> each.acknowledgedMs <= users.nowMs()).toList();
     return node.partition(customer.name).outbox(null, 1).compose(outbox -> {
       customer.attempts++;
-      Consumer<Long> settle = revision -> earlier.stream().filter(each -> outbox.isEmpty() || !each.isSent())
+      Consumer<Long> settle = revision -> earlier.stream().filter(each -> outbox.isEmpty() || each.kind != Kind.MESSAGE)
           .forEach(each -> each.lastRevision = Math.min(each.lastRevision, revision - 1));
       Future<Long> begun = users.random().nextInt(4) > 0
           ? node.admin().startErasure(customer.name).andThen(ended -> {
@@ -405,7 +405,8 @@ public final class Erasures implements Workload {
   @Override
   public void verifyResting(Restored restored) {
     Users at = restored.users();
-    if (hasView && !KnownGap.RESTORED_VIEW_SHOWS_ERASED_ROWS.excuses(true)) {
+    requireNoBytes(at);
+    if (hasView) {
       at.await(node -> listRows(node, Customer::erasedAt));
     }
     for (Customer customer : customers) {
@@ -415,13 +416,16 @@ public final class Erasures implements Workload {
     }
     at.eventually(() ->
         assertThat(at.await((Borough node) -> node.admin().erasures())).allMatch(ErasureInfo::isComplete));
-    List<Customer> again = customers.stream().filter(customer -> isExact(customer)
-        && at.await(node -> node.admin().erasures(customer.name)).stream()
-            .anyMatch(erasure -> !customer.revisions().contains(erasure.revision())))
-        .toList();
-    if (hasView) {
-      at.await(node -> listRows(node, customer ->
-          KnownGap.RESTORED_VIEW_SHOWS_ERASED_ROWS.excuses(!again.contains(customer)) ? 0 : customer.erasedAt()));
+  }
+
+  /** Checks that no file or log of a restored cluster has an erased text. */
+  private void requireNoBytes(Users at) {
+    List<Secret> erased = customers.stream().flatMap(each -> each.before(each.erasedAt()).stream()).toList();
+    for (SimulatedNode node : at.cluster().nodes()) {
+      Secrets.filesBelow(node.folder()).forEach(file ->
+          assertThat(secrets.in(file)).as("the erased texts in %s", file).noneMatch(erased::contains));
+      at.cluster().logs().keptEntries(node.nodeId()).forEach(entry ->
+          assertThat(secrets.in(entry)).as("the erased texts in a log of %s", node).noneMatch(erased::contains));
     }
   }
 
@@ -431,10 +435,9 @@ public final class Erasures implements Workload {
     awaitOutboxes(at);
     assertThat(arrivals(at)).as("the messages of customers after a restore").doesNotHaveDuplicates();
     for (Customer customer : customers) {
-      customer.requireNone(customer.before(customer.erasedAt()).stream()
-              .filter(each -> !KnownGap.RESTORE_DELIVERS_ERASED_MESSAGES.excuses(each.isSent())).toList(),
-          secrets.in(at.await(node -> Holdings.of(node.partition(customer.name))).texts()), "a resumed cluster");
+      at.await(node -> read(node, customer));
     }
+    requireNoBytes(at);
     cancelWork(at);
     if (at.cluster().world().choices().isOn("an erasure in a restored cluster", 0.6)) {
       eraseInRelative(at);
