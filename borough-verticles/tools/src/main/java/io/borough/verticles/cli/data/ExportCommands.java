@@ -9,6 +9,7 @@ import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
+import io.borough.verticles.cli.http.GatewayResponse;
 import io.borough.verticles.cli.http.PartitionCommand;
 import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.offline.BackupChoice;
@@ -297,7 +298,23 @@ public final class ExportCommands {
       }
       warnOmitted("import", info);
       printCounts(info);
+      if (info.getLong("entries") + info.getLong("timers") > 0) {
+        warnIfErased(gateway);
+      }
       return ExitCodes.DONE;
+    }
+
+    /** An export has no date, so only the user knows whether it precedes an erasure. */
+    private void warnIfErased(GatewayClient gateway) {
+      try {
+        GatewayResponse erasures = send(gateway, GatewayRequest.get(route("erasures")));
+        if (!erasures.isFailure() && !erasures.array().isEmpty()) { // an older cluster refuses the request
+          console().warn("borough import", "partition " + partitionName() + " has been erased; if the export is from"
+              + " before that, the erased data is back, so erase the partition again");
+        }
+      } catch (CommandException | IOException e) { // the import has succeeded nevertheless
+        console().warn("borough import", "it is unknown whether the partition has been erased: " + e.getMessage());
+      }
     }
 
     private JsonObject upload(GatewayClient gateway, Path file) throws IOException, CommandException {

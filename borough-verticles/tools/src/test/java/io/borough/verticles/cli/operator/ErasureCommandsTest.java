@@ -177,6 +177,28 @@ class ErasureCommandsTest {
   }
 
   @Test
+  void theCommandsWarnOfMessagesThatStayAndOfAnImportAfterAnErasure() {
+    for (Borough each : cluster.nodes()) {
+      await(each.deployActor("sender/*", () -> new PartitionActor() {
+        @Override
+        public Future<Payload> turn(Turn turn) {
+          turn.put(KEY, KEY);
+          turn.sendAfter(Duration.ofDays(1), "sender/1", Payload.of("later"));
+          return Future.succeededFuture(Payload.of(null));
+        }
+      }, new ActorOptions()));
+    }
+    List.of("sender/1", "sender/2").forEach(name -> await(node.request(name, Payload.of(null))));
+    String export = folder.resolve("export").toString();
+    borough(ADMIN, "export", "sender/1", export);
+    assertThat(borough(ADMIN, "import", "sender/3", export).err()).doesNotContain("erased");
+
+    assertThat(borough(ADMIN, "erase", "sender/1", "sender/2").err()).contains("sender/2 has sent messages")
+        .doesNotContain("sender/1 has sent");
+    assertThat(borough(ADMIN, "import", "sender/1", export).err()).contains("sender/1 has been erased");
+  }
+
+  @Test
   void aWriterOrAnInvalidNameErasesNoneOfTheNames() {
     await(node.partition("cart/1").put(KEY, KEY));
     assertThat(borough(SHOP, "erase", "cart/1").err()).contains("FORBIDDEN");
