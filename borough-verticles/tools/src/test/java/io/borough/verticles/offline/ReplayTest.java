@@ -14,6 +14,7 @@ import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.ErasureRecord;
@@ -31,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -238,6 +240,28 @@ class ReplayTest {
         .contains("were erased: 1\n", "erased partitions dropped: 5\n", "are named): a, b, c\n");
     assertThat(markers.in(folder.resolve("data"))).containsOnlyKeys("of others", "after the erasure");
     assertThat(Run.of("verify", data).out()).contains(" 0 problems");
+  }
+
+  /** The sender stays in the parent, whose revision is below those of both erasures in the child. */
+  @Test
+  void theShardOfItsReceiverDecidesWhetherAMessagePrecedesAnErasure() throws IOException {
+    RandomMarkers markers = new RandomMarkers();
+    Map<Boolean, List<String>> names = IntStream.range(0, 20).mapToObj(i -> "p" + i)
+        .collect(Collectors.partitioningBy(name -> PartitionHash.of(name) < 0));
+    String sender = names.get(false).get(0);
+    String early = names.get(true).get(0);
+    String late = names.get(true).get(1);
+    log.append(LogEntry.setArc(ScriptedLog.LEVEL, 2_000, new Arc(0, -1, 1, List.of(), List.of())));
+    log.split(2_000, 1, Long.MIN_VALUE);
+    log.choose(1).write(2_000, send(sender, early, markers.of("kept"), 0), send(sender, late, markers.of("gone"), 0));
+    long revision = log.choose(2).write(2_000, put(late, "a", "1"), put(late, "b", "1"),
+        Command.of(early, new Mutation.Erase()));
+    log.moment(2_500);
+    recordErasure(early, revision);
+    recordErasure(late, revision + 1);
+
+    assertThat(restore(2_500)).isOne();
+    assertThat(markers.in(folder.resolve("data"))).containsOnlyKeys("kept");
   }
 
   @ParameterizedTest
