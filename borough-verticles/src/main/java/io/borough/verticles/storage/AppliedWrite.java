@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A write to a partition that has taken effect in a replayed log: a command, or an expiry.
  *
- * @param timeMs the time of day, by the clock of timers
+ * @param timeMs the date of its entry
  * @param logTimeMs the log's clock, by which entries expire
  * @param command null for an expiry
  * @param expired the partition's keys that an expiry has removed; none for a command

@@ -7,6 +7,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -46,6 +47,7 @@ public final class StoreSeed implements AutoCloseable {
   private final RocksStores stores;
   private final RocksStore store;
   private boolean hasForeignBytes; // whether the files may have records that a split has removed
+  private long dateMs = EntryDate.NONE; // that the last entry of the log has of its own
 
   private StoreSeed(ShardId shard, RocksStores stores, RocksStore store) {
     this.shard = shard;
@@ -92,6 +94,7 @@ public final class StoreSeed implements AutoCloseable {
     } else {
       hasForeignBytes |= store.erasures().stream().anyMatch(OpenErasure::isOfSplit);
       store.apply(term, index, commands);
+      dateMs = EntryDate.of(commands, EntryDate.NONE);
     }
   }
 
@@ -104,6 +107,7 @@ public final class StoreSeed implements AutoCloseable {
     store.divertHistory(decoded instanceof LogEntry.Expire ? record -> expired.addAll(record.expired()) : null);
     List<CommandResult> results = store.apply(term, index, entry);
     store.divertHistory(null);
+    dateMs = EntryDate.of(entry, EntryDate.NONE);
     for (int i = 0; i < decoded.commands().size(); i++) {
       CommandResult result = results.get(i);
       if (result.status() == CommandResult.Status.APPLIED && result.revision() > revision) { // else it is a repetition
@@ -120,16 +124,16 @@ public final class StoreSeed implements AutoCloseable {
     return writes;
   }
 
-  /** Returns the time of day of the last entry, by the clock of timers. */
+  /** Returns the date of the last entry. */
   public long timeMs() {
-    return LogEntry.timersMs(store.timeMs(), store.clockLagMs());
+    return Math.max(dateMs, LogEntry.timersMs(store.timeMs(), store.clockLagMs()));
   }
 
   /** Returns what {@link #timeMs} will be after the next entry, which is not one of Raft's own. */
   public long timeAfter(long index, byte[] entry) {
     LogEntry decoded = EntryApplier.decode(shard, index, entry);
-    return LogEntry.timersMs(Math.max(store.timeMs(), decoded.timeMs()),
-        decoded instanceof LogEntry.SetClockLag set ? set.lagMs() : store.clockLagMs());
+    return EntryDate.of(entry, LogEntry.timersMs(Math.max(store.timeMs(), decoded.timeMs()),
+        decoded instanceof LogEntry.SetClockLag set ? set.lagMs() : store.clockLagMs()));
   }
 
   /** Passes on the lines of a partition's export, from the header to the end. */

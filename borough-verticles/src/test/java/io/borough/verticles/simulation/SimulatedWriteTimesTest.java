@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NodeTest
 class SimulatedWriteTimesTest {
   private static final Buffer KEY = Buffer.buffer("k");
+  private static final Buffer BRIEF = Buffer.buffer("brief");
 
   @RegisterExtension
   final Scenario scenario = new Scenario();
@@ -61,6 +62,28 @@ class SimulatedWriteTimesTest {
     assertThat(scenario.now()).as("after the waits of at most two leaders").isBefore(sent.plusSeconds(5));
   }
 
+  /** The log's clock stands still for ten seconds, and then goes on from before the outage. */
+  @Test
+  void aLeaderWithoutAMedianDatesWritesByItsOwnClock() {
+    restartOnly(cluster.nodes());
+    for (int second = 0; second < 14; second++) {
+      checkTimeOf(scenario.now(), put(cluster.node(0)));
+      cluster.runFor(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void theOwnClockOfSuchALeaderEndsNoTimeToLive() {
+    cluster.await(cluster.leaderOf("a").call(node -> node.partition("a").put(BRIEF, KEY, Duration.ofMinutes(30))));
+    cluster.nodes().forEach(node -> node.skew(3_600_000));
+    restartOnly(cluster.nodes());
+    Instant later = scenario.now().plusSeconds(3_600);
+    assertThat(timeOf(cluster.await(put(cluster.node(0))))).isAfterOrEqualTo(later);
+    cluster.runFor(Duration.ofSeconds(15));
+    Buffer kept = cluster.await(cluster.node(0).call(node -> node.partition("a").get(BRIEF)));
+    assertThat(kept).isEqualTo(KEY);
+  }
+
   private void restartOnly(List<SimulatedNode> nodes) {
     cluster.nodes().forEach(SimulatedNode::crash);
     cluster.runFor(Duration.ofMinutes(1));
@@ -78,9 +101,17 @@ class SimulatedWriteTimesTest {
     Future<Long> put = put(cluster.leaderOf("a"));
     cluster.runFor(Duration.ofMillis(300)); // a lost question is repeated within 1.25 s, so the clocks come in time
     withoutClocks = List.of();
+    checkTimeOf(sent, put);
+  }
+
+  private void checkTimeOf(Instant sent, Future<Long> put) {
     long revision = cluster.await(put);
     Instant acknowledged = scenario.now();
+    assertThat(timeOf(revision)).isBetween(sent.minusSeconds(1), acknowledged.plusSeconds(1));
+  }
+
+  private Instant timeOf(long revision) {
     cluster.runUntil("the change", () -> changes.stream().anyMatch(change -> change.revision() == revision));
-    assertThat(changes.get(changes.size() - 1).time()).isBetween(sent.minusSeconds(1), acknowledged.plusSeconds(1));
+    return changes.get(changes.size() - 1).time();
   }
 }

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 final class EntryCodec {
   /** The most bytes before an entry's content. */
   static final int HEADER_BYTES = EntryChecksum.END;
+  static final int VERSION = 3;
 
   private static final int IDS_WITHIN_COMMANDS = 1;
   private static final int COMMANDS_ALONE = 2;
-  private static final int VERSION = 3;
 
   private EntryCodec() {}
 
@@ -51,7 +51,8 @@ final class EntryCodec {
 
   /** See {@link LogEntry#of}. */
   static LogEntry read(byte[] entry) {
-    WireReader wire = new WireReader(entry);
+    boolean isDated = EntryDate.isIn(entry);
+    WireReader wire = new WireReader(entry, 0, entry.length - (isDated ? Long.BYTES : 0));
     int version = wire.int8();
     if (version < IDS_WITHIN_COMMANDS) {
       throw new WireFormatException("an entry of format " + version);
@@ -60,7 +61,7 @@ final class EntryCodec {
     } else if (version > VERSION) {
       throw tooNew("format " + version, VERSION);
     }
-    int number = wire.int8();
+    int number = wire.int8() ^ (isDated ? EntryDate.BIT : 0);
     int level = wire.int8();
     if (level > FeatureLevel.NEWEST) {
       throw tooNew("feature level " + level, FeatureLevel.NEWEST);

@@ -18,6 +18,8 @@ import java.util.List;
  * does not match its checksum, or has none and cannot be read, is taken for damage to this replica's copy. What
  * can be read is thus part of the format: a version that reads more must do so only in entries of a new level.
  *
+ * <p>An entry may end with an {@link EntryDate}.
+ *
  * <p>Formats 1 and 2 have only commands: the format (1), the clock (8), the commands. In format 1 each command holds
  * its write's id itself.
  *

@@ -161,6 +161,18 @@ class LogFormatTest {
   }
 
   @Test
+  void anEntryWithADateIsTheseBytesFromLevel12On() {
+    byte[] bytes = hex("03 44 0c 0000000000000007 b1680310 0000000000000002 0000000000000102");
+    assertThat(EntryDate.add(LogEntry.setClockLag(12, 7, 2), 258)).isEqualTo(bytes);
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.SetClockLag(12, 7, 2));
+    assertThat(List.of(EntryDate.of(bytes, 9), EntryDate.of(bytes, 300))).containsExactly(258L, 300L);
+    assertThat(EntryDate.add(LogEntry.setClockLag(11, 7, 2), 258)).isEqualTo(LogEntry.setClockLag(11, 7, 2));
+    byte[] below = hex("03 44 0b 0000000000000007 7be671c3 0000000000000002 0000000000000102");
+    assertThat(LogEntry.of(below).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
+    assertThat(EntryDate.of(below, 9)).isEqualTo(9);
+  }
+
+  @Test
   void anEntryThatHoldsMessagesIsTheseBytes() {
     MessageHold hold = new MessageHold(9, 1, 10_000);
     byte[] bytes = LogEntry.hold(10, 7, hold);

@@ -65,7 +65,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), features, this::clockAllows, this::awaitsTime,
-        entry -> log.submit(redacted(entry), this), gathering, ticker);
+        entry -> log.submit(redacted(entry).dated(clock.dateMs(readyTerm())), this), gathering, ticker);
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.verticles.shard.time.ReplicaClock.Reading;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -26,7 +28,7 @@ import java.util.function.LongSupplier;
  *       {@link #START_ERROR_MS} if an entry could otherwise expire early.
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives
  *       longer by the time for which all replicas were down. A leader that has not obtained the time of day in its term
- *       says in the log that the lag is unknown.
+ *       says in the log that the lag is unknown, and gives its entries {@linkplain #dateMs dates} of their own.
  * </ol>
  *
  * <p>Any thread.
@@ -61,6 +63,8 @@ public final class TermClock {
   private Long awaitedNanos; // when the last wait of writes for the voters began; null before the first
   private Reading reading; // null while the clock is not set
   private boolean blind; // whether nobody has told the time of day since the term began
+  private Long blindNanos; // when the leader last found that; null if it has not in this term
+  private boolean alone; // whether writes have gone on without the voters' clocks in this term
 
   /**
    * Creates a clock.
@@ -89,6 +93,8 @@ public final class TermClock {
       term = leaderTerm;
       begunNanos = nanos;
       blind = true;
+      blindNanos = null;
+      alone = false;
       withheldMs = 0;
       reading = replica.isCurrent() ? replica.reading() : null;
       leastMs = replica.reading() == null ? 0 : (long) replica.reading().ms() + 1;
@@ -158,13 +164,26 @@ public final class TermClock {
    * because leaders that reach no voter's clock pass the leadership around.
    */
   public synchronized boolean awaitsVoters(long leaderTerm) {
-    if (!doubtsLag(leaderTerm)) {
-      return false;
-    }
-    if (awaitedNanos == null || begunNanos - awaitedNanos >= PATIENCE_NANOS) {
+    boolean doubts = doubtsLag(leaderTerm);
+    if (doubts && (awaitedNanos == null || begunNanos - awaitedNanos >= PATIENCE_NANOS)) {
       awaitedNanos = begunNanos;
     }
-    return node.nanos() - awaitedNanos < WRITE_PATIENCE_NANOS;
+    boolean awaits = doubts && node.nanos() - awaitedNanos < WRITE_PATIENCE_NANOS;
+    alone |= blind && !awaits;
+    return awaits;
+  }
+
+  /**
+   * Returns the {@link EntryDate} of an entry that is proposed now, or none. It is the voters' median, or this node's
+   * clock once writes have stopped waiting for a median. Dates go on for {@link #PATIENCE_NANOS} after the voters have
+   * answered, because an entry that says that the lag is unknown may still be in flight.
+   */
+  public synchronized long dateMs(long leaderTerm) {
+    if (leaderTerm != term || blindNanos == null || node.nanos() - blindNanos >= PATIENCE_NANOS) {
+      return EntryDate.NONE;
+    }
+    long dateMs = Objects.requireNonNullElse(voters.medianMs(), alone ? node.wallMs() : EntryDate.NONE);
+    return dateMs - nowMs(leaderTerm) < ClockLagProposer.MAX_UNRECORDED_MS ? EntryDate.NONE : dateMs;
   }
 
   /**
@@ -175,6 +194,9 @@ public final class TermClock {
     long nowMs = nowMs(leaderTerm);
     Long median = voters.medianMs();
     blind &= median == null;
+    if (blind) {
+      blindNanos = node.nanos();
+    }
     if (nowMs == 0 || median == null) {
       return nowMs != 0 && blind ? LogEntry.UNKNOWN_LAG_MS : null;
     }

@@ -6,6 +6,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -41,6 +42,7 @@ public final class InFlightEntry {
   private volatile boolean appended;
   private Arc kept; // null when the commands of all partitions are logged as they are
   private Predicate<WriteId> isSettled = id -> false;
+  private long dateMs = EntryDate.NONE;
 
   /**
    * Makes an entry of writes.
@@ -93,6 +95,12 @@ public final class InFlightEntry {
     return this;
   }
 
+  /** Sets the entry's {@link EntryDate}. */
+  public InFlightEntry dated(long ms) {
+    dateMs = ms;
+    return this;
+  }
+
   private byte[] commandOf(WriteRequest write) {
     byte[] command = write.command();
     if (write.id() != null && isSettled.test(write.id())) {
@@ -119,7 +127,7 @@ public final class InFlightEntry {
    * @param timeMs the log's clock
    */
   public byte[] encode(long timeMs) {
-    return encoder.apply(timeMs);
+    return EntryDate.add(encoder.apply(timeMs), dateMs);
   }
 
   /** Notes that the log is about to append this entry. */

@@ -5,6 +5,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.RaftMessages.Digest;
@@ -229,7 +230,7 @@ public final class EntryApplier {
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
     replies.begin(index, timeMs);
-    erasures.begin(index, LogEntry.timersMs(timeMs, clockLagMs));
+    erasures.begin(index, dateMs(entry, timeMs));
     indexes.begin();
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
@@ -299,7 +300,7 @@ public final class EntryApplier {
       history.hide(erasures.open());
     }
     if (recorded != null && next.revision() > before) {
-      history.append(recorded.build(entry, next, LogEntry.timersMs(timeMs, clockLagMs)));
+      history.append(recorded.build(entry, next, dateMs(entry, timeMs)));
     }
     if (applier.changedOutboxes() != null) {
       outboxesWritten(db, applier.changedOutboxes(), onMessages);
@@ -313,6 +314,10 @@ public final class EntryApplier {
     }
     arcs.written();
     return outcomes;
+  }
+
+  private long dateMs(byte[] entry, long timeMs) {
+    return EntryDate.of(entry, LogEntry.timersMs(timeMs, clockLagMs));
   }
 
   private List<CommandResult> applyCommands(CommandApplier applier, List<CommandView> commands, long timeMs)
@@ -330,8 +335,7 @@ public final class EntryApplier {
       return only(Status.REFUSED);
     }
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, APPLIED);
-    heldAt = new MessageHold.Position(term, index, applied.revision(), digest, LogEntry.timersMs(timeMs, clockLagMs),
-        changedIndex);
+    heldAt = new MessageHold.Position(term, index, applied.revision(), digest, dateMs(entry, timeMs), changedIndex);
     hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
     changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));
     return APPLIED;

@@ -3,6 +3,7 @@ package io.borough.verticles.simulation.log;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.RingNode;
@@ -97,7 +98,7 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
         host.onEventLoop(() -> proposer.ended(entry, refusal));
         return;
       }
-      noteIfUndated(LogEntry.of(content), proposer);
+      noteIfMisdated(content, proposer);
       Pending next = new Pending(entry, member.disk.term, member.disk.lastIndex() + 1, proposer);
       appended.add(next);
       pending.add(next);
@@ -105,11 +106,11 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
     });
   }
 
-  private void noteIfUndated(LogEntry entry, Proposer proposer) {
-    if ((entry instanceof LogEntry.Commands || entry instanceof LogEntry.Hold)
-        && proposer instanceof Replica replica && !replica.shard().isSystem()
-        && (entry.timeMs() == 0 || replica.appliedClockLagMs() == LogEntry.UNKNOWN_LAG_MS)) {
-      host.logs.noteUndatedEntry();
+  private void noteIfMisdated(byte[] entry, Proposer proposer) {
+    if (host.life.isSkewed() && proposer instanceof Replica replica && !replica.shard().isSystem()
+        && (LogEntry.of(entry).timeMs() == 0 || replica.appliedClockLagMs() == LogEntry.UNKNOWN_LAG_MS
+            || EntryDate.of(entry, EntryDate.NONE) != EntryDate.NONE)) {
+      host.logs.noteMisdatedEntry();
     }
   }
 

@@ -39,7 +39,7 @@ public final class SimulatedLogs {
   private final Map<NodeId, Long> directBytes = new HashMap<>();
   private final ErasureOrder erasures = new ErasureOrder();
   private final Disks disks;
-  private final NavigableSet<Long> undatedMs = new TreeSet<>();
+  private final NavigableSet<Long> misdatedMs = new TreeSet<>();
   private double refusals;
   boolean hasLackedEntries;
   boolean keepsPurged = true;
@@ -99,16 +99,16 @@ public final class SimulatedLogs {
     return newest.get(shard).commitMs(index);
   }
 
-  void noteUndatedEntry() {
-    undatedMs.add(world.nowMs());
+  void noteMisdatedEntry() {
+    misdatedMs.add(world.nowMs());
   }
 
   /**
-   * Returns whether, between two times of the world, a leader has logged writes or a step of a backup although it had
-   * no time of day from its voters.
+   * Returns whether, between two times of the world, a leader has logged an entry while it had no time of day from its
+   * voters and its own clock was wrong. Nothing can date such an entry rightly.
    */
-  public boolean hasUndatedEntry(long fromMs, long toMs) {
-    Long nextMs = undatedMs.ceiling(fromMs);
+  public boolean hasMisdatedEntry(long fromMs, long toMs) {
+    Long nextMs = misdatedMs.ceiling(fromMs);
     return nextMs != null && nextMs <= toMs;
   }
 

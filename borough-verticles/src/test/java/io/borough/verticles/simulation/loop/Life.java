@@ -75,6 +75,10 @@ public final class Life {
     skewMs = ms;
   }
 
+  public boolean isSkewed() {
+    return skewMs != 0;
+  }
+
   /** Runs work of this life without a context, before any further time passes. */
   public void execute(Runnable work) {
     world.schedule(world.nanos(), this, null, work);

@@ -8,6 +8,7 @@ import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
@@ -135,6 +136,18 @@ class ReplayTest {
     assertThat(history()).map(write -> write.revision() + " at " + write.timeMs() + " "
             + write.expired().stream().map(FeedRecord.Expired::key).toList())
         .containsExactly("1 at 2000 []", "3 at 3000 []", "4 at 4000 [brief]");
+  }
+
+  @Test
+  void anEntrysOwnDateIsItsTimeAndEndsNoTimeToLive() throws IOException {
+    log.write(2_000, Command.of("p", new Mutation.PutExpiring(Buffer.buffer("a"), Buffer.buffer("1"), 1_000)));
+    log.append(EntryDate.add(ScriptedLog.entry(0, null, put("p", "b", "2")), 50_000));
+    log.append(EntryDate.add(LogEntry.expire(ScriptedLog.LEVEL, 2_500, 10), 51_000));
+    log.moment(60_000);
+
+    assertThat(history()).map(AppliedWrite::timeMs).containsExactly(2_000L, 50_000L);
+    assertThat(stateAt(49_999)).containsOnlyKeys("a");
+    assertThat(stateAt(55_000)).containsOnlyKeys("a", "b");
   }
 
   @Test

@@ -8,12 +8,6 @@ public enum KnownGap {
   /** A task that starts again after a restore has another id. */
   RESTORE_CHANGES_TASK_IDS,
 
-  /**
-   * A leader that has no median of its voters' clocks after two seconds dates writes early, by up to an outage. An
-   * entry has only the time by which timers run, which one clock must not advance.
-   */
-  LEADER_WITHOUT_CLOCKS_DATES_EARLY,
-
   /** A singleton runs in a restored cluster before it is resumed. */
   SINGLETON_RUNS_BEFORE_RESUME,
 

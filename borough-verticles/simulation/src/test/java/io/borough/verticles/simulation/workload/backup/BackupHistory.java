@@ -15,7 +15,6 @@ import io.borough.verticles.backup.store.MomentId;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -150,7 +149,7 @@ public final class BackupHistory {
    * wrong by less than a second may be the median of two, and the lag that the log need not record adds to that.
    */
   public static long earlyMs(SimulatedCluster cluster, long fromMs, long toMs) {
-    if (KnownGap.LEADER_WITHOUT_CLOCKS_DATES_EARLY.excuses(cluster.logs().hasUndatedEntry(fromMs, toMs))) {
+    if (cluster.logs().hasMisdatedEntry(fromMs, toMs)) {
       return toMs + DRIFT_MS;
     }
     return DRIFT_MS + (cluster.machines().stream().anyMatch(SimulatedNode::wasSkewed) ? UNRECORDED_LAG_MS : 0);

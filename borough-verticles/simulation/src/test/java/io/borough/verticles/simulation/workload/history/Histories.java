@@ -228,8 +228,11 @@ public final class Histories implements Workload {
         BackupHistory.worldMs(acknowledgedMs.getOrDefault(write.mark(), nowMs())));
   }
 
+  /** The times of a history do not go back within a log backup, so one late date makes the next writes late. */
   private long latestMs(Write write) {
-    return acknowledgedMs.getOrDefault(write.mark(), nowMs()) + CLOCK_ERROR_MS;
+    long endMs = acknowledgedMs.getOrDefault(write.mark(), nowMs());
+    return users.cluster().logs().hasMisdatedEntry(0, BackupHistory.worldMs(endMs)) ? Long.MAX_VALUE
+        : endMs + CLOCK_ERROR_MS;
   }
 
   private static List<String> keysOf(List<Listed> history, String kind) {
