@@ -4,8 +4,10 @@ package io.borough;
  * One attempt of a durable task, as its {@link Borough#task function} gets it. A turn has started the task by {@link
  * Turn#startTask}.
  *
- * @param id the idempotency key for the outside world: 64 hexadecimal digits that no other task in the cluster has. It
- *     is the same in every attempt on every node, and a task that is started again with the same key has a new one
+ * @param id the idempotency key for the outside world: 64 hexadecimal digits that no other task has. It is the same in
+ *     every attempt on every node, and a task that is started again with the same key has a new one. When a restored
+ *     cluster repeats the turn of a timer, a message or a task's result, the task with the same key and function has
+ *     its former id, whatever its input. A request that is sent to a restored cluster again starts new tasks
  * @param partition the partition whose turn has started the task
  * @param key distinguishes the task from the other tasks of its partition, and from no others
  * @param name the name of the function

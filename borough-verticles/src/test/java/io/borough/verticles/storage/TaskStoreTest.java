@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.StorageException;
 import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
@@ -105,6 +106,18 @@ class TaskStoreTest extends OpenStore {
         hex("16 01 6e 0000000000001000 0000000000000400 = 0b # 0001 70 6b"),
         hex("17 01 6e = 0000000000000001 0000000000000000"));
     assertThat(TaskRules.idOf(task())).isEqualTo("3e7f2ff8ef83160cdc82330ddab6ee1ba9332175771757080000000000000400");
+  }
+
+  @Test
+  void aTaskWithACauseHasTheseBytesAndThisIdFromLevel12On() {
+    Command start = Command.of("p", new Start("k", "n", Buffer.buffer("in"), new Cause(1, 2)));
+    assertThat(HEX.formatHex(start.toBytes()))
+        .endsWith(hex("1d 00000001 6b 00000001 6e 00000002 696e 0000000000000001 0000000000000002"));
+    assertThat(CommandView.checked(start.toBytes()).level()).isEqualTo(12);
+    apply(0x1000, start);
+    assertThat(records().get(1)).endsWith(hex("00 00000000 ffffffff 0000000000000001 0000000000000002"));
+    apply(0x1000, failure(STARTED, false, 1));
+    assertThat(TaskRules.idOf(task())).isEqualTo("5c872f9d529f949df099f02df5141d3a9155dd4ce4cea4a8802ffb5623369dbf");
   }
 
   @Test

@@ -309,7 +309,8 @@ public final class CommandView {
     if (!(change instanceof TaskChange.Cancel) && ++numberedTasks > TaskChange.MAX_NUMBERED) {
       throw new WireFormatException("more than " + TaskChange.MAX_NUMBERED + " tasks");
     }
-    level = Math.max(level, FeatureLevel.MESSAGES);
+    boolean hasCause = change instanceof TaskChange.Start start && start.cause() != null;
+    level = Math.max(level, hasCause ? FeatureLevel.LEVEL_12 : FeatureLevel.MESSAGES);
     return true;
   }
 

@@ -25,6 +25,9 @@ public sealed interface TaskChange extends Command.Mutation {
   /** The kind of {@link NoteFailure}. */
   int NOTE_FAILURE = 23;
 
+  /** The kind of a {@link Start} with a cause; since feature level 12. */
+  int CAUSED_START = 29;
+
   /** Returns the task's key within its partition. */
   String key();
 
@@ -39,13 +42,14 @@ public sealed interface TaskChange extends Command.Mutation {
 
   /** Returns whether mutations of a kind are changes of this type. */
   static boolean isKind(int kind) {
-    return kind >= START && kind <= NOTE_FAILURE;
+    return kind >= START && kind <= NOTE_FAILURE || kind == CAUSED_START;
   }
 
   /** Reads the fields of a change whose kind has been read. */
   static TaskChange read(int kind, WireReader wire) {
     return switch (kind) {
       case START -> new Start(shortText(wire), shortText(wire), wire.buffer());
+      case CAUSED_START -> new Start(shortText(wire), shortText(wire), wire.buffer(), Cause.read(wire));
       case CANCEL -> new Cancel(shortText(wire));
       case STORE_OUTCOME -> new StoreOutcome(shortText(wire), wire.int64(), wire.buffer());
       case NOTE_FAILURE ->
@@ -62,11 +66,23 @@ public sealed interface TaskChange extends Command.Mutation {
     return text;
   }
 
-  /** Starts a task in place of the one with the same key. It is due at once. Written by a turn. */
-  record Start(String key, String name, Buffer input) implements TaskChange {
+  /**
+   * Starts a task in place of the one with the same key. It is due at once. Written by a turn.
+   *
+   * @param cause null below feature level 12
+   */
+  record Start(String key, String name, Buffer input, Cause cause) implements TaskChange {
+    /** Makes a start without a cause. */
+    public Start(String key, String name, Buffer input) {
+      this(key, name, input, null);
+    }
+
     @Override
     public void writeTo(WireWriter wire) {
-      wire.int8(START).text(key).text(name).bytes(input);
+      wire.int8(cause == null ? START : CAUSED_START).text(key).text(name).bytes(input);
+      if (cause != null) {
+        cause.write(wire);
+      }
     }
   }
 

@@ -1,7 +1,9 @@
 package io.borough.impl.message;
 
 import io.borough.TaskInfo;
+import io.borough.impl.command.Cause;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import io.vertx.core.buffer.Buffer;
@@ -37,9 +39,10 @@ public sealed interface TaskMessages extends RecordMessage {
    * @param startedMs the time of its start, by the time of timers
    * @param ended whether its outcome is stored
    * @param failures of its attempts, or once it has ended, of its outcome's turns
+   * @param cause null when it was started below feature level 12
    */
   record StoredTask(String partition, String key, String name, long started, long startedMs, boolean ended,
-      int failures, @Nullable String lastFailure, TaskPosition position) {
+      int failures, @Nullable String lastFailure, TaskPosition position, @Added @Nullable Cause cause) {
     /** Returns the name of the queue that the task is in. */
     public String queue() {
       return ended ? OUTCOMES : name;

@@ -414,7 +414,7 @@ final class ActorTurns {
   }
 
   private TriggeredTurn turnOf(ActorCall call, Trigger trigger) {
-    return trigger instanceof TimerBatch.Item timer ? new TimerTurn(call, timer)
+    return trigger instanceof TimerBatch.Item timer ? new TimerTurn(call, timer, views)
         : trigger instanceof EndedTask task ? new TaskTurn(call, task.inbound())
         : new MessageTurn(call, (MessageBatch.Item) trigger, shared.options());
   }

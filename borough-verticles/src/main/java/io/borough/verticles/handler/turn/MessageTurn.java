@@ -11,6 +11,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredMessage.Refusal;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
@@ -263,6 +264,12 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public String id() {
     return stored.id(message.sender(), message.number());
+  }
+
+  /** The id of a message without a salt may be that of a message in another cluster, so nothing follows from it. */
+  @Override
+  public Cause cause() {
+    return stored.cause() != null || stored.salt() == 0 ? stored.cause() : Cause.of("message", id());
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.TaskOutcome;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -159,6 +160,11 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public String id() {
     return result.id();
+  }
+
+  @Override
+  public Cause cause() {
+    return Cause.of(result.succeeded() ? "result" : "failure", result.id());
   }
 
   @Override

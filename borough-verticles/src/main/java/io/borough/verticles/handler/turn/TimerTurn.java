@@ -8,6 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.Command.Mutation.RemoveTimer;
@@ -37,7 +38,10 @@ import java.util.random.RandomGenerator;
  * <p>Thread: the context of the partition's actor.
  */
 final class TimerTurn implements TriggeredTurn, TurnOrigin {
+  private static final int LINEAGE_DIGITS = 12; // at the end of a cluster's id, which a restore keeps
+
   private final ActorCall call;
+  private final PartitionViews partition;
   private final TimerBatch.Item batched;
   private final DueTimer due;
   private StoredTimer stored;
@@ -47,8 +51,9 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   private int count = 1; // the timers that the write deals with
   private int outcome; // as TimerFired has it
 
-  TimerTurn(ActorCall call, TimerBatch.Item batched) {
+  TimerTurn(ActorCall call, TimerBatch.Item batched, PartitionViews partition) {
     this.call = call;
+    this.partition = partition;
     this.batched = batched;
     this.due = batched.due();
   }
@@ -72,7 +77,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
             asked.stream().limit(count).<Mutation>map(gone -> new RemoveTimer(gone.id(), gone.atMs())).toList());
         return false;
       }
-      stored = StoredTimer.of(found.get(0).value());
+      stored = withOrigin(StoredTimer.of(found.get(0).value()), found.get(0).revision());
       if (batched.failure() != null) {
         outcome = stored.failures() + 1;
         RandomGenerator random = call.request().inbound().ticker().environment().random();
@@ -85,6 +90,16 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
     });
   }
 
+  /**
+   * Gives a timer of an earlier level a cause from what a restore keeps. The revision of a timer by cron is not among
+   * that, because each node that starts sets its schedules again.
+   */
+  private StoredTimer withOrigin(StoredTimer read, long revision) {
+    String cluster = read.origin() != null ? null : partition.clusterWithCauses();
+    return read.causedBy(() -> Cause.of("timer", cluster.substring(Math.max(0, cluster.length() - LINEAGE_DIGITS)),
+        due.id().toString(), read.cron() != null ? "" : revision + " " + read.dueMs(due.atMs())), cluster);
+  }
+
   @Override
   public Future<Void> run(Activation active, TurnChain chain, PartitionViews views) {
     try {
@@ -94,7 +109,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
           + " cannot be read: " + Failures.messageOf(e), e);
     }
     view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
-    Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs());
+    Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs(), views.clusterWithCauses());
     return call.runTurn(active, view, () -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
         .onComplete(done -> view.end())
         .map(done -> {
@@ -109,6 +124,11 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public Timer timer() {
     return timer;
+  }
+
+  @Override
+  public Cause cause() {
+    return stored.causeOfRun(due.atMs());
   }
 
   @Override

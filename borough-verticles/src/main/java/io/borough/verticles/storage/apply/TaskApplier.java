@@ -83,7 +83,7 @@ final class TaskApplier {
     if (change instanceof TaskChange.Start start) {
       TaskPosition position = nextPosition(0);
       replace(key, task, new StoredTask(KeyLayout.partition(prefix), start.key(), start.name(), position.number(),
-          timersMs, false, 0, null, position));
+          timersMs, false, 0, null, position, start.cause()));
       batch.put(TaskLayout.content(key), TaskLayout.contentValue(revision, start.input()));
     } else if (task != null) {
       change(key, task, change);
@@ -130,7 +130,7 @@ final class TaskApplier {
 
   private StoredTask moved(StoredTask task, boolean ended, int failures, String lastFailure, long pauseMs) {
     return new StoredTask(task.partition(), task.key(), task.name(), task.started(), task.startedMs(), ended, failures,
-        lastFailure, nextPosition(pauseMs));
+        lastFailure, nextPosition(pauseMs), task.cause());
   }
 
   private TaskPosition nextPosition(long pauseMs) {

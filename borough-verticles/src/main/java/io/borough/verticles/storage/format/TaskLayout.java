@@ -1,5 +1,6 @@
 package io.borough.verticles.storage.format;
 
+import io.borough.impl.command.Cause;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.wire.WireReader;
@@ -18,7 +19,7 @@ import java.nio.charset.StandardCharsets;
  * 0B | NAME        -> 01 | int64 revision | int64 how many tasks the partition has
  * 0B | NAME | key  -> 02 | int64 revision | int64 when it is due | int64 number of its last change | name of its
  *                     function | int64 number of its start | int64 time of its start | int8 whether it has ended
- *                     | int32 failures | text of the last one
+ *                     | int32 failures | text of the last one | its {@link Cause}, if it has one
  * 0C | NAME | key  -> 01 | int64 revision | the input, or once it has ended the outcome
  * 16 | QUEUE | int64 when it is due | int64 number of its last change -> 0B | NAME | key
  * 17 | QUEUE       -> int64 tasks | int64 stuck ones
@@ -88,10 +89,10 @@ public final class TaskLayout {
   }
 
   public static byte[] taskValue(long revision, StoredTask task) {
+    WireWriter wire = new WireWriter().int64(task.position().number()).text(task.name()).int64(task.started())
+        .int64(task.startedMs()).bool(task.ended()).int32(task.failures()).nullableText(task.lastFailure());
     return OutboxLayout.value(revision, task.position().atMs(),
-        new WireWriter().int64(task.position().number()).text(task.name()).int64(task.started())
-            .int64(task.startedMs()).bool(task.ended()).int32(task.failures()).nullableText(task.lastFailure())
-            .toBuffer());
+        (task.cause() == null ? wire : task.cause().write(wire)).toBuffer());
   }
 
   /** Returns the task of a stored key and its value; null when the value is. */
@@ -102,7 +103,7 @@ public final class TaskLayout {
     WireReader wire = new WireReader(KeyLayout.userValue(value));
     TaskPosition position = new TaskPosition(KeyLayout.expiresMs(value), wire.int64());
     return new StoredTask(KeyLayout.partition(key), KeyLayout.userKey(key).toString(), wire.text(), wire.int64(),
-        wire.int64(), wire.bool(), wire.int32(), wire.nullableText(), position);
+        wire.int64(), wire.bool(), wire.int32(), wire.nullableText(), position, Cause.readIfPresent(wire));
   }
 
   public static byte[] contentValue(long revision, Buffer content) {

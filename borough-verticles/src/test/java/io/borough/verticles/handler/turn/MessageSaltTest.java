@@ -6,6 +6,7 @@ import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.topology.Ring;
@@ -15,24 +16,25 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node of an earlier version ignores a message's salt, and would give the message another id. */
+/** A node of an earlier version ignores salts and causes, and would give the work another id. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class MessageSaltTest {
   @ParameterizedTest
-  @CsvSource({"10,false", "11,true"})
-  void aMessageHasASaltOnlyWhenEveryNodeReadsIt(int level, boolean salted, Vertx vertx) {
+  @CsvSource({"10,false,false", "11,true,false", "12,true,true"})
+  void workHasSaltsAndCausesOnlyWhenEveryNodeReadsThem(int level, boolean salted, boolean caused, Vertx vertx) {
     Queue<Command> commands = new ConcurrentLinkedQueue<>();
     ActorNode node = new ActorNode(vertx, () -> new PartitionActor() {
       @Override
       public Future<Payload> turn(Turn turn) {
-        turn.sendAfter(Duration.ofHours(1), "actor-b", Payload.of("text"));
+        turn.setTimer("t", Duration.ofHours(1), null).sendAfter(Duration.ofHours(1), "actor-b", Payload.of("text"));
         commands.add(((TurnView) turn).command(1));
         return Future.succeededFuture();
       }
@@ -42,8 +44,12 @@ class MessageSaltTest {
       node.client.routes().setRing(
           ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
       node.turn("");
-      OutboxChange.Send send = (OutboxChange.Send) ActorNode.take(commands).mutations().get(0);
-      assertThat(StoredMessage.of(send.message()).salt() != 0).isEqualTo(salted);
+      List<Command.Mutation> writes = ActorNode.take(commands).mutations();
+      StoredMessage message = StoredMessage.of(((OutboxChange.Send) writes.get(1)).message());
+      assertThat(message.salt() != 0).isEqualTo(salted);
+      assertThat(message.cause() != null).isEqualTo(caused);
+      assertThat(StoredTimer.of(((Command.Mutation.SetTimer) writes.get(0)).timer()).origin() != null)
+          .isEqualTo(caused);
     } finally {
       node.close();
     }

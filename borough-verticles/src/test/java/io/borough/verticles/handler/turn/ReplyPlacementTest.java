@@ -123,7 +123,8 @@ class ReplyPlacementTest {
         .on(FindTask.class, asked -> asked.reply(new FoundTask(null, null)))));
     request(new RequestOptions());
     Awaitility.await().until(() -> !held.isEmpty());
-    StoredTask cancelled = new StoredTask("actor-a", "key", "name", 1, 1, true, 0, null, new TaskPosition(1, 1));
+    StoredTask cancelled =
+        new StoredTask("actor-a", "key", "name", 1, 1, true, 0, null, new TaskPosition(1, 1), null);
     node.client.messenger().request(node.client.messenger().busId(), new EndTask(ShardId.of(1), cancelled, null),
         60_000);
     Awaitility.await().until(() -> node.metric("turns.waiting") == 1);

@@ -20,6 +20,7 @@ import io.borough.impl.client.routing.RoutedReply;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.client.scan.ScanStream;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.intercept.CallTarget;
@@ -32,6 +33,7 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -123,6 +125,11 @@ public final class PartitionCalls {
   /** Returns the cluster's feature level. */
   public int featureLevel() {
     return node.parts().routes().featureLevel();
+  }
+
+  /** Returns the cluster's id if its work has {@linkplain Cause causes}, and null below feature level 12. */
+  public String clusterWithCauses() {
+    return featureLevel() < FeatureLevel.LEVEL_12 ? null : node.parts().routes().ring().clusterId();
   }
 
   /** Returns the number of the partition's shard in the ring that this node knows, or -1 without a ring. */

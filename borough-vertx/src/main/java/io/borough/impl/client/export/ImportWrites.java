@@ -10,6 +10,7 @@ import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.EncodedMutations;
@@ -99,9 +100,10 @@ final class ImportWrites {
     } else if (line instanceof ExportLine.Lease lease) {
       openLeases.push(lease);
     } else if (line instanceof ExportLine.Timer timer) {
-      Mutation.SetTimer set = new Mutation.SetTimer(Buffer.buffer(timer.id()),
-          new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron()).toBuffer(), timer.dueMs(),
-          timer.cron() != null);
+      StoredTimer stored = new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron())
+          .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses());
+      Mutation.SetTimer set =
+          new Mutation.SetTimer(Buffer.buffer(timer.id()), stored.toBuffer(), timer.dueMs(), timer.cron() != null);
       Waiting next = new Waiting(set, set.id().length() + set.timer().length(), number);
       if (timer.id().equals(ImportMark.ID)) {
         timerWithMarksId = next;

@@ -11,6 +11,7 @@ import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredTimer.CronText;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
@@ -31,6 +32,7 @@ public final class BatchClient implements WriteBatch {
   private final PartitionCalls partition;
   private final Command.Builder command;
   private final Principal principal;
+  private Cause turn; // null outside a turn
   private long bytes;
   private int mutations;
   private int conditions;
@@ -88,6 +90,17 @@ public final class BatchClient implements WriteBatch {
         2L * MUTATION_OVERHEAD_BYTES + from.length() + (to == null ? 0 : to.length()));
   }
 
+  /** Sets the cause of the turn whose timers follow. Other timers get random causes. */
+  public BatchClient causedBy(Cause ofTurn) {
+    turn = ofTurn;
+    return this;
+  }
+
+  private Buffer encode(String id, StoredTimer timer) {
+    return timer.onBehalfOf(principal).causedBy(() -> turn == null ? Cause.random(partition.environment().random())
+        : turn.then("timer", id), partition.clusterWithCauses()).toBuffer();
+  }
+
   /**
    * Sets a timer.
    *
@@ -98,7 +111,7 @@ public final class BatchClient implements WriteBatch {
     refuse(StoredTimer.refusalOf(id));
     if (bad == null) {
       try {
-        Buffer timer = StoredTimer.of(payload, everyMs.getAsLong()).onBehalfOf(principal).toBuffer();
+        Buffer timer = encode(id, StoredTimer.of(payload, everyMs.getAsLong()));
         add(new Mutation.SetTimer(Buffer.buffer(id), timer, atMs.getAsLong()), id.length() + timer.length());
       } catch (BoroughException e) {
         refuse(e);
@@ -117,7 +130,7 @@ public final class BatchClient implements WriteBatch {
     refuse(cron == null ? ErrorCode.INVALID_ARGUMENT.failure("the timer's cron is null") : null);
     if (bad == null) {
       try {
-        Buffer timer = StoredTimer.of(payload, 0).by(CronText.of(cron)).onBehalfOf(principal).toBuffer();
+        Buffer timer = encode(id, StoredTimer.of(payload, 0).by(CronText.of(cron)));
         add(new Mutation.SetTimer(Buffer.buffer(id), timer, StoredTimer.at(cron.next(now)), true),
             id.length() + timer.length());
       } catch (BoroughException e) {

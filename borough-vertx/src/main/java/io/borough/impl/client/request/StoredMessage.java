@@ -7,6 +7,7 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.command.Cause;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.stream.Digests;
@@ -26,9 +27,10 @@ import java.util.HexFormat;
  * @param refusal null in a message of a turn; otherwise the message is on its way back from the receiver that refused
  * @param salt a random part of the message's id; 0 in a message that was sent below feature level 11
  * @param principal that of the sender's turn, or null
+ * @param cause left out when null, as in a message that was sent below feature level 12
  */
 public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt,
-    Principal principal) {
+    Principal principal, Cause cause) {
   /** The most bytes of an encoded payload's body. */
   public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
 
@@ -37,7 +39,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
 
   /** Creates a message without a principal. */
   public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt) {
-    this(payload, onRefusal, refusal, salt, null);
+    this(payload, onRefusal, refusal, salt, null, null);
   }
 
   /** Creates a message without a salt. */
@@ -113,13 +115,25 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     }
   }
 
-  /** Returns the same message with a refusal, or without one. */
+  /** Returns the message on its way back with a refusal, or without one for a retry. Each is new work. */
   public StoredMessage with(Refusal other) {
-    return new StoredMessage(payload, onRefusal, other, salt, principal);
+    return new StoredMessage(payload, onRefusal, other, salt, principal,
+        cause == null ? null : cause.then(other == null ? "retry" : "refusal"));
   }
 
-  /** Returns the message's {@link io.borough.Call#id}, which must not change while the message is stored. */
+  /** Returns the same message with another cause, which may be null. */
+  public StoredMessage causedBy(Cause other) {
+    return new StoredMessage(payload, onRefusal, refusal, salt, principal, other);
+  }
+
+  /**
+   * Returns the message's {@link io.borough.Call#id}, which must not change while the message is stored. The body
+   * counts, because a turn that comes again after a restore may send something else in this message's place.
+   */
   public String id(String sender, long number) {
+    if (cause != null) {
+      return cause.id(payload.body());
+    }
     byte[] digest = Digests.sha256().digest(
         salt == 0 ? sender.getBytes(StandardCharsets.UTF_8) : new WireWriter().text(sender).int64(salt).toBytes());
     return HexFormat.of().formatHex(digest, 0, ID_DIGEST_BYTES) + HexFormat.of().toHexDigits(number);
@@ -143,6 +157,9 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     if (refusal != null) {
       refusal.write(wire);
     }
+    if (cause != null) {
+      return cause.write(StoredPrincipal.writeBeforeMore(wire.int64(salt), principal)).toBuffer();
+    }
     return StoredPrincipal.write(salt == 0 && principal == null ? wire : wire.int64(salt), principal).toBuffer();
   }
 
@@ -151,6 +168,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     WireReader wire = new WireReader(stored);
     wire.version(VERSION);
     return new StoredMessage(PayloadParts.readFrom(wire), wire.bool() ? PayloadParts.readFrom(wire) : null,
-        wire.bool() ? Refusal.read(wire) : null, wire.remaining() == 0 ? 0 : wire.int64(), StoredPrincipal.read(wire));
+        wire.bool() ? Refusal.read(wire) : null, wire.remaining() == 0 ? 0 : wire.int64(), StoredPrincipal.read(wire),
+        Cause.readIfPresent(wire));
   }
 }

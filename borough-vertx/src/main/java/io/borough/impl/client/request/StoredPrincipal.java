@@ -6,9 +6,9 @@ import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 
 /**
- * The principal of a stored message, timer or task: its name as the last field, which is left out for nobody. Clients
- * of level 10 do not read that field, and no payload, header or import can make it. Claims are not stored: they are
- * personal data, and may no longer be true when the turn runs.
+ * The principal of a stored message, timer or task: its name, which is left out for nobody unless fields follow it.
+ * Clients of level 10 do not read that field, and no payload, header or import can make it. Claims are not stored: they
+ * are personal data, and may no longer be true when the turn runs.
  *
  * <p>Thread: any.
  */
@@ -19,8 +19,13 @@ final class StoredPrincipal {
     return principal == null ? wire : wire.text(principal.name());
   }
 
+  /** Writes a principal that further fields follow, and so a null text for nobody. */
+  static WireWriter writeBeforeMore(WireWriter wire, Principal principal) {
+    return wire.nullableText(principal == null ? null : principal.name());
+  }
+
   static Principal read(WireReader wire) {
-    String name = wire.remaining() == 0 ? null : wire.nullableText(); // a null text before a task's callbacks
+    String name = wire.remaining() == 0 ? null : wire.nullableText();
     return name == null ? null : HandlerRequest.principalOf(name, "{}");
   }
 }

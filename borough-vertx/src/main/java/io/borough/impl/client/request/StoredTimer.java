@@ -7,9 +7,11 @@ import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
@@ -17,23 +19,26 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
  * A timer as the store keeps it beside its id and the time at which it runs next. Encoded: the format (1 byte), the
- * fields in their order, texts and the payload as in messages. The last two fields are left out when they are
- * null, but before a {@link StoredPrincipal} two empty texts stand for no cron. A client of level 10 reads neither
- * field: it sees a timer by cron as one that runs once, at the next time.
+ * fields in their order, texts and the payload as in messages. The last three fields are left out when they are
+ * null, but before a {@link StoredPrincipal} two empty texts stand for no cron. A client of level 10 reads none of
+ * them: it sees a timer by cron as one that runs once, at the next time.
  *
- * @param dueMs when it was to run first; 0 while it has not failed, and then it is the time beside it
+ * @param dueMs when it was to run first; 0 unless it was postponed, and then it is the time beside it
  * @param everyMs the time between two runs; 0 when it runs once or by cron
  * @param failures of its turns in a row
  * @param lastFailure their last message, or null
  * @param cron null for other timers
  * @param principal that of the turn which has set the timer, or null
+ * @param origin null when it was set below feature level 12, or by a client of an earlier level
  */
 public record StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload,
-    CronText cron, Principal principal) {
+    CronText cron, Principal principal, Origin origin) {
   /** The most bytes of an id. */
   public static final int MAX_ID_BYTES = 64;
   /** The most bytes of an encoded payload. */
@@ -44,6 +49,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   private static final Backoff BACKOFF = new Backoff(1_000, 600_000);
   private static final CronText NO_CRON = new CronText("", "");
   private static final int VERSION = 1;
+  private static final long REPEATED_RUN_MS = 60_000; // in which the task of a run that comes again may end
   private static final int MAX_FAILURE_CHARACTERS = 1_000;
   private static final long MAX_MS = Duration.ofDays(365_000).toMillis(); // so that no sum of two times overflows
 
@@ -68,9 +74,17 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     }
   }
 
-  /** Makes a timer without a principal. */
+  /**
+   * Where a timer comes from.
+   *
+   * @param cause the same for all its runs
+   * @param cluster the hash of the id of the cluster that has chosen its next time
+   */
+  public record Origin(Cause cause, long cluster) {}
+
+  /** Makes a timer without a principal and an origin. */
   public StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload, CronText cron) {
-    this(dueMs, everyMs, failures, lastFailure, payload, cron, null);
+    this(dueMs, everyMs, failures, lastFailure, payload, cron, null, null);
   }
 
   /** Makes a timer that is not by cron. */
@@ -130,12 +144,24 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
 
   /** Returns this timer with a schedule. */
   public StoredTimer by(CronText schedule) {
-    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, schedule, principal);
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, schedule, principal, origin);
   }
 
   /** Returns this timer with a principal, which may be null. */
   public StoredTimer onBehalfOf(Principal other) {
-    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, cron, other);
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, cron, other, origin);
+  }
+
+  /** Returns this timer with a cause that a cluster gives it; unchanged when the cluster's id is null. */
+  public StoredTimer causedBy(Supplier<Cause> cause, String clusterId) {
+    return clusterId == null ? this : new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, cron, principal,
+        new Origin(cause.get(), PartitionHash.of(clusterId)));
+  }
+
+  /** Returns the cause of the next run, given the time beside the timer; null without an origin. */
+  public Cause causeOfRun(long atMs) {
+    return origin == null ? null
+        : cron == null && everyMs == 0 ? origin.cause : origin.cause.then("run", Long.toString(dueMs(atMs)));
   }
 
   /**
@@ -148,7 +174,7 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
       StoredTimer next = of(set);
       return next.cron == null || !next.cron.equals(former.cron) ? null
           : new StoredTimer(former.dueMs, 0, former.failures, former.lastFailure, next.payload, next.cron,
-              next.principal).toBuffer();
+              next.principal, former.origin).toBuffer();
     } catch (WireFormatException e) { // the store takes any bytes as a timer
       return null;
     }
@@ -157,11 +183,16 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   public Buffer toBuffer() {
     WireWriter wire = new WireWriter().int8(VERSION).int64(dueMs).int64(everyMs).int32(failures)
         .nullableText(lastFailure).message(payload);
-    CronText schedule = cron == null && principal != null ? NO_CRON : cron;
+    CronText schedule = cron == null && (principal != null || origin != null) ? NO_CRON : cron;
     if (schedule != null) {
       wire.text(schedule.expression()).text(schedule.zone());
     }
-    return Buffer.buffer(StoredPrincipal.write(wire, principal).toBytes());
+    if (origin == null) {
+      StoredPrincipal.write(wire, principal);
+    } else {
+      origin.cause.write(StoredPrincipal.writeBeforeMore(wire, principal)).int64(origin.cluster);
+    }
+    return Buffer.buffer(wire.toBytes());
   }
 
   /** Returns whether the bytes are a timer as callers set it: not yet run, for nobody, with a valid period. */
@@ -181,7 +212,8 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     WireReader wire = new WireReader(stored.getBytes());
     wire.version(VERSION);
     return new StoredTimer(wire.int64(), wire.int64(), wire.int32(), wire.nullableText(), PayloadParts.readFrom(wire),
-        readCron(wire), StoredPrincipal.read(wire));
+        readCron(wire), StoredPrincipal.read(wire),
+        wire.remaining() == 0 ? null : new Origin(Cause.read(wire), wire.int64()));
   }
 
   private static CronText readCron(WireReader wire) {
@@ -231,24 +263,51 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   /**
    * Returns what becomes of the timer when its turn has succeeded: it is removed, or set to the next of its times that
    * is not past.
+   *
+   * <p>A run normally makes up for all times that were missed. But the first run in a restored cluster may repeat one
+   * of the former cluster, under the same ids, so that the outside world ignores it. Therefore the last missed time
+   * gets a run of its own, after a pause.
+   *
+   * @param clusterId null below feature level 12
    */
-  public Mutation succeeded(Buffer id, long atMs, long nowMs) {
-    if (cron != null) {
-      return new Mutation.SetTimer(id, new StoredTimer(0, 0, 0, null, payload, cron, principal).toBuffer(),
-          cron.parse().next(Instant.ofEpochMilli(Math.max(nowMs, dueMs(atMs)))).toEpochMilli());
-    } else if (everyMs == 0) {
+  public Mutation succeeded(Buffer id, long atMs, long nowMs, String clusterId) {
+    if (cron == null && everyMs == 0) {
       return new Mutation.RemoveTimer(id, atMs);
     }
     long due = dueMs(atMs);
-    long passed = Math.max(0, nowMs - due) / everyMs;
-    return new Mutation.SetTimer(id, new StoredTimer(0, everyMs, 0, null, payload, null, principal).toBuffer(),
-        due + (passed + 1) * everyMs);
+    Cron times = cron == null ? null : cron.parse();
+    LongUnaryOperator after = ms -> times == null ? ms + everyMs - (ms - due) % everyMs
+        : times.next(Instant.ofEpochMilli(ms)).toEpochMilli();
+    long nextMs = after.applyAsLong(Math.max(nowMs, due));
+    boolean isRestored = origin != null && clusterId != null && origin.cluster != PartitionHash.of(clusterId);
+    long missedMs = isRestored ? lastTime(after, due, nowMs) : 0;
+    StoredTimer next = new StoredTimer(missedMs, everyMs, 0, null, payload, cron, principal, origin);
+    return new Mutation.SetTimer(id, (isRestored ? next.causedBy(origin::cause, clusterId) : next).toBuffer(),
+        missedMs == 0 ? nextMs : nowMs + Math.min(REPEATED_RUN_MS, (nextMs - nowMs) / 2));
+  }
+
+  /** Returns the last of a timer's times after {@code fromMs} and up to {@code toMs}, or 0. Searches by halves. */
+  private static long lastTime(LongUnaryOperator after, long fromMs, long toMs) {
+    long last = 0;
+    long low = fromMs;
+    long high = toMs;
+    while (low < high) {
+      long middle = low + (high - low) / 2;
+      long time = after.applyAsLong(middle);
+      if (time <= toMs) {
+        last = time;
+        low = time;
+      } else {
+        high = middle;
+      }
+    }
+    return last;
   }
 
   /** Returns what becomes of the timer when its turn has failed: it runs again after a pause, which grows. */
   public Mutation failed(Buffer id, long atMs, String failure, RandomGenerator random) {
     StoredTimer next =
-        new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload, cron, principal);
+        new StoredTimer(dueMs(atMs), everyMs, failures + 1, shortened(failure), payload, cron, principal, origin);
     return new Mutation.SetTimer(id, next.toBuffer(), -pauseMs(failures, random));
   }
 

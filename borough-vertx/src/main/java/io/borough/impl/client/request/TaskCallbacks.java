@@ -82,9 +82,8 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
 
   /** Writes the end of an input or an outcome: a principal and callbacks, each of which may be null. */
   static WireWriter write(WireWriter wire, Principal principal, TaskCallbacks callbacks) {
-    StoredPrincipal.write(wire, principal);
-    return callbacks == null ? wire
-        : write(write(principal == null ? wire.nullableText(null) : wire, callbacks.onSuccess), callbacks.onFailure);
+    return callbacks == null ? StoredPrincipal.write(wire, principal)
+        : write(write(StoredPrincipal.writeBeforeMore(wire, principal), callbacks.onSuccess), callbacks.onFailure);
   }
 
   private static WireWriter write(WireWriter wire, Callback callback) {

@@ -49,10 +49,13 @@ public final class TaskRules {
   }
 
   /**
-   * Returns a task's {@link io.borough.Task#id}, which must not change while the task is stored. The number is unique
-   * within the partition; the time keeps the ids of two clusters apart that call the same service.
+   * Returns a task's {@link io.borough.Task#id}, which must not change while the task is stored. For a task without a
+   * cause, the number is unique within the partition, and the time keeps the ids of two clusters apart.
    */
   public static String idOf(StoredTask task) {
+    if (task.cause() != null) {
+      return task.cause().id(Buffer.buffer());
+    }
     byte[] digest = Digests.sha256().digest(new WireWriter().text(task.partition()).int64(task.startedMs()).toBytes());
     return HexFormat.of().formatHex(digest, 0, ID_DIGEST_BYTES) + HexFormat.of().toHexDigits(task.started());
   }

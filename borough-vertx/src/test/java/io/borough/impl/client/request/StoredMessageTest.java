@@ -2,6 +2,7 @@ package io.borough.impl.client.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.command.Cause;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -46,6 +47,16 @@ class StoredMessageTest {
         .isEqualTo("ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e720000000000000400");
     assertThat(new StoredMessage(PAYLOAD, null, null, 258).with(null).id("a", 1_024))
         .isEqualTo("3467fb5e9bda5476df405a1e824dd33edb9b42b5e1622ec70000000000000400");
+  }
+
+  @Test
+  void aMessageWithACauseIsTheseBytesAndHasThisIdWhateverItsNumber() {
+    StoredMessage message = new StoredMessage(PAYLOAD, null, null, 258).causedBy(new Cause(1, 2));
+    Buffer bytes = hex("01" + PAYLOAD_BYTES + " 00 00 0000000000000102 ffffffff 0000000000000001 0000000000000002");
+    assertThat(message.toBuffer()).isEqualTo(bytes);
+    assertThat(StoredMessage.of(bytes).id("a", 1_024)).isEqualTo(message.id("a", 2_048))
+        .isEqualTo("fc964efac95c57627c59123dc62d7e5287ad04a4ccaf14aabc9a4e238a9da05b");
+    assertThat(message.with(null).cause()).isEqualTo(new Cause(0x46db2df795e34e10L, 0xb52956a4855915d9L));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn.version;
 
 import io.borough.KeyRange;
 import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
@@ -44,9 +45,15 @@ final class StepEffects {
     } else if (write instanceof Mutation.RemoveTimer remove) {
       timers.put(remove.id().toString(), remove);
     } else {
-      outgoing.computeIfAbsent(subjectOf(write), first -> new HashMap<>()).merge(write, 1, Integer::sum);
+      outgoing.computeIfAbsent(subjectOf(write), first -> new HashMap<>()).merge(uncaused(write), 1, Integer::sum);
       outgoingCount++;
     }
+  }
+
+  /** Removes the cause from a message, because it shows the message's place in its step. */
+  private static Mutation uncaused(Mutation write) {
+    return write instanceof OutboxChange.Send send ? new OutboxChange.Send(send.receiver(),
+        StoredMessage.of(send.message()).causedBy(null).toBuffer(), send.delayMs()) : write;
   }
 
   /** Returns the key of a put or a deletion, or null. */
@@ -83,7 +90,7 @@ final class StepEffects {
 
   /** Returns whether these effects have a message or a change of a task. */
   boolean has(Mutation write) {
-    return outgoing.getOrDefault(subjectOf(write), Map.of()).containsKey(write);
+    return outgoing.getOrDefault(subjectOf(write), Map.of()).containsKey(uncaused(write));
   }
 
   /** Returns whether these and other effects have the same messages or task of a {@link #subjectOf subject}. */

@@ -84,6 +84,11 @@ public final class PartitionViews {
     return new TurnView(partition(), leader, payload, origin, pending);
   }
 
+  /** Returns the cluster's id if its work has causes, and null below feature level 12. */
+  public String clusterWithCauses() {
+    return partition().calls().clusterWithCauses();
+  }
+
   public <V extends ReadView> V dated(V view) {
     view.begin(clockOffsetMs + host.clock().nanos() / 1_000_000, revision);
     view.connect(outlet, chainWrites);

@@ -7,6 +7,7 @@ import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.Timer;
+import io.borough.impl.command.Cause;
 
 /** What an actor is told about a turn without a caller. Most methods are those of {@link io.borough.Turn}. */
 public interface TurnOrigin {
@@ -46,6 +47,11 @@ public interface TurnOrigin {
   }
 
   default String id() {
+    return null;
+  }
+
+  /** Returns the cause of the stored work that the turn does, or null when the turn begins a chain of causes. */
+  default Cause cause() {
     return null;
   }
 

@@ -2,18 +2,23 @@ package io.borough.verticles.handler.turn.view;
 
 import io.borough.Payload;
 import io.borough.Principal;
+import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
@@ -42,6 +47,19 @@ final class TurnOutbox {
 
     int bytes() {
       return receiver.length() + payload.heldBytes() + principalBytes;
+    }
+
+    /**
+     * Returns the message's cause. It follows from the message's place among those to the same receiver and method, so
+     * that other messages of the turn do not change it.
+     *
+     * @param counts of the turn's earlier messages, by receiver and method; this one is added
+     */
+    private Cause causeIn(Cause turn, Map<List<String>, Integer> counts) {
+      String method = payload.headers().stream().filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD))
+          .map(PayloadHeader::value).findFirst().orElse("");
+      int place = counts.merge(List.of(receiver, method), 1, Integer::sum);
+      return turn.then("message", receiver, method, Integer.toString(place));
     }
 
     /** Sets what a refusal runs, and returns its bytes. */
@@ -84,10 +102,13 @@ final class TurnOutbox {
    *
    * @param capacity how many messages the partition's outbox may have afterwards
    * @param salt see {@link StoredMessage}
+   * @param turn the turn's cause, or null
    */
-  Command addTo(Command command, long capacity, long salt) {
+  Command addTo(Command command, long capacity, long salt, Cause turn) {
+    Map<List<String>, Integer> counts = new HashMap<>();
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
-        new StoredMessage(each.payload, each.onRefusal, null, salt, principal).toBuffer(), each.delayMs)).toList();
+        new StoredMessage(each.payload, each.onRefusal, null, salt, principal,
+            turn == null ? null : each.causeIn(turn, counts)).toBuffer(), each.delayMs)).toList();
     return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
   }
 }

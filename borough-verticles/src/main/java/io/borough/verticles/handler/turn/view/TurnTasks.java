@@ -3,6 +3,7 @@ package io.borough.verticles.handler.turn.view;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
@@ -10,6 +11,7 @@ import io.borough.impl.wire.WireReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The tasks that one turn starts and cancels. Its methods throw the coded failures of bad input. One thread. */
 final class TurnTasks {
@@ -54,10 +56,17 @@ final class TurnTasks {
    *
    * @param capacity how many tasks the partition may have afterwards, if the turn adds any. A migration may have
    *     left more, whose outcomes must still be able to start their successors
+   * @param turn returns the turn's cause, or null
    */
-  Command addTo(Command command, int capacity) {
+  Command addTo(Command command, int capacity, Supplier<Cause> turn) {
     Command.Condition fit = starts <= removed ? null
         : new TaskCondition.Fit(capacity - starts, List.copyOf(changes.keySet())).toCondition();
-    return command.with(fit).withLast(List.copyOf(changes.values()));
+    return command.with(fit).withLast(changes.values().stream().<Command.Mutation>map(change ->
+        change instanceof TaskChange.Start start ? caused(start, turn.get()) : change).toList());
+  }
+
+  private static TaskChange.Start caused(TaskChange.Start start, Cause turn) {
+    return turn == null ? start
+        : new TaskChange.Start(start.key(), start.name(), start.input(), turn.then("task", start.key(), start.name()));
   }
 }

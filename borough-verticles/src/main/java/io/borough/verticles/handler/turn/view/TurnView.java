@@ -26,6 +26,7 @@ import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.client.request.TaskCallbacks;
 import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.memory.ByteBudget;
@@ -78,7 +79,8 @@ public final class TurnView extends ReadView
   private final List<Handler<Long>> commitHandlers = new ArrayList<>();
   private final ByteBudget.Account account;
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
-  private final long salt; // of the messages' ids, and the same in a duplicate
+  private final long salt; // of the ids of the turn's work, and the same in a duplicate
+  private Cause cause; // null until it is needed
   private long reservedBytes; // guarded by this, because an actor may write on another thread
   private boolean released;
   private volatile boolean tookEffect;
@@ -373,6 +375,14 @@ public final class TurnView extends ReadView
     return origin == TurnOrigin.REQUEST ? super.principal() : origin.principal();
   }
 
+  /** Returns what the causes of the turn's tasks, messages and timers follow from; null below feature level 12. */
+  private Cause cause() {
+    if (cause == null && featureLevel.getAsInt() >= FeatureLevel.LEVEL_12) {
+      cause = Objects.requireNonNullElse(origin.cause(), new Cause(salt, now().toEpochMilli())).then(partition());
+    }
+    return cause;
+  }
+
   @Override
   public String sender() {
     return origin.sender();
@@ -521,25 +531,29 @@ public final class TurnView extends ReadView
     });
   }
 
+  private BatchClient timers() {
+    return batch.causedBy(cause());
+  }
+
   private Payload ofSingleTimer(Payload given) {
     return storing(Kind.TIMER, partition(), ofTimer(given)).apply(given);
   }
 
   @Override
   public Turn setTimer(String id, Instant due, Payload given) {
-    check(() -> batch.setTimer(id, () -> StoredTimer.at(due), () -> 0, ofSingleTimer(given)));
+    check(() -> timers().setTimer(id, () -> StoredTimer.at(due), () -> 0, ofSingleTimer(given)));
     return this;
   }
 
   @Override
   public Turn setTimer(String id, Duration delay, Payload given) {
-    check(() -> batch.setTimer(id, () -> StoredTimer.after(delay), () -> 0, ofSingleTimer(given)));
+    check(() -> timers().setTimer(id, () -> StoredTimer.after(delay), () -> 0, ofSingleTimer(given)));
     return this;
   }
 
   @Override
   public Turn setPeriodic(String id, Duration every, Payload given) {
-    check(() -> batch.setPeriodic(id, every, withPassedOn(ofTimer(given))));
+    check(() -> timers().setPeriodic(id, every, withPassedOn(ofTimer(given))));
     return this;
   }
 
@@ -548,7 +562,7 @@ public final class TurnView extends ReadView
     Timer running = timer(); // now() is an estimate, and may lie just before the time that is running
     Instant from = running != null && running.due().isAfter(now()) ? running.due() : now();
     use(Feature.SCHEDULES, () -> null);
-    check(() -> batch.setCron(id, cron, from, withPassedOn(ofTimer(given))));
+    check(() -> timers().setCron(id, cron, from, withPassedOn(ofTimer(given))));
     return this;
   }
 
@@ -711,9 +725,9 @@ public final class TurnView extends ReadView
   public Command command(int outboxes) {
     int maxTasks = origin.isMigration() ? MIGRATION_TASKS : rules.maxTasks();
     long maxMessages = origin.isMigration() ? MIGRATION_OUTBOX : (long) outboxes * rules.maxOutbox();
-    Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), maxTasks);
+    Command written = tasks == null ? batch.command() : tasks.addTo(batch.command(), maxTasks, this::cause);
     return outbox == null ? written : outbox.addTo(written, maxMessages,
-        featureLevel.getAsInt() < FeatureLevel.LEVEL_11 ? 0 : salt); // an earlier node would show another id
+        featureLevel.getAsInt() < FeatureLevel.LEVEL_11 ? 0 : salt, cause()); // an earlier node would show another id
   }
 
   /** Returns the turn's command, which is proposed now, with the partition's version if that is to be stored. */

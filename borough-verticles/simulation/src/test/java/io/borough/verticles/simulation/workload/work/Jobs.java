@@ -13,6 +13,7 @@ import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.simulation.workload.Outcomes;
+import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.vertx.core.Future;
@@ -33,7 +34,8 @@ import java.util.stream.IntStream;
 
 /**
  * A job sets a timer, whose turn starts a task, whose result ends the job. Each step takes effect once, and none after
- * a cancellation. No timer is early. A task is called only if its turn has committed, and always with the same id.
+ * a cancellation. No timer is early. A task is called only if its turn has committed, and always with the same id,
+ * also after a restore.
  */
 public final class Jobs implements Workload {
 
@@ -127,5 +129,12 @@ public final class Jobs implements Workload {
     });
     assertThat(taskIds).as("the tasks that were called").isNotEmpty();
     return jobs.size() + " jobs, " + taskIds.size() + " tasks";
+  }
+
+  @Override
+  public void verifyResumed(Restored restored) {
+    restored.users().awaitIdle("job/*");
+    assertThat(taskIds.values()).as("the ids of each job's task after a restore").allMatch(ids -> ids.size() == 1)
+        .doesNotHaveDuplicates();
   }
 }

@@ -4,6 +4,7 @@ import static io.borough.verticles.simulation.workload.work.TurnLog.CLOCK_ERROR_
 import static io.borough.verticles.simulation.workload.work.WorkDrills.SLACK_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
 import io.borough.Borough;
 import io.borough.DeadLetter;
 import io.borough.OutboxMessage;
@@ -365,13 +366,19 @@ public final class Messages implements Workload {
     orders.check("orders of messages", steps.stream().map(Step::order).filter(order -> order != 0).toList());
     assertThat(steps).as("the effects of dropped letters")
         .noneMatch(step -> step.message != null && dropped.contains(step.message.script));
+    checkIds(Set.of());
+    return steps.size() + " turns";
+  }
+
+  /** Each message has one id, and no other message has it, unless it is a retried letter or has several causes. */
+  private void checkIds(Set<Plan> ofSeveralCauses) {
     Map<String, Plan> byId = new HashMap<>();
     Map<Plan, String> ids = new HashMap<>();
     log.since(0).stream().map(Run::event)
         .filter(step -> step.message != null && step.refusal == null && !mended.contains(step.message.script))
+        .filter(step -> !ofSeveralCauses.contains(step.message))
         .forEach(step -> assertThat(List.of(byId.computeIfAbsent(step.id, first -> step.message),
             ids.computeIfAbsent(step.message, first -> step.id))).as("the id").containsExactly(step.message, step.id));
-    return steps.size() + " turns";
   }
 
   @Override
@@ -385,5 +392,8 @@ public final class Messages implements Workload {
   public void verifyResumed(Restored restored) {
     drain(restored.users());
     audit(restored.users());
+    // A letter that needed a retry in the former cluster is taken at once here, so its answers have another cause.
+    checkIds(turnsMs.keySet().stream().filter(plan -> mended.contains(plan.script))
+        .flatMap(plan -> plan.next.stream()).collect(Collectors.toSet()));
   }
 }

@@ -14,7 +14,6 @@ import io.borough.options.TaskOptions;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
@@ -52,7 +51,6 @@ public final class Schedules implements Workload {
 
   /** The calls for one time of a schedule. */
   private final class Run {
-    private final long calledMs = users.nowMs();
     private String id;
     private boolean hasEnded;
   }
@@ -231,9 +229,7 @@ public final class Schedules implements Workload {
     List.of(steady, moving).forEach(schedule -> schedule.end(at));
     steady.restoredRuns.forEach((ms, again) -> {
       Run first = steady.runs.getOrDefault(ms, again);
-      if (!KnownGap.RESTORE_CHANGES_TASK_IDS.excuses(first.calledMs >= restored.fromMs())) {
-        assertThat(again.id).as("the id of the run for %d ms after a restore", ms).isEqualTo(first.id);
-      }
+      assertThat(again.id).as("the id of the run for %d ms after a restore", ms).isEqualTo(first.id);
     });
     if (!list(at, PREFIX + RETIRED).isEmpty()) {
       at.await(node -> node.admin().removeSchedule(RETIRED));

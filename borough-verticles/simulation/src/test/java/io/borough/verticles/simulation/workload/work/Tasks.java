@@ -21,7 +21,6 @@ import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.shard.replica.Replica;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Outcomes;
 import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
@@ -66,11 +65,11 @@ public final class Tasks implements Workload {
   private final Map<String, Plan> plansById = new HashMap<>();
   private final Map<Plan, List<Attempt>> attempts = new HashMap<>();
   private final Map<Plan, List<Long>> resultTurnsMs = new HashMap<>();
+  private final Map<Plan, Set<Boolean>> successes = new HashMap<>(); // as the turns of results have seen them
   private final Set<String> attemptsInTerms = new HashSet<>();
   private Users users;
   private TurnLog<Step> log;
   private int maxRunning;
-  private int firstRestoredRun = Integer.MAX_VALUE;
 
   /** A task with an interface. */
   public interface Errands {
@@ -226,6 +225,7 @@ public final class Tasks implements Workload {
   private Future<Void> end(Turn turn, Plan plan) {
     List<Long> turnsMs = resultTurnsMs.computeIfAbsent(plan, first -> new ArrayList<>());
     turnsMs.add(users.nowMs());
+    successes.computeIfAbsent(plan, first -> new HashSet<>()).add(turn.taskResult().succeeded());
     require(turn.id().equals(turn.taskResult().id()), "a result's turn has another id than its task");
     if (turnsMs.size() > plan.turnFailures) {
       Future<Void> changed = change(turn, 0, plan, plan.next);
@@ -270,9 +270,10 @@ public final class Tasks implements Workload {
     assertThat(plan).as("the task of %s", run).isEqualTo(started.plan);
     assertThat(log.isCancelled(partition + plan.key, started.run, run)).as("%s was cancelled", run).isFalse();
     assertThat(run.principal()).as("the principal of %s", run).isEqualTo(started.run.principal());
+    // A task that has timed out may succeed after a restore, and its success is another cause than its failure.
+    boolean hasTwoCauses = successes.getOrDefault(started.run.event().ended, Set.of()).size() > 1;
     assertThat(attemptsOf(plan)).as("the attempts of %s", run).allMatch(each -> run.principal().equals(
-        each.task.principal()) && (each.task.id().equals(result.id())
-        || KnownGap.RESTORE_CHANGES_TASK_IDS.excuses(started.run.number() >= firstRestoredRun)));
+        each.task.principal()) && (hasTwoCauses || each.task.id().equals(result.id())));
     Probes.reached("a task is attempted again after a change of leaders", attemptsOf(plan).size() > result.attempts());
     String reason = result.succeeded() ? Ending.RESULT.name() : result.failure().reason();
     if (reason.equals(TaskResult.TOO_MANY_FAILURES)) {
@@ -374,7 +375,6 @@ public final class Tasks implements Workload {
   @Override
   public void verifyResting(Restored restored) {
     log.doubtCancellations();
-    firstRestoredRun = Math.min(firstRestoredRun, log.size());
     long sinceMs = users.nowMs();
     PARTITIONS.forEach(partition -> replay(restored.users(), partition));
     assertThat(attempts.values().stream().flatMap(List::stream).filter(each -> each.atMs > sinceMs).count())
