@@ -79,7 +79,7 @@ public interface Admin {
   }
 
   /**
-   * Lets the timers, messages and tasks of a restored cluster run. Does nothing in a cluster that does not
+   * Lets the timers, messages, tasks and singletons of a restored cluster run. Does nothing in a cluster that does not
    * {@linkplain io.borough.info.RingInfo#resting rest}. It cannot be undone.
    *
    * @return completes when the cluster has agreed on it

@@ -107,7 +107,7 @@ public interface BoroughSharedData extends SharedData {
   /**
    * Runs a verticle on one of the nodes that call this method with the same name. The verticle is deployed while its
    * node holds the singleton's lock. A paused node's verticle can overlap with its successor, so guard its writes by
-   * {@link Fences}.
+   * {@link Fences}. In a restored cluster no verticle is deployed until the cluster is resumed.
    *
    * <p>The candidacy ends when its id is {@linkplain Vertx#undeploy undeployed}, and with the calling verticle, this
    * shared data or its Vert.x. The verticle then stops, and another node takes over at once. Otherwise, also after

@@ -45,7 +45,7 @@ final class PartitionSharedData implements BoroughSharedData {
     this.values = new SharedValues(vertx, borough, names,
         new AllowedClasses(options.getAllowedClasses(), options.getAllowedPackages()), given.ids());
     this.locks = new Locks(vertx, borough, names, options.getLease(), given);
-    this.singletons = new Singletons(vertx, locks, options.getStopTimeout());
+    this.singletons = new Singletons(vertx, borough, locks, options.getStopTimeout());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.cluster.impl.lock;
 
+import io.borough.Borough;
 import io.borough.cluster.FencedLock;
 import io.borough.cluster.impl.Deployed;
 import io.borough.error.ErrorCode;
@@ -32,6 +33,7 @@ final class Candidate extends VerticleBase {
   private static final long FIRST_PAUSE_MS = 1_000; // in which another node takes the lock
   private static final long LONGEST_PAUSE_MS = 30_000;
 
+  private final Borough borough;
   private final Locks locks;
   private final String name;
   private final LongFunction<? extends Deployable> verticle;
@@ -44,8 +46,9 @@ final class Candidate extends VerticleBase {
   private long pauseMs = FIRST_PAUSE_MS;
   private boolean retired;
 
-  Candidate(Locks locks, String name, LongFunction<? extends Deployable> verticle, DeploymentOptions options,
-      Duration stopTimeout, Consumer<Candidate> onRetired) {
+  Candidate(Borough borough, Locks locks, String name, LongFunction<? extends Deployable> verticle,
+      DeploymentOptions options, Duration stopTimeout, Consumer<Candidate> onRetired) {
+    this.borough = borough;
     this.locks = locks;
     this.name = name;
     this.verticle = verticle;
@@ -86,7 +89,7 @@ final class Candidate extends VerticleBase {
     }
     ending = Promise.promise();
     round = locks.acquire("singleton", name, Locks.FOR_EVER_MS, ending.future(), () -> false)
-        .compose(lock -> Future.succeededFuture().compose(now -> serve(lock)).eventually(lock::unlock),
+        .compose(lock -> serveUnlessResting(lock).eventually(lock::unlock),
             cause -> isNodeDown(cause) ? Future.succeededFuture() : Future.failedFuture(cause));
     round.onComplete(ended -> {
       if (retired) {
@@ -102,6 +105,12 @@ final class Candidate extends VerticleBase {
 
   private static boolean isNodeDown(Throwable cause) {
     return Claim.has(cause, ErrorCode.NOT_STARTED) || Claim.has(cause, ErrorCode.STOPPED);
+  }
+
+  /** In a restored cluster each round ends at once, until the cluster is resumed. A lock's holder knows the ring. */
+  private Future<Void> serveUnlessResting(FencedLock lock) {
+    return borough.ring().compose(ring -> ring.resting() ? Future.succeededFuture() : serve(lock),
+        cause -> isNodeDown(cause) ? Future.succeededFuture() : Future.failedFuture(cause));
   }
 
   /** Runs the application's verticle until the round is to end. Completes when it and its descendants have ended. */

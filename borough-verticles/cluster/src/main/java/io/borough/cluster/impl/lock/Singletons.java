@@ -1,5 +1,6 @@
 package io.borough.cluster.impl.lock;
 
+import io.borough.Borough;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.vertx.core.Deployable;
@@ -16,14 +17,16 @@ import java.util.function.LongFunction;
 /** The singletons for which one shared data stands, each by a {@link Candidate}. Thread: any. */
 public final class Singletons {
   private final Vertx vertx;
+  private final Borough borough;
   private final Locks locks;
   private final Duration stopTimeout;
   private final Map<Candidate, Future<String>> candidates = new LinkedHashMap<>(); // guarded by this
   private boolean closed; // guarded by this
 
   /** Creates an empty set of singletons. */
-  public Singletons(Vertx vertx, Locks locks, Duration stopTimeout) {
+  public Singletons(Vertx vertx, Borough borough, Locks locks, Duration stopTimeout) {
     this.vertx = vertx;
+    this.borough = borough;
     this.locks = locks;
     this.stopTimeout = stopTimeout;
   }
@@ -35,7 +38,7 @@ public final class Singletons {
           "the singleton " + Json.encode(name) + " needs a name, a verticle, and options with 1 or more instances"));
     }
     Candidate candidate =
-        new Candidate(locks, name, verticle, new DeploymentOptions(options), stopTimeout, this::forget);
+        new Candidate(borough, locks, name, verticle, new DeploymentOptions(options), stopTimeout, this::forget);
     Promise<String> id = Promise.promise();
     synchronized (this) {
       if (closed) {

@@ -5,12 +5,6 @@ package io.borough.verticles.simulation.workload;
  * {@code -Dborough.strict=NAME} withdraws one of them, so that seeds fail by it.
  */
 public enum KnownGap {
-  /** A task that starts again after a restore has another id. */
-  RESTORE_CHANGES_TASK_IDS,
-
-  /** A singleton runs in a restored cluster before it is resumed. */
-  SINGLETON_RUNS_BEFORE_RESUME,
-
   /** A rewind replaces the timers that its plan does not list, and takes their principals from them. */
   REWIND_REPLACES_TIMERS,
 

@@ -9,7 +9,6 @@ import io.borough.cluster.BoroughSharedData;
 import io.borough.cluster.Fences;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -137,8 +136,6 @@ final class Singletons {
   }
 
   void verifyResting() {
-    if (!KnownGap.SINGLETON_RUNS_BEFORE_RESUME.excuses(true)) {
-      assertThat(tokens).as("the singletons of a cluster that rests").isEmpty();
-    }
+    assertThat(tokens).as("the singletons of a cluster that rests").isEmpty();
   }
 }

@@ -4,7 +4,6 @@ import static io.borough.verticles.simulation.workload.work.TurnLog.CLOCK_ERROR_
 import static io.borough.verticles.simulation.workload.work.WorkDrills.SLACK_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
 import io.borough.Borough;
 import io.borough.DeadLetter;
 import io.borough.OutboxMessage;
@@ -41,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
