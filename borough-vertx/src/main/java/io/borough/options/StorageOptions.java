@@ -20,7 +20,7 @@ public final class StorageOptions extends AbstractOptions<StorageOptions> {
   public static final long DEFAULT_WRITE_BUFFER_BYTES =
       Checks.ofHeap(4, 8L * Checks.MIB, 64L * Checks.MIB);
 
-  /** 512: a shard of 32 GiB has that many files of the usual 64 MiB. */
+  /** 512: a shard of several GiB has that many tables. */
   public static final int DEFAULT_MAX_OPEN_FILES = 512;
 
   /** 4: reads wait for disks, not for cores, and four keep a disk busy. */

@@ -33,12 +33,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Snapshot;
 
 /** What a store's files hold after a purge. Each test first finds the markers that must go. */
@@ -151,6 +154,38 @@ class TablePurgeTest extends OpenStore {
         .advance();
 
     assertThat(compacted).containsExactly(names.get(0), names.get(2));
+  }
+
+  /** The store begins with one large table, as the release with feature level 11 leaves it. */
+  @Test
+  void aPurgeCutsALargeTableAndTheNextRewritesOnlyThePiecesAroundItsPartition() throws IOException {
+    Random random = new Random(1); // only so that values cannot be compressed
+    byte[] value = new byte[256 << 10];
+    database().use("make tables large", db -> {
+      db.setOptions(MutableColumnFamilyOptions.builder().setTargetFileSizeBase(64 << 20)
+          .setMaxBytesForLevelBase(256 << 20).setDisableAutoCompactions(true).build());
+      for (int partition = 0; partition < 80; partition++) {
+        random.nextBytes(value);
+        db.put(stores.settings().writes(), KeyLayout.prefix("p/" + partition), value);
+      }
+      return null;
+    });
+    apply(0, put("first", "k", markers.of("first")), put("second", "k", markers.of("second")));
+    compactAll();
+    assertThat(store.tableBytes().values()).anyMatch(bytes -> bytes > 20 << 20);
+    close();
+    open();
+
+    erase("first");
+    finish(store.purge(List.of("first")));
+    assertThat(markers.in(root)).containsOnlyKeys("second");
+    Map<String, Long> replaced = new HashMap<>(store.tableBytes());
+    erase("second");
+    finish(store.purge(List.of("second")));
+
+    assertThat(markers.in(root)).isEmpty();
+    replaced.keySet().removeAll(store.tableBytes().keySet());
+    assertThat(replaced.values().stream().mapToLong(Long::longValue).sum()).isLessThan(5 << 20);
   }
 
   /** Prints the figures of docs/reference/performance.md. Partitions of ten entries are written in no order. */

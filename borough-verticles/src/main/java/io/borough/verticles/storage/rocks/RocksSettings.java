@@ -45,6 +45,14 @@ public final class RocksSettings implements AutoCloseable {
   private static final int TABLE_FORMAT_VERSION = 7;
   /** What memory is taken in. RocksDB's own size is megabytes, for each idle shard. */
   private static final long ALLOCATION_BYTES = 64 * 1024;
+  /**
+   * A purge rewrites level 0, the whole level below it, and at each further level the tables that overlap the one
+   * above. So the first level is small, and a table with those that it overlaps is cut at about the same size.
+   */
+  private static final long FIRST_LEVEL_BYTES = 16 * MIB;
+  private static final long FIRST_TABLE_BYTES = 2 * MIB;
+  /** From the third level on tables grow, so that a large store has few: 8 MiB up to 1.6 GiB, 32 MiB up to 16 GiB. */
+  private static final int TABLE_GROWTH = 4;
   private static final int KEY_SPACE_BYTES = 1; // the byte by which KeyLayout tells kinds of records apart
 
   private final Cache cache;
@@ -81,6 +89,10 @@ public final class RocksSettings implements AutoCloseable {
         .setEnv(Env.getDefault()) // one pool of background threads for every database
         .setWriteBufferManager(writeBuffers)
         .setWriteBufferSize(bufferBytes)
+        .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES)
+        .setMaxCompactionBytes(FIRST_LEVEL_BYTES)
+        .setTargetFileSizeBase(FIRST_TABLE_BYTES)
+        .setTargetFileSizeMultiplier(TABLE_GROWTH)
         .setArenaBlockSize(ALLOCATION_BYTES)
         // Otherwise a compaction takes up to 70 MiB at once, or the rest of the disk, however little it writes.
         .setAllowFAllocate(false)
