@@ -10,7 +10,6 @@ import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
-import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.shard.read.RaftReplica;
@@ -104,7 +103,6 @@ public final class InFlightEntry {
   private byte[] commandOf(WriteRequest write) {
     byte[] command = write.command();
     if (write.id() != null && isSettled.test(write.id())) {
-      Probes.reached("a late copy is logged without its data");
       return new Command(CommandView.partitionOf(command, 0, command.length), NO_TERM, List.of(), List.of()).toBytes();
     } else if (kept == null || kept.contains(CommandView.partitionOf(command, 0, command.length))) {
       return command;
