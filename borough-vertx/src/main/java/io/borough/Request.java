@@ -16,6 +16,7 @@ public interface Request extends Call {
    *
    * <p>Writes carry the term in which the request began: when this node no longer leads the shard in that term, they
    * fail with {@code NOT_LEADER} and write nothing, or with {@code LEADERSHIP_LOST} when they were already proposed.
+   * They continue through a split of the shard if this node stays the leader, as it does unless the election fails.
    *
    * @return the current partition
    */

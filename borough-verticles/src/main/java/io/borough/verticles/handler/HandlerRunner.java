@@ -102,7 +102,8 @@ final class HandlerRunner {
           "every handler of node " + nodeId + " has reached maxRequestsInFlight"));
       return;
     }
-    OpenRequest opened = new OpenRequest(instance, pool.replies(), inbound, callers.payloadStreams(inbound.from()));
+    OpenRequest opened =
+        new OpenRequest(instance, pool.replies(), inbound, callers.payloadStreams(inbound.from()), requests.nowNanos());
     requests.begin(opened);
     try {
       instance.context().runOnContext(ready -> handle(opened, leader));

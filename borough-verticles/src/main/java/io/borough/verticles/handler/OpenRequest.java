@@ -23,6 +23,7 @@ final class OpenRequest {
   private final ReplyForecast forecast;
   private final Inbound<HandlerRequest> inbound;
   private final PayloadStreams streams;
+  private final long beganNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private volatile ServedCall served; // null without a tracer and interceptors
 
@@ -44,11 +45,16 @@ final class OpenRequest {
   }
 
   OpenRequest(HandlerPool.Instance instance, ReplyForecast forecast, Inbound<HandlerRequest> inbound,
-      PayloadStreams streams) {
+      PayloadStreams streams, long beganNanos) {
     this.instance = instance;
     this.forecast = forecast;
     this.inbound = inbound;
     this.streams = streams;
+    this.beganNanos = beganNanos;
+  }
+
+  long beganNanos() {
+    return beganNanos;
   }
 
   HandlerPool.Instance instance() {

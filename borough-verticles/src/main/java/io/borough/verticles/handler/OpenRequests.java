@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The open requests of all handlers. Each ends after its deadline and a grace period at the latest, so that a handler
@@ -18,16 +19,14 @@ final class OpenRequests {
   private static final long POLL_MS = 250;
 
   private final Vertx vertx;
-  private final RequestGate gate;
   private final HandlerFailureLog failureLog;
   private final Ticker ticker;
   private final Set<OpenRequest> open;
   private final Map<String, Integer> partitions = new ConcurrentHashMap<>(); // how many of them each has
   private boolean polling; // a timer is set
 
-  OpenRequests(Vertx vertx, RequestGate gate, HandlerFailureLog failureLog, Ticker ticker) {
+  OpenRequests(Vertx vertx, HandlerFailureLog failureLog, Ticker ticker) {
     this.vertx = vertx;
-    this.gate = gate;
     this.failureLog = failureLog;
     this.ticker = ticker;
     this.open = ticker.environment().newConcurrentSet();
@@ -35,10 +34,17 @@ final class OpenRequests {
 
   /** Adds a request that its handler has counted already. */
   void begin(OpenRequest request) {
-    gate.begun(request.message().shard());
     open.add(request);
     partitions.merge(request.message().partition(), 1, Integer::sum);
     pollLater();
+  }
+
+  Stream<OpenRequest> all() {
+    return open.stream();
+  }
+
+  long nowNanos() {
+    return ticker.nanos();
   }
 
   /** Returns the number of a partition's open requests. */
@@ -60,7 +66,6 @@ final class OpenRequests {
     open.remove(request);
     partitions.computeIfPresent(request.message().partition(), (name, count) -> count == 1 ? null : count - 1);
     request.instance().release();
-    gate.ended(request.message().shard());
     return true;
   }
 

@@ -108,9 +108,10 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   @Override
   public Future<?> start() {
-    gate = new RequestGate(vertx, ticker);
+    OpenRequests requests = new OpenRequests(vertx, failureLog, ticker);
+    gate = new RequestGate(vertx, ticker, requests, routes);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
-        handlers, new OpenRequests(vertx, gate, failureLog, ticker), failureLog, maxOpen, functionContext);
+        handlers, requests, failureLog, maxOpen, functionContext);
     routes.onLeader(leader -> registry.leadershipChanged(leader.shard()));
     routes.onLeadershipLost(registry::leadershipChanged);
     registry.setFunctionRunners(functionRunners.values());
@@ -226,7 +227,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       inbound.fail(ErrorCode.PARTITION_MOVED.failure("the system shard has no partitions of applications"));
       return null;
     }
-    LeaderHint leader = leadership(inbound, shard);
+    LeaderHint leader = leadership(inbound, shard, partition);
     Arc held = leader == null ? null : arcs.apply(shard);
     if (held != null && !held.contains(partition)) { // it would have a second actor
       inbound.fail(ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + shard));
@@ -345,7 +346,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private void probe(Inbound<WaitProbe> inbound) {
-    if (leadership(inbound, inbound.message().shard()) == null) {
+    if (leadership(inbound, inbound.message().shard(), inbound.message().call().partition()) == null) {
       return;
     }
     TurnRunner runner = runnerOrNull(inbound.message().call().partition());
@@ -379,7 +380,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   /** Returns this node's leadership of a request's shard, or fails the request and returns null. */
-  private LeaderHint leadership(Inbound<?> inbound, ShardId shard) {
+  private LeaderHint leadership(Inbound<?> inbound, ShardId shard, String partition) {
     LeaderHint leader = routes.leaderOf(shard);
     if (leader == null || !leader.nodeId().equals(nodeId)) {
       if (leader != null) {
@@ -388,7 +389,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
       inbound.fail(ErrorCode.NOT_LEADER.failure("node " + nodeId + " does not lead shard " + shard));
       return null;
     }
-    if (retiring || gate.isPaused(shard)) {
+    if (retiring || gate.isPaused(shard, partition)) {
       inbound.fail(ErrorCode.NOT_LEADER.failure("node " + nodeId + " is about to transfer the leadership of shard "
           + shard));
       return null;

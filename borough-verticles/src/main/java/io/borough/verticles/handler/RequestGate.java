@@ -2,78 +2,104 @@ package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.HandlerMessages.PauseRequests;
+import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the open requests of each shard and pauses shards, so that open requests can end before this node transfers a
- * shard's leadership.
+ * Pauses the requests of shards, so that open requests can end before this node ends a shard's term.
  *
- * <p>Thread: the dispatcher's event loop, except {@link #ended}. Has at most one entry for each shard.
+ * <p>While a pause waits for long requests, it refuses only their partitions, so that short calls to the others do not
+ * wait for seconds. If the others begin long requests too, it refuses all.
+ *
+ * <p>Thread: the dispatcher's event loop. Has at most one pause for each shard.
  */
 final class RequestGate {
   private static final long POLL_MS = 5;
+  private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(100); // from this age on a request is long
+  /** A caller of long requests may be between two of them when a pause begins. So those of this time are tolerated. */
+  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Vertx vertx;
   private final Ticker ticker;
-  private final Map<ShardId, AtomicInteger> open = new ConcurrentHashMap<>();
-  private final Map<ShardId, Long> pausedUntil = new HashMap<>();
+  private final OpenRequests requests;
+  private final RoutingTable routes;
+  private final Map<ShardId, Pause> pauses = new HashMap<>();
 
-  RequestGate(Vertx vertx, Ticker ticker) {
+  private static final class Pause {
+    private final long beganNanos;
+    private final long forNanos;
+    private final Set<String> slowPartitions = new HashSet<>(); // which have had a long request during the pause
+    private boolean overtaken; // a request that was admitted during the pause has become long
+    private boolean refusesAll;
+
+    Pause(long beganNanos, long forMs) {
+      this.beganNanos = beganNanos;
+      this.forNanos = TimeUnit.MILLISECONDS.toNanos(forMs);
+    }
+  }
+
+  RequestGate(Vertx vertx, Ticker ticker, OpenRequests requests, RoutingTable routes) {
     this.vertx = vertx;
     this.ticker = ticker;
+    this.requests = requests;
+    this.routes = routes;
   }
 
-  void begun(ShardId shard) {
-    countOf(shard).incrementAndGet();
-  }
-
-  /** Any thread. */
-  void ended(ShardId shard) {
-    countOf(shard).decrementAndGet();
-  }
-
-  private AtomicInteger countOf(ShardId shard) {
-    return open.computeIfAbsent(shard, first -> new AtomicInteger());
-  }
-
-  boolean isPaused(ShardId shard) {
-    Long end = pausedUntil.get(shard);
-    if (end != null && ticker.nanos() - end >= 0) {
-      pausedUntil.remove(shard);
-      end = null;
+  boolean isPaused(ShardId shard, String partition) {
+    Pause pause = pauses.get(shard);
+    if (pause != null && ticker.nanos() - pause.beganNanos >= pause.forNanos) {
+      pauses.remove(shard);
+      return false;
     }
-    return end != null;
+    return pause != null && (pause.refusesAll || pause.slowPartitions.contains(partition));
   }
 
-  /** Begins or ends a pause. Replies when no request is open, or fails when requests are open after half the pause. */
+  /** Begins or ends a pause. Replies when the awaited requests have ended, or fails after half the pause. */
   void pause(Inbound<PauseRequests> inbound) {
-    PauseRequests pause = inbound.message();
-    if (pause.forMs() == 0) {
-      pausedUntil.remove(pause.shard());
+    PauseRequests asked = inbound.message();
+    if (asked.forMs() == 0) {
+      pauses.remove(asked.shard());
       inbound.reply(new Ack());
       return;
     }
-    long now = ticker.nanos();
-    pausedUntil.put(pause.shard(), now + TimeUnit.MILLISECONDS.toNanos(pause.forMs()));
-    awaitIdle(inbound, pause.shard(), now + TimeUnit.MILLISECONDS.toNanos(pause.forMs() / 2));
+    Pause pause = new Pause(ticker.nanos(), asked.forMs());
+    pauses.put(asked.shard(), pause);
+    awaitIdle(inbound, pause);
   }
 
-  private void awaitIdle(Inbound<PauseRequests> inbound, ShardId shard, long untilNanos) {
-    if (countOf(shard).get() == 0) {
-      inbound.reply(new Ack());
-    } else if (ticker.nanos() - untilNanos >= 0) {
-      inbound.fail(ErrorCode.UNAVAILABLE.failure("shard " + shard + " still has open requests"));
-    } else {
-      vertx.setTimer(POLL_MS, look -> awaitIdle(inbound, shard, untilNanos));
+  private void awaitIdle(Inbound<PauseRequests> inbound, Pause pause) {
+    PauseRequests asked = inbound.message();
+    long now = ticker.nanos();
+    List<OpenRequest> open = requests.all().filter(request -> shardOf(request).equals(asked.shard())).toList();
+    List<OpenRequest> slow = open.stream().filter(request -> now - request.beganNanos() >= LONG_NANOS).toList();
+    for (OpenRequest request : slow) {
+      pause.slowPartitions.add(request.partition());
+      pause.overtaken |= request.beganNanos() - pause.beganNanos > GRACE_NANOS;
     }
+    pause.refusesAll = !asked.awaitsLong() || slow.isEmpty() || pause.overtaken;
+    if (open.size() == (asked.awaitsLong() ? 0 : slow.size())) {
+      inbound.reply(new Ack());
+    } else if (now - pause.beganNanos >= pause.forNanos / 2) {
+      inbound.fail(ErrorCode.UNAVAILABLE.failure("shard " + asked.shard() + " still has open requests"));
+    } else {
+      vertx.setTimer(POLL_MS, look -> awaitIdle(inbound, pause));
+    }
+  }
+
+  /** A split may have moved the request's partition since the request began. */
+  private ShardId shardOf(OpenRequest request) {
+    Ring ring = routes.ring();
+    return ring == null ? request.message().shard() : ring.shardOf(request.partition()).shard();
   }
 }

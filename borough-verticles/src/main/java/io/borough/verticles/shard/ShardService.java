@@ -47,7 +47,6 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.message.TaskMessages.TasksRequest;
-import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
@@ -82,6 +81,7 @@ import io.borough.verticles.shard.time.ClockLagProposer;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.shard.time.ExpiryDriver;
 import io.borough.verticles.shard.time.TimerDriver;
+import io.borough.verticles.statemachine.Untrimmed;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -421,8 +421,8 @@ public final class ShardService implements MetricSource {
   private final class Events implements Replicas.Observer {
     @Override
     public void opened(Replica replica) {
-      RingShard row = routes.ring() == null ? null : routes.ring().shard(replica.shard());
-      if (row != null && row.replicas().get(0).equals(PeerDirectory.nodeIdOf(replica.self()))) {
+      Untrimmed split = replica.store().untrimmed();
+      if (split != null && leadership.hasNarrowed(split)) { // its open requests continue only if it leads the child
         elections.apply(replica).begin();
       }
     }

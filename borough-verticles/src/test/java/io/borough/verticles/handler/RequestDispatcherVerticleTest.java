@@ -190,8 +190,8 @@ class RequestDispatcherVerticleTest {
     ask("hang");
     Awaitility.await().until(() -> held.size() == 1);
     ticker.advance(TIMEOUT);
-    await(client.messenger().<Ack>request(client.messenger().busId(), new PauseRequests(ShardId.of(1), 60_000),
-        60_000));
+    await(client.messenger().<Ack>request(client.messenger().busId(),
+        new PauseRequests(ShardId.of(1), 60_000, true), 60_000));
     assertThat(valueOf(front, "borough.handler.outlived.total")).isEqualTo(1);
   }
 

@@ -24,7 +24,6 @@ import io.borough.testing.SmokeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,30 +194,6 @@ class SimulatedSplitsTest {
       assertThat(cluster.ring().shards()).hasSize(2);
       assertThat(cluster.await(cluster.split(FIRST)).failure()).isEmpty();
       assertEachTookEffectOnce(cluster, client, 5);
-    });
-  }
-
-  @Test
-  void aLongRequestToAHandlerPreventsTheSplitAndFailsNoOtherCall() {
-    Simulation.run(cluster -> {
-      cluster.options(options -> options.setShards(1)).onStart(node -> {
-        node.borough().requestHandler(request -> request.partition().name().equals("slow")
-            ? Promise.<Payload>promise().future() : Future.succeededFuture(Payload.of(null)));
-        return Future.succeededFuture();
-      }).start(1);
-      SimulatedNode only = cluster.node(0);
-      RequestOptions patient = new RequestOptions().setTimeoutMs(RequestOptions.MAX_TIMEOUT_MS);
-      only.call(node -> node.request("slow", Payload.of(null), patient));
-      cluster.runFor(Duration.ofSeconds(1));
-
-      for (int attempt = 0; attempt < 4; attempt++) { // hand-overs wait longer each time
-        Future<RingSplit> split = cluster.split(FIRST);
-        while (!split.isComplete()) {
-          cluster.await(only.call(node -> node.request("quick", Payload.of(null))));
-          cluster.runFor(Duration.ofMillis(50));
-        }
-        assertThat(cluster.await(split).failure()).contains("still has open requests");
-      }
     });
   }
 

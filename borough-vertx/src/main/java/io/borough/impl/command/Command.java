@@ -4,6 +4,7 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,11 @@ public record Command(String partition, long term, List<Condition> conditions, L
   /** Returns the same command for one Raft term alone. */
   public Command withTerm(long next) {
     return new Command(partition, next, conditions, mutations);
+  }
+
+  /** Returns a copy of an encoded command that has a term, with another term. */
+  public static byte[] inTerm(byte[] encoded, long term) {
+    return ByteBuffer.wrap(encoded.clone()).putLong(2, term).array(); // behind the version and the flags
   }
 
   /** Returns the command with one more condition; the same command for null, and when it has that condition. */

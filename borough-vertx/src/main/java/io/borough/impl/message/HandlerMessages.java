@@ -269,8 +269,9 @@ public sealed interface HandlerMessages extends RecordMessage {
    * {@link Ack} when no request is open.
    *
    * @param forMs the longest time of the pause; 0 ends a pause
+   * @param awaitsLong false to be answered as soon as only long requests are open
    */
-  record PauseRequests(ShardId shard, long forMs) implements HandlerMessages {}
+  record PauseRequests(ShardId shard, long forMs, boolean awaitsLong) implements HandlerMessages {}
 
   /**
    * A payload between nodes: its body encoded, its streams by reference.

@@ -4,8 +4,10 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.statemachine.Untrimmed;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +47,9 @@ public final class LeadershipTracker {
     if (role.ready()) {
       if (ledTerm < role.term()) {
         ledTerms.put(replica, role.term());
+        Untrimmed split = replica.store().untrimmed();
+        boolean followsSplit = split != null && split.term() == role.term() - 1;
+        routes.ownTerms().note(replica.shard(), role.term(), followsSplit ? parentOf(split) : null);
         routes.setOwnLeadership(new LeaderHint(replica.shard(), nodeId, role.term()));
       }
       return lost;
@@ -57,6 +62,17 @@ public final class LeadershipTracker {
       readExactly(replica);
     }
     return lost;
+  }
+
+  /** Returns whether this node has led the parent of a split when that narrowed its arc. */
+  public boolean hasNarrowed(Untrimmed split) {
+    ShardId parent = parentOf(split);
+    return parent != null && routes.ownTerms().lastSince(parent, split.term()) > 0;
+  }
+
+  /** Returns null without a ring. A parent keeps the first point of its arc. */
+  private ShardId parentOf(Untrimmed split) {
+    return routes.ring() == null ? null : routes.ring().shardAt(split.first()).shard();
   }
 
   /**

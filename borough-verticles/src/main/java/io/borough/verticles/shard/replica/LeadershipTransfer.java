@@ -63,23 +63,27 @@ public final class LeadershipTransfer {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure(
           transferee + " does not reply to the leader of shard " + replica.shard()));
     }
-    return endTerm(replica, Integer.MAX_VALUE, () -> replica.log().transfer(transferee, timeoutMs));
+    return endTerm(replica, true, () -> replica.log().transfer(transferee, timeoutMs));
   }
 
   /**
-   * Runs the last step of a leader's term when the shard has no open request or write. Fails as {@link #to} does.
+   * Runs the last step of a leader's term when the shard has no open write, and only long requests. This node is to
+   * lead the next term too, in which those requests continue. Fails as {@link #to} does.
    *
-   * @param maxWaitMs the longest wait for open requests, however many transfers they have prevented
    * @param last completes when the term has ended; the shard takes requests again after that, or after its failure
    */
-  public Future<Void> endTerm(Replica replica, int maxWaitMs, Supplier<Future<Void>> last) {
+  public Future<Void> endTerm(Replica replica, Supplier<Future<Void>> last) {
+    return endTerm(replica, false, last);
+  }
+
+  private Future<Void> endTerm(Replica replica, boolean awaitsLong, Supplier<Future<Void>> last) {
     if (open.containsKey(replica)) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("shard " + replica.shard() + " is being handed over"));
     }
     Promise<Void> ended = Promise.promise();
     open.put(replica, ended.future());
     replica.batcher().setHurried(true);
-    return pause(replica, Math.min(pauseMs(failedPauses.getOrDefault(replica, 0)), 2L * maxWaitMs))
+    return pause(replica, pauseMs(failedPauses.getOrDefault(replica, 0)), awaitsLong)
         .onSuccess(idle -> failedPauses.remove(replica))
         .onFailure(busy -> failedPauses.merge(replica, 1, Integer::sum))
         .compose(paused -> drain(replica))
@@ -88,7 +92,7 @@ public final class LeadershipTransfer {
           changed.accept(replica); // before the pause ends: a request must not begin in a term that has passed
           replica.setRetiring(false);
           replica.batcher().setHurried(false);
-          pause(replica, 0);
+          pause(replica, 0, false);
           open.remove(replica);
           ended.complete();
         });
@@ -128,8 +132,8 @@ public final class LeadershipTransfer {
    * Pauses a shard's new requests for a time; 0 ends the pause. Fails only when requests are still open. A node without
    * handlers has no requests.
    */
-  private Future<Void> pause(Replica replica, long forMs) {
-    return messenger.<Ack>request(messenger.busId(), new PauseRequests(replica.shard(), forMs),
+  private Future<Void> pause(Replica replica, long forMs, boolean awaitsLong) {
+    return messenger.<Ack>request(messenger.busId(), new PauseRequests(replica.shard(), forMs, awaitsLong),
             Math.max(forMs, PAUSE_MS))
         .<Void>mapEmpty()
         .recover(cause -> Failures.of(cause).code() == ErrorCode.UNAVAILABLE
@@ -137,7 +141,7 @@ public final class LeadershipTransfer {
   }
 
   private Future<Void> drain(Replica replica) {
-    pause(replica, PAUSE_MS); // again: open requests may have used the time that the writes and the election need
+    pause(replica, PAUSE_MS, false); // again: open requests may have used the time that writes and the election need
     replica.setRetiring(true);
     replica.log().hurry();
     replica.batcher().endTurns(replica::refuse); // they have written nothing, and are sent to the next leader

@@ -28,7 +28,7 @@ public final class FirstElection {
   private final Set<String> open = new HashSet<>();
   private boolean stood;
 
-  /** Creates the election of a replica that has just been opened, and is its shard's preferred leader. */
+  /** Creates the election of a replica that has just been opened on the node that has led the parent. */
   public FirstElection(Replica child, Messenger messenger, PeerDirectory peers, Scheduler scheduler) {
     this.child = child;
     this.messenger = messenger;

@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 public final class SplitDriver {
   private static final Logger LOG = EscapingLogger.of(SplitDriver.class);
   private static final long ROOM_MS = 10_000; // may be long, since the shard still serves meanwhile
-  /** Limits each wait for open requests, seeds or the ring. Calls are paused meanwhile, and must not time out. */
+  /** Limits each wait for seeds or the ring. Calls are paused meanwhile, and must not time out. */
   private static final int WAIT_MS = 2_000;
   private static final int TRIM_RECORDS = 4_096; // some milliseconds of the shard's time
   private static final long PAUSE_MS = 3; // between two steps, which leaves the log to requests
@@ -128,7 +128,7 @@ public final class SplitDriver {
     if (outcome != null && outcome.number() == ring.split().number()) {
       return report(outcome);
     } else if (step == SplitStep.END_TERM) {
-      return transfers.endTerm(replica, WAIT_MS, () -> replica.log().stand());
+      return transfers.endTerm(replica, () -> replica.log().stand());
     }
     return step == SplitStep.NARROW ? narrow(replica, ring, level) : decide(replica, ring, untrimmed);
   }
@@ -146,7 +146,7 @@ public final class SplitDriver {
       return Future.succeededFuture();
     }
     return transfers
-        .endTerm(replica, WAIT_MS, () -> log(replica, timeMs -> LogEntry.split(level, timeMs, split))
+        .endTerm(replica, () -> log(replica, timeMs -> LogEntry.split(level, timeMs, split))
             .compose(ended ->
                 replica.isUntrimmed() ? replica.log().stand().otherwiseEmpty() : Future.succeededFuture()))
         .recover(cause -> abandon(split, cause));

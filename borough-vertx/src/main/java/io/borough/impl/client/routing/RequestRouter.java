@@ -80,7 +80,7 @@ public final class RequestRouter {
    * <p>Fails by the deadline as {@link RetryPolicy} says, or at once with {@code OVERLOADED} when too many calls wait.
    *
    * @param request may throw {@link ClientSessions.PendingException}
-   * @param fence the only leader and term that may reply, or null for any leader
+   * @param fence for a handler's write, the only leadership that may take it (see {@link OwnTerms}); otherwise null
    * @param timeoutMs 1 or more
    */
   public <R extends WireMessage> Future<RoutedReply<R>> call(String partition,

@@ -4,15 +4,18 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.command.Command;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.RepeatedRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -48,6 +51,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private int attempts;
   private int movedCount; // of refusals with PARTITION_MOVED while this node had the ring of movedEpoch
   private long movedEpoch;
+  private long sentTerm; // of the last attempt of a handler's write
   private volatile boolean onlyTurns = true; // every node that was asked answers the partition's requests by turns
   private volatile BoroughException last;
   private BoroughException unknown; // the failure of the first attempt with an unknown outcome
@@ -119,10 +123,16 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       retry(shard.shard(), ErrorCode.NO_HANDLER.failure("node " + busId + " has no actors for " + partition));
       return;
     }
+    if (fence != null && awaitsSplit(shard.shard()) && shared.routes().leaderOf(shard.shard()) == null) {
+      retry(shard.shard(), ErrorCode.NO_QUORUM.failure("shard " + shard.shard() + " has no leader after a split yet"));
+      return;
+    }
     WireMessage message;
     try {
       message = request.apply(shard.shard(), busId);
-      if (kind == RetryPolicy.TURN && unknown != null) {
+      if (fence != null) {
+        message = inOwnTerm((WriteRequest) message);
+      } else if (kind == RetryPolicy.TURN && unknown != null) {
         message = new RepeatedRequest((HandlerRequest) message);
       }
       onlyTurns &= kind == RetryPolicy.TURN && shared.membership().hasTurns(busId, partition);
@@ -162,10 +172,35 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
         });
   }
 
-  /** Returns the shard of the next attempt. A term and a write's id count in one shard alone. Thread: any. */
+  /** Returns whether a split may be about to give this node a term that continues the fence's. */
+  private boolean awaitsSplit(ShardId shard) {
+    LeaderHint leader = shared.routes().leaderOf(shard);
+    RingSplit split = shared.routes().ring().split();
+    boolean isSplitting = split.isOpen() && split.parent().equals(shard);
+    return leader == null ? isSplitting || !shard.equals(fence.shard())
+        : isSplitting && leader.nodeId().equals(fence.nodeId());
+  }
+
+  /** Gives a handler's write the term that continues its request's after splits: see {@link OwnTerms}. */
+  private WriteRequest inOwnTerm(WriteRequest fenced) {
+    long term = shared.routes().ownTerms().lastSince(fenced.shard(), fence.term());
+    if (term <= fence.term() && !fenced.shard().equals(fence.shard())) {
+      throw ErrorCode.NOT_LEADER.failure("a split has moved the partition, and another node may have led it since");
+    }
+    sentTerm = Math.max(term, fence.term());
+    return term <= fence.term() ? fenced
+        : new WriteRequest(fenced.shard(), null, Command.inTerm(fenced.command(), term));
+  }
+
+  /** Returns whether a handler's write that this node has refused may have a later term of this node, now or soon. */
+  private boolean mayContinue() {
+    ShardId shard = shardIn(shared.routes().ring()).shard();
+    return awaitsSplit(shard) || shared.routes().ownTerms().lastSince(shard, fence.term()) > sentTerm;
+  }
+
+  /** Returns the shard of the next attempt. A write's id counts in one shard alone. Thread: any. */
   private RingShard shardIn(Ring ring) {
-    ShardId only = partition == null ? ShardId.SYSTEM
-        : fence != null ? fence.shard() : write != null ? write.shard() : null;
+    ShardId only = partition == null ? ShardId.SYSTEM : write != null ? write.shard() : null;
     RingShard row = only == null ? null : ring.shard(only);
     return row != null ? row : ring.shardAt(point);
   }
@@ -252,8 +287,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   }
 
   private void retry(ShardId shard, BoroughException failure) {
-    if (fence != null && RetryPolicy.isLeadership(failure.code())) {
-      end(failure); // only the leader and term of the fence may reply
+    if (fence != null && RetryPolicy.isLeadership(failure.code()) && !isMoved(failure) && !mayContinue()) {
+      end(failure); // only the leader of the fence may reply
       return;
     }
     if (!kind.again(failure, unknown != null)) {

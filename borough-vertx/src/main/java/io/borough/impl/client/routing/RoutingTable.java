@@ -46,6 +46,7 @@ public final class RoutingTable {
   private final BusId ownBusId;
   private final AtomicReference<Ring> ring = new AtomicReference<>();
   private final Map<ShardId, LeaderHint> leaders = new ConcurrentHashMap<>(); // at most one for each shard
+  private final OwnTerms ownTerms = new OwnTerms();
   private final List<Handler<Ring>> ringHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<LeaderHint>> leaderHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<ShardId>> lossHandlers = new CopyOnWriteArrayList<>();
@@ -120,6 +121,10 @@ public final class RoutingTable {
   /** Returns the known leaderships of a node, also of shards that the known ring does not have. */
   public List<LeaderHint> ledBy(NodeId nodeId) {
     return leaders.values().stream().filter(hint -> hint.nodeId().equals(nodeId)).toList();
+  }
+
+  public OwnTerms ownTerms() {
+    return ownTerms;
   }
 
   /** Stores a leader if its term is higher than the term of the known leader of the shard. */

@@ -112,11 +112,11 @@ class MovedCallsTest {
 
   /** The child may have a term of the same number, in which the handler has not begun. */
   @Test
-  void aHandlersWriteStaysWithTheShardOfItsTerm() {
+  void aHandlersWriteIsNotSentToAChildWhoseTermDoesNotContinueItsOwn() {
     serve((inbound, attempt) -> inbound.fail(ErrorCode.PARTITION_MOVED.failure("test")));
     Partition fenced = node.client.cluster().localPartition("orders", node.client.routes().leaderOf(PARENT));
     commitSplit();
-    assertThat(failure(fenced.put(KEY, KEY)).code()).isEqualTo(ErrorCode.PARTITION_MOVED);
-    assertThat(asked).map(WriteRequest::shard).containsExactly(PARENT);
+    assertThat(failure(fenced.put(KEY, KEY)).code()).isEqualTo(ErrorCode.NOT_LEADER);
+    assertThat(asked).isEmpty();
   }
 }

@@ -37,14 +37,13 @@ final class SplitDrills {
     }
   }
 
-  /** The child's preferred leader is elected before any election timeout, and both halves trim at once. */
+  /** The parent's leader is elected in the child before any election timeout, and both halves trim at once. */
   static void committed(Stage at) {
     final long term = at.replica(at.leader).role().term();
     RingSplit split = at.succeeds(at.cluster.split(Stage.SHARD), 1_000);
     assertThat(split.failure()).isEmpty();
     at.happens("the child has a leader", 0, 80, () -> at.cluster.leaderOf(split.child()) != null);
-    assertThat(at.cluster.leaderOf(split.child()).nodeId())
-        .isEqualTo(at.cluster.ring().shard(split.child()).replicas().get(0));
+    assertThat(at.cluster.leaderOf(split.child())).isSameAs(at.leader);
     assertThat(at.replica(at.leader).role().term()).isGreaterThan(term);
     at.happens("both halves are trimmed", 0, 1_500, () -> at.cluster.nodes().stream()
         .flatMap(node -> node.shards().replicas().all().stream()).noneMatch(Replica::isUntrimmed));
