@@ -307,6 +307,11 @@ final class RocksStore implements ShardStore {
     }
   }
 
+  /** Checks that the shard holds all that a feed reads. */
+  void ensureHeld(FeedScope scope) {
+    history.ensureHolds(scope);
+  }
+
   @Override
   public long nextExpiryMs() {
     return entries.nextExpiryMs();

@@ -258,7 +258,7 @@ final class StoreQueries {
   /** Opens the snapshot of a feed and answers with its first page. */
   void openFeedSnapshot(Inbound<FeedSnapshotOpen> inbound) {
     FeedScope scope = inbound.message().scope();
-    open(inbound, scope.shard(), store -> scope.ensureHeldBy(store.arc()),
+    open(inbound, scope.shard(), store -> store.ensureHeld(scope),
         store -> stores.scans().open(store, scope, inbound.from()));
   }
 

@@ -34,6 +34,7 @@ import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.FeedOptions;
+import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.DirectMessenger.Asked;
@@ -41,6 +42,7 @@ import io.borough.verticles.storage.feed.FeedServer;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,10 +58,12 @@ class FeedPollsTest extends OpenStore {
   private static final FeedScope LOWER =
       new FeedScope(SHARD, 0, Long.MAX_VALUE, "", true, Buffer.buffer(), null, true, true);
 
+  private final ManualTicker ticker = new ManualTicker();
+
   @BeforeEach
   @Override
   void open() {
-    stores = new RocksStores(StoreFixture.options(), new FeedOptions(), Ticker.SYSTEM);
+    stores = new RocksStores(StoreFixture.options(), new FeedOptions(), ticker);
     stores.open(SHARD, root.resolve("shard"), null);
     store = stores.find(SHARD);
   }
@@ -179,8 +183,11 @@ class FeedPollsTest extends OpenStore {
         .extracting(Change::partition, Change::kind, Change::last)
         .containsExactly(tuple(lower, Kind.PUT, true), tuple(lower, Kind.EXPIRED, true));
     FeedScope ofOlderReader = new FeedScope(SHARD, 0, -1, "", true, Buffer.buffer(), null, true, false);
-    assertThat(failureCode(ask(stores.feeds(), new FeedPoll(ofOlderReader, 3, 0, 1 << 16, true, false))))
-        .isEqualTo(ErrorCode.COMPACTED);
+    FeedPoll older = new FeedPoll(ofOlderReader, 3, 0, 1 << 16, true, false);
+    assertThat(failureCode(ask(stores.feeds(), older))).as("while it may lack the ring")
+        .isEqualTo(ErrorCode.PARTITION_MOVED);
+    ticker.advance(Duration.ofSeconds(5));
+    assertThat(failureCode(ask(stores.feeds(), older))).isEqualTo(ErrorCode.COMPACTED);
 
     apply(LogEntry.setArc(FeatureLevel.NEWEST, 200, new Arc(0, -1, 2, List.of(), List.of())));
     assertThat(changes(poll(3, 0))).extracting(Change::partition, Change::kind)

@@ -191,7 +191,7 @@ public final class FeedServer implements MetricSource {
     } else if (poll.window().isClosed()) {
       fail(poll, noReplica(request));
     } else {
-      request.scope().ensureHeldBy(poll.window().arc()); // another shard may have the history
+      poll.window().ensureHolds(request.scope()); // another shard may have the history
       Probes.reached("a replica lacks the changes that a feed asks for");
       compacted.increment();
       fail(poll, ErrorCode.COMPACTED.failure(
@@ -200,7 +200,7 @@ public final class FeedServer implements MetricSource {
   }
 
   private void answer(OpenPoll poll, FeedPage page) {
-    poll.request().scope().ensureHeldBy(poll.window().arc()); // after the read, so that no change of it is missed
+    poll.window().ensureHolds(poll.request().scope()); // after the read, so that no change of it is missed
     if (ByteBudget.costOf(page) > 0 && !poll.inbound().mayTakeLargeReply()) {
       refuse(poll, ByteBudget.exhausted());
       return;

@@ -1,6 +1,9 @@
 package io.borough.verticles.storage.feed;
 
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.command.OpenErasure;
+import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
@@ -9,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +37,11 @@ public final class FeedWindow {
   /** The bytes that one page reads from the files, besides its last record: those of a reader's large page. */
   private static final int SLICE_FILE_BYTES = 256 << 10;
 
+  /** A client asks for the ring every three seconds, in case it has missed a change. */
+  private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final FeedWindows all;
+  private final Ticker ticker;
   private final ShardId shard;
   private final FeedLog files; // null when the node keeps none
   private volatile Supplier<Arc> arc;
@@ -47,6 +55,8 @@ public final class FeedWindow {
   private long head;
   private long oldestWaiting; // a poll whose reader has an earlier cursor is answered, also without a change
   private boolean closed;
+  private Arc refusingArc; // by which a reader that does not follow splits was last refused, and since when
+  private long refusingNanos;
   private volatile Split lastSplit; // of this shard; null before the first
   private volatile Split origin; // null unless the window continues that of its parent
 
@@ -57,8 +67,9 @@ public final class FeedWindow {
    */
   private record Split(FeedWindow parent, Arc arc, long revision) {}
 
-  FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc, FeedLog files) {
+  FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc, FeedLog files, Ticker ticker) {
     this.all = all;
+    this.ticker = ticker;
     this.shard = shard;
     this.arc = arc;
     this.files = files;
@@ -118,6 +129,29 @@ public final class FeedWindow {
   /** Has the polls answered whose partitions the shard does not hold any more. */
   public void arcChanged() {
     all.wake(takeIf(poll -> !isHeld(poll)));
+  }
+
+  /**
+   * Throws as {@link FeedScope#ensureHeldBy} does. Any thread.
+   *
+   * <p>A reader that does not follow splits starts over at {@code COMPACTED}, with the ring that it has. If that ring
+   * lacks the split, the reader is refused and starts over again. So it is first told to retry, until the split has
+   * ended and its node has the new ring. After an abandoned split it then just continues.
+   */
+  public void ensureHolds(FeedScope scope) {
+    Arc held = arc();
+    if (!scope.isHeldBy(held)) {
+      throw scope.followsSplits() || isSettled(held) ? scope.moved()
+          : ErrorCode.PARTITION_MOVED.failure("shard " + shard + " is being split");
+    }
+  }
+
+  private synchronized boolean isSettled(Arc held) {
+    if (!held.equals(refusingArc)) {
+      refusingArc = held;
+      refusingNanos = ticker.nanos();
+    }
+    return ticker.nanos() - refusingNanos >= RING_NANOS;
   }
 
   private boolean isHeld(OpenPoll poll) {

@@ -60,7 +60,7 @@ public final class FeedWindows {
   /** Opens a window as above, which hides the store's open erasures before any poll can find it. */
   public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc, List<OpenErasure> erasures) {
     FeedLog files = shard.equals(ShardId.SYSTEM) ? null : logs.open(shard, root, revision); // no feed reads the ring
-    FeedWindow window = new FeedWindow(this, shard, revision, arc, files);
+    FeedWindow window = new FeedWindow(this, shard, revision, arc, files, logs.ticker());
     window.hide(erasures);
     windows.values().forEach(window::inheritFrom);
     windows.put(shard, window);

@@ -79,7 +79,7 @@ public final class FeedLogs implements MetricSource {
     return Math.max(MIN_SEGMENT_BYTES, Math.min(MAX_SEGMENT_BYTES, maxBytes / SEGMENTS));
   }
 
-  Ticker ticker() {
+  public Ticker ticker() {
     return ticker;
   }
 
