@@ -37,8 +37,16 @@ final class ArcSizes {
     return sizes.get(shard);
   }
 
-  /** Returns the first of the shards with the widest arcs. */
-  ShardId widest() {
-    return sizes.keySet().stream().filter(shard -> of(shard) == WIDEST).min(Comparator.naturalOrder()).orElseThrow();
+  /**
+   * Returns the shards that may be among the next splits if each split halves a widest arc; the widest first. Splitting
+   * them in any other order leads to arcs that are as even.
+   *
+   * @param splits how many are to come, 1 or more
+   */
+  List<ShardId> candidates(int splits) {
+    return sizes.keySet().stream()
+        .filter(shard -> sizes.values().stream().mapToInt(size -> Math.max(0, size / of(shard) - 1)).sum() < splits)
+        .sorted(Comparator.<ShardId>comparingInt(shard -> -of(shard)).thenComparing(Comparator.naturalOrder()))
+        .toList();
   }
 }

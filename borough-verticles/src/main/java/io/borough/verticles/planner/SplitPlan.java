@@ -10,7 +10,10 @@ import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.NodeState;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -22,10 +25,13 @@ import java.util.concurrent.TimeUnit;
  * have. It is due when that many nodes have been UP for {@code splitAfterMs}. So nodes that came together get their
  * shards after one wait, and a node that replaces another one gets none.
  *
- * <p>Remembers only what it was shown, with the times that it was given. Not thread-safe. Bound: the ring's nodes.
+ * <p>A shard that cannot be split lets the others go first, as far as they would be split anyway.
+ *
+ * <p>Remembers only what it was shown, with the times that it was given. Not thread-safe. Bound: the ring's nodes and
+ * shards.
  */
 public final class SplitPlan {
-  /** 10 s, doubled by each further abandoned split: every attempt ends the shard's actors. */
+  /** 10 s for all shards, doubled for a shard by each further failure: every attempt ends the shard's actors. */
   private static final long FIRST_PAUSE_MS = 10_000;
   private static final long LONGEST_PAUSE_MS = TimeUnit.HOURS.toMillis(1);
   private static final long WARNING_MS = TimeUnit.MINUTES.toMillis(15);
@@ -46,12 +52,18 @@ public final class SplitPlan {
    */
   public record Step(ShardId shard, Wait waitsFor, String message) {}
 
+  /** A shard's splits that were abandoned in a row, with the time and the cause of the last. */
+  private record Abandoned(int count, long nanos, String failure) {
+    long pauseMs() {
+      return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(count - 1, 20));
+    }
+  }
+
   private final int maxShards;
   private final long splitAfterMs;
   private final List<Long> upSince = new ArrayList<>(); // at index i: since when more than i nodes are UP
   private RingSplit last; // null before the first ring
-  private int abandonedInARow;
-  private long abandonedNanos;
+  private final Map<ShardId, Abandoned> abandoned = new HashMap<>();
 
   /**
    * Creates a plan that has seen no ring.
@@ -77,8 +89,8 @@ public final class SplitPlan {
     boolean ended = last != null && !last.equals(ring.split()) && !ring.split().isOpen();
     last = ring.split();
     if (ended) {
-      abandonedInARow = isAbandoned(last) ? abandonedInARow + 1 : 0;
-      abandonedNanos = nowNanos;
+      abandoned.compute(last.parent(), (shard, before) -> !isAbandoned(last) ? null
+          : new Abandoned(before == null ? 1 : before.count() + 1, nowNanos, last.failure()));
     }
     return ended;
   }
@@ -101,14 +113,14 @@ public final class SplitPlan {
   /** Returns whether the last split was abandoned, and either that was lately or another one is to follow. */
   public boolean warnsOfAbandoned(Ring ring, long nowNanos) {
     return isAbandoned(ring.split()) && (isWanted(ring) && shardCount(ring) < maxShards
-        || abandonedInARow > 0 && msSince(abandonedNanos, nowNanos) < WARNING_MS);
+        || msSinceAbandoned(nowNanos) < WARNING_MS);
   }
 
   private Step wanted(Ring ring, Set<NodeId> live, List<RingNode> olderClients, long nowNanos) {
-    ShardId shard = new ArcSizes(ring).widest();
+    ShardId shard = choose(ring, live, nowNanos);
     String waits = "The split of shard " + shard + " for " + upCount(ring) + " nodes waits ";
     long dueInMs = splitAfterMs - msSince(upSince.get(nodesWithoutSplit(ring)), nowNanos);
-    long pauseLeftMs = abandonedInARow == 0 ? 0 : pauseMs() - msSince(abandonedNanos, nowNanos);
+    long pauseLeftMs = Math.max(pauseLeftMs(shard, nowNanos), FIRST_PAUSE_MS - msSinceAbandoned(nowNanos));
     Optional<NodeId> absent = ring.nodes().stream().filter(node -> isMissed(ring, shard, node, live))
         .map(RingNode::nodeId).findFirst();
     Activity obstacle = Job.SPLIT.obstacle(Activity.in(ring));
@@ -126,7 +138,8 @@ public final class SplitPlan {
           waits + seconds(dueInMs) + " more, in case a node is only being replaced (placement.splitAfterMs).");
     } else if (pauseLeftMs > 0) {
       return new Step(shard, Wait.PAUSE,
-          waits + seconds(pauseLeftMs) + " more, because the last split was abandoned: " + last.failure());
+          waits + seconds(pauseLeftMs) + " more, because the last split was abandoned: "
+              + abandoned.getOrDefault(shard, abandoned.get(last.parent())).failure());
     } else if (absent.isPresent()) {
       return new Step(shard, Wait.NODE, waits + "until node " + absent.get()
           + (ring.hasTombstone(shard, absent.get()) ? " is UP or removed." : " is UP or holds no replica."));
@@ -149,8 +162,26 @@ public final class SplitPlan {
             || ring.shards().stream().anyMatch(row -> row.concerns(node.nodeId()));
   }
 
-  private long pauseMs() {
-    return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(abandonedInARow - 1, 20));
+  /** Prefers a shard that waits for no node, then the shortest pause, then the fewest failures, then the widest arc. */
+  private ShardId choose(Ring ring, Set<NodeId> live, long nowNanos) {
+    int dueNodes = (int) upSince.stream().filter(since -> msSince(since, nowNanos) >= splitAfterMs).count();
+    return new ArcSizes(ring).candidates(Math.max(1, Math.min(dueNodes, maxShards) - shardCount(ring))).stream()
+        .min(Comparator
+            .comparing((ShardId shard) -> ring.nodes().stream().anyMatch(node -> isMissed(ring, shard, node, live)))
+            .thenComparingLong(shard -> pauseLeftMs(shard, nowNanos))
+            .thenComparingInt(shard -> abandoned.containsKey(shard) ? abandoned.get(shard).count() : 0))
+        .orElseThrow();
+  }
+
+  private long pauseLeftMs(ShardId shard, long nowNanos) {
+    Abandoned own = abandoned.get(shard);
+    return own == null ? 0 : Math.max(0, own.pauseMs() - msSince(own.nanos(), nowNanos));
+  }
+
+  /** Returns the time since the last split was abandoned; the longest time if this plan has not seen that. */
+  private long msSinceAbandoned(long nowNanos) {
+    Abandoned seen = isAbandoned(last) ? abandoned.get(last.parent()) : null;
+    return seen == null ? Long.MAX_VALUE : msSince(seen.nanos(), nowNanos);
   }
 
   private static boolean isWanted(Ring ring) {

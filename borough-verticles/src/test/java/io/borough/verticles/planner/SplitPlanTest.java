@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
@@ -183,7 +184,7 @@ class SplitPlanTest {
 
   @Test
   void aDeadNodeWithAFormerReplicaOfTheShardIsWaitedForUntilItIsRemoved() {
-    found(3);
+    found(1);
     join(4, 5);
     live.remove(nodeId("n5"));
     mark(5, NodeState.DOWN);
@@ -195,12 +196,12 @@ class SplitPlanTest {
     assertThat(after(0)).isEqualTo(Wait.NODE);
     assertThat(step().message()).contains("node n5", "removed");
     change(ring.withoutNode(nodeId("n5")));
-    assertThat(splitAll()).containsExactly(next.number());
+    assertThat(splitAll()).startsWith(next.number());
   }
 
   @Test
   void thePauseAfterAbandonedSplitsDoublesUpToAnHourAndEndsWithACommit() {
-    found(3);
+    found(1);
     join(4, 5);
     after(WAIT_SECONDS);
     for (int attempt = 0; attempt < 70; attempt++) {
@@ -214,6 +215,39 @@ class SplitPlanTest {
     assertThat(plan.warnsOfAbandoned(ring, nowNanos)).isFalse();
     abandon();
     assertThat(after(10)).isEqualTo(Wait.NOTHING);
+  }
+
+  /** Shards never merge, so no arc is halved a second time in place of one that cannot be split. */
+  @Test
+  void aShardThatCannotBeSplitLetsThoseGoFirstThatWouldBeSplitAnyway() {
+    found(3);
+    join(4, 5, 6);
+    after(WAIT_SECONDS);
+    abandon();
+    abandon();
+    assertThat(after(9)).isEqualTo(Wait.PAUSE);
+    after(1);
+    assertThat(splitAll()).containsExactly(2, 3);
+    assertThat(step().message()).contains("shard 1 ", "10 s more", "too little free disk");
+
+    join(7, 8);
+    IntStream.range(0, 9).forEach(attempt -> abandon());
+    after(WAIT_SECONDS);
+    assertThat(splitAll()).containsExactly(2, 3);
+    after(3_600);
+    assertThat(splitAll()).containsExactly(1);
+  }
+
+  @Test
+  void aDeadNodeWithAFormerReplicaOfOneShardHoldsUpNoOther() {
+    found(3);
+    join(4, 5);
+    live.remove(nodeId("n5"));
+    mark(5, NodeState.DOWN);
+    ShardId first = ShardId.of(1);
+    change(ring.withTombstones(List.of(new Tombstone(first, ring.shard(first).groupId(), nodeId("n5"), 1))));
+    after(WAIT_SECONDS);
+    assertThat(splitAll()).containsExactly(2);
   }
 
   /** The ring keeps its last split for ever, and the operator may never want another one. */
