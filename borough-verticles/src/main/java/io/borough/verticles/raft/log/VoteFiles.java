@@ -10,7 +10,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -99,6 +101,17 @@ public final class VoteFiles {
     }
   }
 
+  /**
+   * Checks that Ratis has stored the configuration of an entry, or a later one. Ratis only logs a failure to do so.
+   *
+   * @throws FileSystemException when it has not
+   */
+  public synchronized void requireConfiguration(long index) throws IOException {
+    if (indexOf(configuration.bytes()) < index) {
+      throw unfinished(configuration);
+    }
+  }
+
   /** Returns a failure after which the replica may be opened again: its copies are intact. */
   private static IOException unfinished(GuardedFile file) {
     return new FileSystemException(file.path().toString(), null, "not written to its end; the disk may be full");
@@ -166,15 +179,32 @@ public final class VoteFiles {
         restore(configuration, copied);
       }
     } else if (now < 0) {
-      if (SegmentFile.firstIndex(configuration.path().getParent()) != RaftLog.LEAST_VALID_LOG_INDEX) {
+      if (!logHasConfigurations()) {
         return new FileProblem(configuration.path(), FileProblem.UNKNOWN, "the file holds no configuration");
       }
       if (repairs) {
-        LOG.warn("{}: deleted, because it holds no configuration, and the log has them all", configuration.path());
+        LOG.warn("{}: deleted, because it holds no configuration, and the log has one", configuration.path());
         Files.delete(configuration.path());
       }
     }
     return null;
+  }
+
+  /**
+   * Returns whether the log has a configuration for each of its entries. A group's first entry is one, also where the
+   * log begins behind a snapshot: in a split's child, and in a group that was restored or recovered.
+   */
+  private boolean logHasConfigurations() throws IOException {
+    List<SegmentFile> segments = SegmentFile.list(configuration.path().getParent());
+    if (segments.isEmpty()) {
+      return false;
+    }
+    AtomicBoolean has = new AtomicBoolean(segments.get(0).first() == RaftLog.LEAST_VALID_LOG_INDEX);
+    new SegmentReader(segments.get(0).path(), problem -> { }).read((offset, first) -> { // LogRepair reports problems
+      has.compareAndSet(false, first.hasConfigurationEntry());
+      return false;
+    });
+    return has.get();
   }
 
   private static void restore(GuardedFile file, byte[] copied) throws IOException {

@@ -117,7 +117,7 @@ public class GroupStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-    health.configurationChanged();
+    health.configurationChanged(index);
     listener.changed();
   }
 

@@ -138,8 +138,19 @@ public final class ReplicaHealth {
     }
   }
 
-  /** Copies the configuration with a checksum. Blocks. */
-  void configurationChanged() {
+  /**
+   * Copies the configuration with a checksum. Blocks.
+   *
+   * <p>Fails this replica if Ratis has not stored the configuration. Otherwise the replica would go on, and purge the
+   * entry that is the configuration's only copy. A failed replica applies that entry again when it is reopened.
+   */
+  void configurationChanged(long index) {
+    try {
+      votes.requireConfiguration(index);
+    } catch (IOException e) {
+      fail("its configuration could not be stored", e);
+      return;
+    }
     try {
       votes.copyConfiguration();
     } catch (IOException e) { // the file is then newer than its copy, or restored from it
