@@ -7,6 +7,7 @@ import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.workload.Outcomes;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
@@ -24,11 +25,14 @@ import java.util.TreeSet;
 
 /**
  * Request handlers keep their partition, and write to it again during a later request. Such a write counts only in the
- * term in which its own request began, so no other node has written in between. No request is handled twice.
+ * term in which its own request began, or in those that continue it after splits. So no other node has written in
+ * between. No request is handled twice. Some stay open for seconds before they write again, and a shard splits all the
+ * same.
  */
 public final class LateWrites implements Workload {
 
   private static final int PARTITIONS = 2;
+  private static final String LONG = "late/long";
   private static final Buffer KEY = Buffer.buffer("k");
 
   private final Outcomes outcomes = new Outcomes();
@@ -36,6 +40,7 @@ public final class LateWrites implements Workload {
   private final Map<String, NavigableMap<Long, String>> writers = new HashMap<>(); // by partition and revision
   private final List<Span> spans = new ArrayList<>();
   private int fenced;
+  private Users users;
 
   /** The revisions of the two writes of one handler. */
   private record Span(String partition, long first, long late) {}
@@ -55,16 +60,25 @@ public final class LateWrites implements Workload {
     public Future<Payload> handle(Request request) {
       handled.add(Long.valueOf(request.payload().<String>body()));
       Partition own = request.partition();
-      return own.put(KEY, KEY).map(revision -> {
-        writers.computeIfAbsent(own.name(), first -> new TreeMap<>()).put(revision, node.nodeId());
+      Future<Long> first = own.put(KEY, KEY);
+      return first.map(revision -> {
+        writers.computeIfAbsent(own.name(), name -> new TreeMap<>()).put(revision, node.nodeId());
         Kept earlier = kept.put(own.name(), new Kept(own, revision));
         if (earlier != null) {
           earlier.partition().put(KEY, KEY).onFailure(refused -> fenced++)
               .onSuccess(late -> spans.add(new Span(own.name(), earlier.revision(), late)));
         }
         return own.name() + " at revision " + revision;
-      }).otherwise("not written").map(Payload::of);
+      }).compose(text -> !own.name().startsWith(LONG) ? Future.succeededFuture(text)
+          : vertx.timer(users.random().nextInt(3_000, 6_000)).compose(waited -> own.put(KEY, KEY))
+              .onSuccess(late -> spans.add(new Span(own.name(), first.result(), late))).map(text + ", and again"))
+          .otherwise("not written").map(Payload::of);
     }
+  }
+
+  @Override
+  public void prepare(Users given) {
+    users = given;
   }
 
   @Override
@@ -77,6 +91,13 @@ public final class LateWrites implements Workload {
     users.repeat("handler", 120, (node, id) -> outcomes.note(id,
         node.request("late/" + users.random().nextInt(PARTITIONS), Payload.of(Long.toString(id)), users.deadline()))
         .map(Payload::<String>body));
+    RequestOptions patient = new RequestOptions().setTimeoutMs(10_000);
+    users.repeat("long handler", 600, (node, id) -> outcomes.note(id,
+        node.request(LONG + users.random().nextInt(8), Payload.of(Long.toString(id)), patient))
+        .map(Payload::<String>body));
+    int shards = users.cluster().ring().shards().size();
+    users.repeat("a split beside long requests", 2_000, (node, id) -> users.cluster().ring().shards().size() > shards
+        ? Future.succeededFuture() : node.admin().split(1));
   }
 
   @Override
