@@ -46,12 +46,10 @@ final class LeaderDrills {
     at.succeeds(calls, 1_000);
   }
 
-  /** A transfer waits for an open request. A split waits for two seconds only, and is then abandoned. */
+  /** A transfer waits for an open request. */
   static void openRequest(Stage at) {
-    final Future<?> open = at.request(4_000);
+    final Future<?> open = at.request(1_500);
     at.pass(Stage.PROMPT_MS);
-    assertThat(at.succeeds(at.cluster.split(Stage.SHARD), 2_500).failure()).contains("open requests");
-    at.succeeds(at.request(1), 200);
     at.send(at.leader, new TransferLeader(Stage.SHARD, at.follower.nodeId()), 10_000);
     at.happens("the transferee leads", 1_000, 2_000, () -> at.replica(at.follower).role().leads());
     at.succeeds(open, Stage.PROMPT_MS);

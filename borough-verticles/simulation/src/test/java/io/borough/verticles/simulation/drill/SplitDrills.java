@@ -7,6 +7,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,8 @@ final class SplitDrills {
   /** The parent's leader is elected in the child before any election timeout, and both halves trim at once. */
   static void committed(Stage at) {
     final long term = at.replica(at.leader).role().term();
+    final Future<?> open = at.request(4_000); // which the split does not wait for
+    at.pass(200);
     RingSplit split = at.succeeds(at.cluster.split(Stage.SHARD), 1_000);
     assertThat(split.failure()).isEmpty();
     at.happens("the child has a leader", 0, 80, () -> at.cluster.leaderOf(split.child()) != null);
@@ -47,6 +50,7 @@ final class SplitDrills {
     assertThat(at.replica(at.leader).role().term()).isGreaterThan(term);
     at.happens("both halves are trimmed", 0, 1_500, () -> at.cluster.nodes().stream()
         .flatMap(node -> node.shards().replicas().all().stream()).noneMatch(Replica::isUntrimmed));
+    at.succeeds(open, 4_000);
     read(at);
   }
 
