@@ -26,6 +26,8 @@ import io.borough.impl.client.admin.SplitClient;
 import io.borough.impl.client.admin.SweepClient;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.export.PartitionExport;
 import io.borough.impl.client.export.PartitionImport;
 import io.borough.impl.client.feed.DeclaredFeed;
 import io.borough.impl.client.feed.FeedStream;
@@ -39,6 +41,7 @@ import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.info.ExportInfo;
 import io.borough.info.RingInfo;
@@ -47,6 +50,7 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
 
@@ -81,10 +85,27 @@ public final class ClusterClient {
 
   /** Imports an export of any size in place of a partition, if the partition's own export has this SHA-256. */
   public Future<ExportInfo> replace(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs) {
+    return importInto(name, sha256, in, timeoutMs, () -> { });
+  }
+
+  /** Imports an export, with the parameters of {@link PartitionImport#start(byte[], Runnable)}. */
+  public Future<ExportInfo> importInto(String name, byte[] sha256, ReadStream<Buffer> in, long timeoutMs,
+      Runnable permit) {
     PartitionCalls calls = new PartitionCalls(state, limits, name, null, timeoutMs);
     try {
-      return new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start(sha256);
+      return new PartitionImport(calls, CallerContext.of(calls.vertx()), in).start(sha256, permit);
     } catch (BoroughException e) { // not started, or stopped
+      return calls.failed(e);
+    }
+  }
+
+  /** Writes a partition's export of {@link ExportLine#EXACT_VERSION}. */
+  public Future<ExportInfo> exportExactly(String name, WriteStream<Buffer> out, long timeoutMs) {
+    PartitionCalls calls = new PartitionCalls(state, limits, name, null, timeoutMs);
+    try {
+      Feature.EXACT_EXPORTS.require(calls.featureLevel());
+      return new PartitionExport(calls, CallerContext.of(calls.vertx()), out, ExportLine.EXACT_VERSION).start();
+    } catch (BoroughException e) {
       return calls.failed(e);
     }
   }

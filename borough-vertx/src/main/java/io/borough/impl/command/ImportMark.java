@@ -18,6 +18,12 @@ public final class ImportMark {
   /** The timer's time: the last day of the year 9999. */
   public static final long AT_MS = 253_402_214_400_000L;
 
+  /**
+   * A condition that always holds, in each command of an import of a rewind's state. It tells those commands from
+   * others in the log, and only they may set timers that have a principal or have run.
+   */
+  public static final Condition EXACT = new RangeCondition(Buffer.buffer(), Buffer.buffer(), 0, 0).toCondition();
+
   /** The revision that stands for {@link #hasRevision} in a {@link Condition}. */
   private static final long HAS_REVISION = -9;
 

@@ -28,7 +28,8 @@ public enum Feature {
   TYPED_TASKS(FeatureLevel.LEVEL_11, "a task of an interface"),
   SPLITS(FeatureLevel.LEVEL_11, "a split of a shard"),
   PRINCIPALS(FeatureLevel.LEVEL_11, "a request with a principal"),
-  SCHEDULES(FeatureLevel.LEVEL_11, "a timer by a cron expression");
+  SCHEDULES(FeatureLevel.LEVEL_11, "a timer by a cron expression"),
+  EXACT_EXPORTS(FeatureLevel.LEVEL_12, "an export of version 2");
 
   private final int firstLevel;
   private final String description;

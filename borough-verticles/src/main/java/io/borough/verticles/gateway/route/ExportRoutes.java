@@ -3,6 +3,7 @@ package io.borough.verticles.gateway.route;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.info.ExportInfo;
+import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -44,11 +45,17 @@ public final class ExportRoutes {
 
   /** After the response's head a failure resets the connection, and the export's last line is missing. */
   void export(HttpExchange exchange, PartitionRoutes.Target target) {
+    boolean exact = target.parameters().exact();
     target.parameters().end();
+    if (exact) {
+      requireOperator(exchange, target, "an exact export shows principals");
+    }
     StreamMemory.Room room = responses.of(exchange, limits.maxValueBytes());
     room.begin(() -> {
       ResponseWriteStream out = new ResponseWriteStream(exchange, NDJSON, room);
-      Future<ExportInfo> exported = node.partition(target.partition(), exchange.remainingMs()).exportTo(out);
+      Future<ExportInfo> exported = exact
+          ? node.cluster().exportExactly(target.partition(), out, exchange.remainingMs())
+          : node.partition(target.partition(), exchange.remainingMs()).exportTo(out);
       exchange.onEnd(() -> { // also when the client has disconnected
         out.wake();
         exported.onComplete(ended -> room.release());
@@ -82,9 +89,8 @@ public final class ExportRoutes {
               : ErrorCode.READ_TIMEOUT.failure("no part of the body has come within the request's timeoutMs"));
         }
       });
-      Future<ExportInfo> imported = replaced == null
-          ? node.partition(target.partition(), exchange.remainingMs()).importFrom(body)
-          : node.cluster().replace(target.partition(), replaced, body, exchange.remainingMs());
+      Future<ExportInfo> imported = node.cluster().importInto(target.partition(), replaced, body,
+          exchange.remainingMs(), () -> requireOperator(exchange, target, "a stored timer may have a principal"));
       exchange.onEnd(() -> {
         body.abandon();
         imported.onComplete(ended -> room.release()); // a batch may still be on its way to the log
@@ -96,6 +102,13 @@ public final class ExportRoutes {
         }
       });
     });
+  }
+
+  private static void requireOperator(HttpExchange exchange, PartitionRoutes.Target target, String why) {
+    if (!exchange.allows(Permission.OPERATE)) {
+      throw ErrorCode.FORBIDDEN.failure(why + ", so the request also needs the role operator");
+    }
+    exchange.requirePermission(Permission.OPERATE, target.partition()); // for the audit log
   }
 
   /** A web page can send some types without a preflight request. Programs may name any type, as curl does. */

@@ -163,6 +163,11 @@ public final class QueryParameters {
     return flag("all", false);
   }
 
+  /** Returns whether an export has its timers whole. */
+  public boolean exact() {
+    return flag("exact", false);
+  }
+
   /** Returns whether the greatest key comes first. */
   public boolean reverse() {
     return flag("reverse", false);

@@ -3,6 +3,7 @@ package io.borough.verticles.shard.write;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.CommandView;
+import io.borough.impl.command.ImportMark;
 import io.borough.impl.command.LeaseKeys;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
@@ -13,7 +14,8 @@ import io.vertx.core.buffer.Buffer;
  * Refuses what no caller's write contains, unless the caller is hostile: a stored reply or a message, which only turns
  * write, a timer that could neither run nor be removed, and a lease of keys that actors cache. Thread: any.
  */
-record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.Visitor<RuntimeException> {
+record DirectWriteCheck(byte[] bytes, int maxTimerBytes, boolean isExactImport)
+    implements CommandView.Visitor<RuntimeException> {
   private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
   private static final int FAILURE_BYTES = 8 * 1024; // space in an entry for writing the timer again with its failure
 
@@ -24,7 +26,8 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.
    */
   static void check(CommandView command, int maxEntryBytes) {
     if (command.level() >= FeatureLevel.TURNS) {
-      command.forEach(new DirectWriteCheck(command.bytes(), Math.min(MAX_TIMER_BYTES, maxEntryBytes - FAILURE_BYTES)));
+      command.forEach(new DirectWriteCheck(command.bytes(), Math.min(MAX_TIMER_BYTES, maxEntryBytes - FAILURE_BYTES),
+          command.conditions().contains(ImportMark.EXACT)));
     }
   }
 
@@ -49,22 +52,24 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes) implements CommandView.
 
   @Override
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
-    checkedTimer(idLength, timer, timerLength, atMs, false);
+    checkTimer(idLength, timer, timerLength, atMs, false);
   }
 
   @Override
   public void setCron(int id, int idLength, int timer, int timerLength, long atMs) {
-    checkedTimer(idLength, timer, timerLength, atMs, true).cron().parse(); // the caller may know other zones
+    checkTimer(idLength, timer, timerLength, atMs, true);
   }
 
-  private StoredTimer checkedTimer(int idLength, int timer, int timerLength, long atMs, boolean byCron) {
+  private void checkTimer(int idLength, int timer, int timerLength, long atMs, boolean byCron) {
     Buffer encoded = Buffer.buffer(timerLength).appendBytes(bytes, timer, timerLength);
-    StoredTimer set = timerLength <= maxTimerBytes && StoredTimer.isNew(encoded) ? StoredTimer.of(encoded) : null;
+    StoredTimer set = timerLength <= maxTimerBytes
+        && (isExactImport ? StoredTimer.isSound(encoded) : StoredTimer.isNew(encoded)) ? StoredTimer.of(encoded) : null;
     if (atMs == 0 || idLength < 1 || idLength > StoredTimer.MAX_ID_BYTES || set == null
-        || byCron != (set.cron() != null)) {
+        || byCron != (set.cron() != null && !isExactImport)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write sets a timer that is malformed or too large");
+    } else if (set.cron() != null) {
+      set.cron().parse(); // the caller may know other zones
     }
-    return set;
   }
 
   @Override

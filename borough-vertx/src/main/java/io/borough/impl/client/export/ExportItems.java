@@ -1,6 +1,5 @@
 package io.borough.impl.client.export;
 
-import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.message.ExportItem;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.info.ExportInfo;
@@ -29,9 +28,7 @@ public final class ExportItems {
       return header;
     } else if (kind == ExportItem.TIMER) {
       timers++;
-      StoredTimer timer = StoredTimer.of(item.value());
-      return new ExportLine.Timer(key.toString(), timer.dueMs(item.expiresMs()), timer.everyMs(), timer.payload(),
-          timer.cron());
+      return ExportLine.Timer.of(key.toString(), item.expiresMs(), item.value());
     }
     entries++;
     long expiresMs = item.expiresMs() == 0 ? 0 : item.expiresMs() + clockLagMs;

@@ -1,9 +1,12 @@
 package io.borough.impl.client.export;
 
+import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredTimer.CronText;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.info.ExportInfo;
 import io.vertx.core.buffer.Buffer;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /** A line of an export. Times are milliseconds since 1970, by the time of day. */
@@ -11,11 +14,27 @@ public sealed interface ExportLine {
   /** The name of the format, in the header. */
   String FORMAT = "borough-export";
 
-  /** The version that is written, and the newest that is read. */
+  /** The version of ordinary exports. */
   int VERSION = 1;
+
+  /**
+   * The version of a rewind's states, and the newest that is read. Its timers are whole, and its import writes only
+   * what differs.
+   */
+  int EXACT_VERSION = 2;
+
+  /** The order of the lines behind the header. */
+  Comparator<ExportLine> ORDER = Comparator
+      .<ExportLine>comparingInt(line -> line instanceof End ? 2 : line instanceof Timer ? 1 : 0)
+      .thenComparing(line -> line.key().getBytes(), Arrays::compareUnsigned);
 
   /** The names of the kinds of a timer's body, at the numbers that {@link io.borough.codec.BodyCodec} gives them. */
   List<String> BODY_KINDS = List.of("none", "bytes", "text", "object", "array", "typed");
+
+  /** Returns the key of an entry or a lease, or the id of a timer; empty for other lines. */
+  default Buffer key() {
+    return Buffer.buffer(this instanceof Timer timer ? timer.id() : "");
+  }
 
   /** The first line. */
   record Header(String partition, long omittedMessages, long omittedTasks) implements ExportLine {
@@ -40,8 +59,21 @@ public sealed interface ExportLine {
    *
    * @param everyMs 0 when it runs once or by cron
    * @param cron null for other timers
+   * @param nextMs when it runs next, which is after {@code dueMs} if it has failed
+   * @param stored the whole {@link StoredTimer}, with its principal and its failures; null when it is not known
    */
-  record Timer(String id, long dueMs, long everyMs, PayloadParts payload, CronText cron) implements ExportLine {}
+  record Timer(String id, long dueMs, long everyMs, PayloadParts payload, CronText cron, long nextMs, Buffer stored)
+      implements ExportLine {
+    /** A timer as an ordinary export has it. */
+    public Timer(String id, long dueMs, long everyMs, PayloadParts payload, CronText cron) {
+      this(id, dueMs, everyMs, payload, cron, dueMs, null);
+    }
+
+    static Timer of(String id, long nextMs, Buffer stored) {
+      StoredTimer timer = StoredTimer.of(stored);
+      return new Timer(id, timer.dueMs(nextMs), timer.everyMs(), timer.payload(), timer.cron(), nextMs, stored);
+    }
+  }
 
   /**
    * The last line.

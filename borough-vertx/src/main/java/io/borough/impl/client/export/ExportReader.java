@@ -32,6 +32,7 @@ public final class ExportReader {
   private final SizeLimits limits;
   private final TextLines lines;
   private ExportLine.Header header; // null before the first line
+  private long version;
   private byte[] lastKey; // of the last entry, lease or timer; null before the first entry and the first timer
   private long entries;
   private long timers;
@@ -61,6 +62,11 @@ public final class ExportReader {
   /** Returns the number of the line that {@link #next} has reached last, from 1 and with the empty lines. */
   public long lineNumber() {
     return lines.number();
+  }
+
+  /** Returns whether the header has {@link ExportLine#EXACT_VERSION}. */
+  boolean isExact() {
+    return version == ExportLine.EXACT_VERSION;
   }
 
   /** Returns what the lines so far hold; there must have been a header. */
@@ -114,11 +120,11 @@ public final class ExportReader {
   private ExportLine header(LineFields fields) {
     require(header == null, "it is a second header; the export before it is cut off");
     require(fields.text("format").equals(ExportLine.FORMAT), "its format is not " + ExportLine.FORMAT);
-    long version = fields.number("version");
+    version = fields.number("version");
     require(version >= 1, "there is no version 0");
-    if (version > ExportLine.VERSION) {
+    if (version > ExportLine.EXACT_VERSION) {
       throw ErrorCode.FORMAT_TOO_NEW.failure("the export has version " + version
-          + ", and this release reads those up to " + ExportLine.VERSION);
+          + ", and this release reads those up to " + ExportLine.EXACT_VERSION);
     }
     header = new ExportLine.Header(SizeLimits.name(fields.text("partition")), fields.number("omittedMessages"),
         fields.number("omittedTasks"));
@@ -163,7 +169,20 @@ public final class ExportReader {
     CronText cron =
         fields.has("cron") ? CronText.of(new CronText(fields.text("cron"), fields.text("zone")).parse()) : null;
     require(cron == null || everyMs == 0, "it has both \"cron\" and \"everyMs\"");
-    return new ExportLine.Timer(id, fields.time("due"), everyMs, payload(fields), cron);
+    ExportLine.Timer shown = new ExportLine.Timer(id, fields.time("due"), everyMs, payload(fields), cron);
+    return isExact() && fields.has("next") ? whole(shown, fields.time("next"), fields.bytes("stored")) : shown;
+  }
+
+  /** Refuses a line that was edited, since the import would store the former timer. */
+  private static ExportLine whole(ExportLine.Timer shown, long nextMs, Buffer stored) {
+    require(StoredTimer.isSound(stored), "\"storedBase64\" is no timer that this release reads");
+    ExportLine.Timer timer = ExportLine.Timer.of(shown.id(), nextMs, stored);
+    CronText cron = timer.cron() == null ? null : CronText.of(timer.cron().parse());
+    require(timer.payload().kind() >= 0 && timer.payload().kind() < ExportLine.BODY_KINDS.size()
+        && Arrays.equals(ExportWriter.bytesOf(shown), ExportWriter.bytesOf(
+            new ExportLine.Timer(timer.id(), timer.dueMs(), timer.everyMs(), timer.payload(), cron))),
+        "its fields differ from the stored timer; to edit it, remove \"next\" and \"storedBase64\"");
+    return timer;
   }
 
   private static PayloadParts payload(LineFields fields) {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -16,18 +17,35 @@ import java.util.stream.Collectors;
  */
 public final class ExportWriter {
   private static final int MAX_TEXT_BYTES = 64 * 1_024; // escapes may triple a text, and Base64 adds a third
+  private static final Pattern NEXT_AND_STORED = Pattern.compile(",\"next\":\".*");
 
   private ExportWriter() {}
 
-  /** Returns a line with its line feed. */
+  /** Returns a line of an ordinary export, with its line feed. */
   public static byte[] bytesOf(ExportLine line) {
+    return bytesOf(line, ExportLine.VERSION);
+  }
+
+  /** Returns a line in a version of the format, with its line feed. */
+  public static byte[] bytesOf(ExportLine line, int version) {
     Buffer text = Buffer.buffer();
-    append(text, line);
+    append(text, line, version);
     return text.getBytes();
   }
 
-  /** Appends a line with its line feed. */
+  /** Returns a line that this class has written in any version as an ordinary export has it. */
+  public static String ordinary(String line) {
+    return line.startsWith("{\"type\":\"header\"")
+        ? line.replace("\"version\":" + ExportLine.EXACT_VERSION + ",", "\"version\":" + ExportLine.VERSION + ",")
+        : NEXT_AND_STORED.matcher(line).replaceFirst("}"); // within a text, each quote is escaped
+  }
+
+  /** Appends a line of an ordinary export, with its line feed. */
   public static void append(Buffer out, ExportLine line) {
+    append(out, line, ExportLine.VERSION);
+  }
+
+  static void append(Buffer out, ExportLine line, int version) {
     if (line instanceof ExportLine.Entry entry) {
       out.appendString("{\"type\":\"entry\"");
       bytes(out, "key", entry.key());
@@ -39,10 +57,14 @@ public final class ExportWriter {
       time(out, "expires", lease.expiresMs());
     } else if (line instanceof ExportLine.Timer timer) {
       timer(out.appendString("{\"type\":\"timer\""), timer);
+      if (version == ExportLine.EXACT_VERSION && timer.stored() != null) {
+        time(out, "next", timer.nextMs());
+        bytes(out, "stored", timer.stored());
+      }
     } else if (line instanceof ExportLine.Header header) {
       out.appendString("{\"type\":\"header\"");
       text(out, "format", ExportLine.FORMAT);
-      number(out, "version", ExportLine.VERSION);
+      number(out, "version", version);
       text(out, "partition", header.partition());
       number(out, "omittedMessages", header.omittedMessages());
       number(out, "omittedTasks", header.omittedTasks());

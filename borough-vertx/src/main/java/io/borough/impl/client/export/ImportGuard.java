@@ -39,14 +39,25 @@ final class ImportGuard {
   /** Completes with the condition for the first write, or fails as {@link #changed} says. */
   static Future<Condition> check(PartitionCalls partition, Context context, byte[] sha256) {
     ImportGuard guard = new ImportGuard(partition, context);
-    ScanPages keys =
-        partition.pages(new ScanOptions().setValues(false).setLimit(RangeCondition.MAX_ENTRIES + 1), false);
-    return guard.read(keys, guard::count).compose(counted -> guard.digest()).map(found -> {
+    return guard.scan().compose(unchanged -> guard.digest().map(found -> {
       if (!Arrays.equals(found, sha256)) {
         throw changed(partition.name());
       }
-      return new RangeCondition(Buffer.buffer(), guard.end, guard.entries, guard.newest).toCondition();
-    });
+      return unchanged;
+    }));
+  }
+
+  /** Completes with the condition that all entries stay as they are, or with null when there are too many. */
+  static Future<Condition> ofAllEntries(PartitionCalls partition, Context context) {
+    ImportGuard guard = new ImportGuard(partition, context);
+    return guard.scan().map(unchanged -> guard.end == null ? unchanged : null);
+  }
+
+  private Future<Condition> scan() {
+    ScanPages keys =
+        partition.pages(new ScanOptions().setValues(false).setLimit(RangeCondition.MAX_ENTRIES + 1), false);
+    return read(keys, this::count)
+        .map(counted -> new RangeCondition(Buffer.buffer(), end, entries, newest).toCondition());
   }
 
   static BoroughException changed(String partition) {

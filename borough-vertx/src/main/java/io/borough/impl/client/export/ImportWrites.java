@@ -17,6 +17,7 @@ import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.command.ImportMark;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.message.ExportItem;
+import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -46,7 +47,9 @@ final class ImportWrites {
   private EncodedMutations batch = new EncodedMutations();
   private long batchBytes;
   private Command.Condition unchanged; // of an ImportGuard; null without one
-  private Waiting timerWithMarksId; // of the export; null for none
+  private Runnable permit; // null unless the export is exact
+  private boolean drops = true; // false when only differences are added
+  private Waiting timerWithMarksId; // its change; null for none
   private long markRevision; // 0 until the first of several commands is written
   private boolean several; // the export needs more than one command
   private boolean inDoubt; // the outcome of the last command is unknown
@@ -84,6 +87,33 @@ final class ImportWrites {
     });
   }
 
+  /**
+   * Prepares for an exact export. Completes with whether only its differences are to be added, which needs a condition:
+   * otherwise a concurrent write could survive in part.
+   *
+   * @param permit runs before a timer is set from its stored bytes, and throws to refuse it
+   */
+  Future<Boolean> exact(Runnable permit) {
+    Feature.EXACT_EXPORTS.require(partition.featureLevel());
+    this.permit = permit;
+    return (unchanged != null ? Future.succeededFuture(unchanged) : ImportGuard.ofAllEntries(partition, context))
+        .map(condition -> {
+          unchanged = condition;
+          drops = condition == null;
+          return !drops;
+        });
+  }
+
+  /** Takes a mutation that removes something which the export lacks, and the bytes of its keys. */
+  void remove(Mutation removal, int bytes) {
+    Waiting next = new Waiting(removal, bytes, 0);
+    if (removal instanceof Mutation.RemoveTimer timer && timer.id().toString().equals(ImportMark.ID)) {
+      timerWithMarksId = next;
+    } else {
+      waiting.add(next);
+    }
+  }
+
   /** Takes a line. A lease is written after its keys, so that its expiry finds all of them. */
   void add(ExportLine line, long number) {
     Buffer key = line instanceof ExportLine.Entry entry ? entry.key()
@@ -100,10 +130,15 @@ final class ImportWrites {
     } else if (line instanceof ExportLine.Lease lease) {
       openLeases.push(lease);
     } else if (line instanceof ExportLine.Timer timer) {
-      StoredTimer stored = new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron())
-          .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses());
-      Mutation.SetTimer set =
-          new Mutation.SetTimer(Buffer.buffer(timer.id()), stored.toBuffer(), timer.dueMs(), timer.cron() != null);
+      Buffer stored = timer.stored();
+      if (stored != null) {
+        permit.run();
+      } else {
+        stored = new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron())
+            .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses()).toBuffer();
+      }
+      boolean byCron = timer.cron() != null && permit == null; // which would continue the present timer
+      Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
       Waiting next = new Waiting(set, set.id().length() + set.timer().length(), number);
       if (timer.id().equals(ImportMark.ID)) {
         timerWithMarksId = next;
@@ -150,7 +185,8 @@ final class ImportWrites {
     }
     Mutation mark =
         new Mutation.SetTimer(Buffer.buffer(ImportMark.ID), StoredTimer.of(null, 0).toBuffer(), ImportMark.AT_MS);
-    Future<Long> first = unchanged != null ? write(List.of(unchanged), List.of(new Mutation.Drop(), mark))
+    Future<Long> first = unchanged != null
+        ? write(List.of(unchanged), drops ? List.of(new Mutation.Drop(), mark) : List.of(mark))
         : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportMark.hasRevision(0)),
             List.of(mark));
     return first.map(revision -> {
@@ -161,13 +197,15 @@ final class ImportWrites {
 
   /** Writes the last batch, when the whole export was read and checked. */
   Future<Void> writeLast() {
-    return (markRevision == 0 ? write(unchanged == null ? List.of() : List.of(unchanged), List.of(new Mutation.Drop()))
+    return (markRevision == 0
+        ? write(unchanged == null ? List.of() : List.of(unchanged), drops ? List.of(new Mutation.Drop()) : List.of())
         : write(List.of(ImportMark.hasRevision(markRevision)),
             List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportMark.ID), 0)))).mapEmpty();
   }
 
   private Future<Long> write(List<Command.Condition> conditions, List<Mutation> first) {
-    Command command = new Command(partition.name(), 0, conditions, first);
+    Command command = new Command(partition.name(), 0, conditions, first)
+        .with(permit == null ? null : ImportMark.EXACT);
     return send(command, partition.deadlineAfter(partition.timeoutMs()), 1).transform(written -> {
       if (written.failed()) {
         inDoubt = several && written.cause() instanceof UnknownOutcomeException;

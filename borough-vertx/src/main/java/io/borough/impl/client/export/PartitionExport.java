@@ -30,6 +30,7 @@ public final class PartitionExport {
   private static final int CHUNK_BYTES = 64 * 1_024; // many lines share a write
 
   private final ExportItems items;
+  private final int version;
   private final Context context;
   private final WriteStream<Buffer> out;
   private final ScanPages pages;
@@ -42,7 +43,8 @@ public final class PartitionExport {
   private boolean ending;
   private boolean proceeding;
 
-  public PartitionExport(PartitionCalls calls, Context context, WriteStream<Buffer> out) {
+  public PartitionExport(PartitionCalls calls, Context context, WriteStream<Buffer> out, int version) {
+    this.version = version;
     this.items = new ExportItems(calls.name());
     this.context = context;
     this.out = out;
@@ -107,7 +109,7 @@ public final class PartitionExport {
   private Buffer nextChunk() {
     Buffer chunk = Buffer.buffer();
     while (!page.isEmpty() && chunk.length() < CHUNK_BYTES) {
-      ExportWriter.append(chunk, items.lineOf(page.remove()));
+      ExportWriter.append(chunk, items.lineOf(page.remove()), version);
     }
     if (page.isEmpty() && read) {
       written = true;

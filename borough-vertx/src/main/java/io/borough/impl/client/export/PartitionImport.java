@@ -25,6 +25,8 @@ public final class PartitionImport {
   private final ExportReader reader;
   private final Promise<ExportInfo> result;
   private ImportWrites writes; // null until the shard has answered
+  private Runnable permit;
+  private ImportDifference difference; // null when every line is written
   private Throwable failure; // reported when no write is open, so that it can say what was written
   private boolean waiting = true; // for the shard
   private boolean fetching;
@@ -39,11 +41,17 @@ public final class PartitionImport {
   }
 
   public Future<ExportInfo> start() {
-    return start(null);
+    return start(null, () -> { });
   }
 
-  /** Starts an import that replaces only the export with this SHA-256; null for an ordinary one. */
-  public Future<ExportInfo> start(byte[] replaced) {
+  /**
+   * Starts an import.
+   *
+   * @param replaced the SHA-256 of the only export that it replaces; null for any
+   * @param permit runs before a timer is set from its stored bytes, and throws to refuse it
+   */
+  public Future<ExportInfo> start(byte[] replaced, Runnable permit) {
+    this.permit = permit;
     try {
       in.pause();
       in.exceptionHandler(cause -> step(() -> fail(cause)));
@@ -88,7 +96,11 @@ public final class PartitionImport {
   /** Notes an event on the context, and then does what can be done. */
   private void step(Runnable event) {
     CallerContext.run(context, () -> {
-      event.run();
+      try {
+        event.run();
+      } catch (BoroughException e) { // the node has stopped
+        fail(e);
+      }
       if (proceeding || result.future().isComplete()) { // a stream may answer within a call, and the loop goes on
         return;
       }
@@ -100,6 +112,9 @@ public final class PartitionImport {
       }
       proceeding = false;
       if (failure != null && !waiting) {
+        if (difference != null) {
+          difference.close();
+        }
         Throwable cause = writes == null ? failure : writes.failureOf(failure);
         result.tryFail(cause instanceof BoroughException known ? Failures.received(known) : cause);
       }
@@ -111,9 +126,19 @@ public final class PartitionImport {
       if (!writes.fits()) {
         await(writes.writeBatch(), written -> { });
         continue;
+      } else if (difference != null && difference.isComparing()) {
+        Future<Void> read = difference.compare();
+        if (read != null) {
+          await(read, page -> { });
+        }
+        continue;
       }
       ExportLine line = reader.next();
-      if (line != null) {
+      if (line instanceof ExportLine.Header && reader.isExact()) {
+        await(writes.exact(permit), compares -> difference = compares ? new ImportDifference(partition, writes) : null);
+      } else if (line != null && difference != null) {
+        difference.add(line, reader.lineNumber());
+      } else if (line != null) {
         writes.add(line, reader.lineNumber());
       } else if (reader.isEnded()) {
         await(writes.writeLast(), written -> result.complete(reader.info()));

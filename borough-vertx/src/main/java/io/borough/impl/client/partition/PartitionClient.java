@@ -26,6 +26,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.PartitionExport;
 import io.borough.impl.client.export.PartitionImport;
 import io.borough.impl.client.feed.DeclaredFeed;
@@ -298,7 +299,7 @@ public final class PartitionClient implements Partition {
   public Future<ExportInfo> exportTo(WriteStream<Buffer> out) {
     try {
       return out == null ? calls.failed(ErrorCode.INVALID_ARGUMENT.failure("the stream is null"))
-          : new PartitionExport(calls, CallerContext.of(calls.vertx()), out).start();
+          : new PartitionExport(calls, CallerContext.of(calls.vertx()), out, ExportLine.VERSION).start();
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }

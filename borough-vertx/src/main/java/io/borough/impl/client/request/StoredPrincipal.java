@@ -7,8 +7,8 @@ import io.borough.impl.wire.WireWriter;
 
 /**
  * The principal of a stored message, timer or task: its name, which is left out for nobody unless fields follow it.
- * Clients of level 10 do not read that field, and no payload, header or import can make it. Claims are not stored: they
- * are personal data, and may no longer be true when the turn runs.
+ * Clients of level 10 do not read that field, and no payload or header can make it. Claims are not stored: they are
+ * personal data, and may no longer be true when the turn runs.
  *
  * <p>Thread: any.
  */

@@ -195,11 +195,18 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     return Buffer.buffer(wire.toBytes());
   }
 
-  /** Returns whether the bytes are a timer as callers set it: not yet run, for nobody, with a valid period. */
+  /** Returns whether the bytes are a sound timer as callers set it: not yet run, and for nobody. */
   public static boolean isNew(Buffer stored) {
+    StoredTimer timer = isSound(stored) ? of(stored) : null;
+    return timer != null && timer.dueMs == 0 && timer.failures == 0 && timer.principal == null;
+  }
+
+  /** Returns whether the bytes are a timer that can run, and be written again. */
+  public static boolean isSound(Buffer stored) {
     try {
       StoredTimer timer = of(stored);
-      return timer.dueMs == 0 && timer.failures == 0 && timer.principal == null && timer.payload.streams().isEmpty()
+      return timer.dueMs >= 0 && timer.failures >= 0 && timer.failures < Integer.MAX_VALUE / 2
+          && timer.payload.streams().isEmpty()
           && (timer.everyMs == 0 || timer.cron == null && timer.everyMs >= MIN_EVERY_MS && timer.everyMs <= MAX_MS)
           && timer.toBuffer().equals(stored); // malformed text would grow when the timer is written again
     } catch (WireFormatException e) {

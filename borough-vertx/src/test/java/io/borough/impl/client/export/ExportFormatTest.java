@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.Principal;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.testing.UnitTest;
@@ -69,6 +71,28 @@ class ExportFormatTest {
       Stream.generate(reader::next).takeWhile(Objects::nonNull).forEach(lines::add);
     }
     return lines;
+  }
+
+  @Test
+  void version2HasWholeTimersWhichCannotBeEditedInPart() {
+    String timer = "{\"type\":\"timer\",\"id\":\"t\",\"due\":\"2030-01-01T00:00:00Z\"";
+    String text = HEADER.replace("\"version\":1", "\"version\":2") + timer + ",\"next\":\"2030-01-01T00:00:01Z\","
+        + "\"storedBase64\":\"AQAAAbjaxbQAAAAAAAAAAAAAAAABAAAAAm5v"
+        + "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAANhZGE=\"}\n{\"type\":\"end\",\"count\":1}\n";
+    Buffer stored = new StoredTimer(AT_MS, 0, 1, "no", StoredTimer.of(null, 0).payload(), null)
+        .onBehalfOf(Principal.of("ada")).toBuffer();
+    List<ExportLine> lines =
+        List.of(LINES.get(0), ExportLine.Timer.of("t", AT_MS + 1_000, stored), new ExportLine.End(1));
+    Buffer written = Buffer.buffer();
+    lines.forEach(line -> ExportWriter.append(written, line, ExportLine.EXACT_VERSION));
+
+    assertThat(written).hasToString(text);
+    assertThat(read(text)).isEqualTo(lines);
+    assertThat(text.lines().map(line -> ExportWriter.ordinary(line) + "\n"))
+        .containsExactlyElementsOf(lines.stream().map(line -> new String(ExportWriter.bytesOf(line), UTF_8)).toList());
+    assertThatThrownBy(() -> read(text.replace("00:00:00Z", "00:00:02Z"))).hasMessageContaining("differ from the");
+    assertThatThrownBy(() -> read(text.replace("AQAAAbja", "AgAAAbja"))).hasMessageContaining("is no timer that");
+    assertThatThrownBy(() -> read(text.replace("\"version\":2", "\"version\":1"))).hasMessageContaining("unknown");
   }
 
   private static List<ExportLine> read(String text) {
@@ -169,7 +193,7 @@ class ExportFormatTest {
 
   @Test
   void otherBytesAndLaterVersionsAreRefusedByName() {
-    assertThatThrownBy(() -> read(VERSION_1.replace("\"version\":1", "\"version\":2,\"new\":0")))
+    assertThatThrownBy(() -> read(VERSION_1.replace("\"version\":1", "\"version\":3,\"new\":0")))
         .isInstanceOfSatisfying(RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     assertThatThrownBy(() -> read("{\"key\":\"a\"}")).hasMessageStartingWith("line 1 is not the header of an export");
     assertThatThrownBy(() -> read(VERSION_1.replace("\\u00fc", "ü").getBytes(ISO_8859_1), 100_000))

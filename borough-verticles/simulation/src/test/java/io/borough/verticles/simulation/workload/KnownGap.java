@@ -5,9 +5,6 @@ package io.borough.verticles.simulation.workload;
  * {@code -Dborough.strict=NAME} withdraws one of them, so that seeds fail by it.
  */
 public enum KnownGap {
-  /** A rewind replaces the timers that its plan does not list, and takes their principals from them. */
-  REWIND_REPLACES_TIMERS,
-
   /** A view that was current is built anew after a stop of all nodes. */
   STOP_REBUILDS_VIEWS;
 

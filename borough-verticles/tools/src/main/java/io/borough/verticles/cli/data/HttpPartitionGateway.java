@@ -2,6 +2,7 @@ package io.borough.verticles.cli.data;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.Feature;
+import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.GatewayResponse;
@@ -60,9 +61,18 @@ final class HttpPartitionGateway implements PartitionGateway {
   }
 
   @Override
-  public InputStream export() throws IOException, CommandException {
-    return command.send(gateway, GatewayRequest.get(route("export"))).orFail().body()
-        .setMaxSilenceMs(2 * command.timeoutMs());
+  public String whyNotExact() throws IOException, CommandException {
+    if (!Feature.EXACT_EXPORTS.isAvailable(ring.getInteger("featureLevel", 0))) {
+      return "below feature level " + Feature.EXACT_EXPORTS.level();
+    }
+    JsonObject access = command.send(gateway, GatewayRequest.get(RequestUri.of("/access"))).orFail().object();
+    return access.getJsonArray("roles").contains(AccessRole.OPERATOR.toString()) ? null : "without the role operator";
+  }
+
+  @Override
+  public InputStream export(boolean exact) throws IOException, CommandException {
+    RequestUri uri = exact ? route("export").parameter("exact", "true") : route("export");
+    return command.send(gateway, GatewayRequest.get(uri)).orFail().body().setMaxSilenceMs(2 * command.timeoutMs());
   }
 
   @Override

@@ -21,8 +21,11 @@ public interface PartitionGateway {
   /** Returns the revision of the partition's last erasure, which a target may not know yet; 0 without one. */
   long erasedAt() throws IOException, CommandException;
 
-  InputStream export() throws IOException, CommandException;
+  /** Returns why the node gives and takes no exact exports, or null when it does. */
+  String whyNotExact() throws IOException, CommandException;
 
-  /** Imports a file if the partition's export still has this SHA-256, and returns whether it had. */
+  InputStream export(boolean exact) throws IOException, CommandException;
+
+  /** Imports a file if the partition's ordinary export still has this SHA-256, and returns whether it had. */
   boolean replace(String sha256, Path file) throws IOException, CommandException;
 }

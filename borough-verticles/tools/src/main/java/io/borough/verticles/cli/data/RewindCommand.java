@@ -164,14 +164,13 @@ public final class RewindCommand extends PartitionCommand {
     Path present = folder.resolve("present");
     String time = TimeFlag.text(replay.timeMs());
     long revision = replay.revision();
-    try (OutputStream out = Files.newOutputStream(past)) {
-      replay.exportTo(out);
-    }
-    RewindPlan plan = new RewindPlan(limit);
+    String notExact = gateway.whyNotExact();
+    RewindPlan plan = new RewindPlan(limit, notExact == null);
+    plan.save(replay, past);
     readLog(target, replay, plan::add); // the long part, during which the partition may still change
     plan.select(past, selected, !noTimers, cluster.nowMs());
 
-    String sha256 = cluster.exportTo(present);
+    String sha256 = cluster.exportTo(present, notExact == null);
     readNewLog(target, replay, plan::add);
     if (unread != null) {
       plan.addUnknown(replay.timeMs(), unread);
@@ -180,6 +179,9 @@ public final class RewindCommand extends PartitionCommand {
     requireNotErased(revision);
     if (!plan.hasChanges()) {
       HistoryCommand.requireNoPattern(partitionName(), replay);
+    } else if (notExact != null) {
+      console().warn(NAME, notExact + " a rewind also writes what its plan does not list: feeds see a drop, all entries"
+          + " get new revisions, and all timers lose their principals and failures, which the undo file lacks too");
     }
     if (show(plan, time)) {
       saveUndo(present, revision);

@@ -1,5 +1,6 @@
 package io.borough.verticles.cli.data;
 
+import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.stream.Digests;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -9,10 +10,11 @@ import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.TimeFlag;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.stream.Stream;
@@ -64,10 +66,15 @@ final class ServingCluster {
     return Math.max(momentMs, gateway.wallMs());
   }
 
-  /** Writes the partition's export to a new file, and returns its SHA-256. */
-  String exportTo(Path file) throws IOException, CommandException {
+  /** Writes the partition's export to a new file, and returns the SHA-256 of its ordinary form. */
+  String exportTo(Path file, boolean exact) throws IOException, CommandException {
+    Files.copy(gateway.export(exact), file);
     MessageDigest digest = Digests.sha256();
-    Files.copy(new DigestInputStream(gateway.export(), digest), file);
+    try (BufferedReader lines = Files.newBufferedReader(file)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        digest.update((ExportWriter.ordinary(line) + "\n").getBytes(StandardCharsets.UTF_8));
+      }
+    }
     return HexFormat.of().formatHex(digest.digest());
   }
 }

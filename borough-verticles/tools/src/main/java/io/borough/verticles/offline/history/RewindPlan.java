@@ -4,8 +4,10 @@ import io.borough.KeyRange;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
+import io.borough.impl.client.export.ImportDifference;
 import io.borough.impl.command.ImportMark;
 import io.borough.options.BoroughOptions;
+import io.borough.verticles.offline.Replay;
 import io.borough.verticles.offline.history.Event.Kind;
 import io.borough.verticles.storage.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
@@ -13,26 +15,47 @@ import io.vertx.core.json.JsonObject;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Comparator;
 
 /** What a rewind would change, leave out, and fail to undo. Its memory does not grow with the partition or the log. */
 public final class RewindPlan {
-  private static final Comparator<ExportLine> EXPORT_ORDER = Comparator
-      .<ExportLine>comparingInt(line -> line instanceof ExportLine.End ? 2 : line instanceof ExportLine.Timer ? 1 : 0)
-      .thenComparing(line -> keyOf(line).getBytes(), Arrays::compareUnsigned);
+  private static final int REMOVAL_BYTES = 64; // more than a removal takes besides its key
 
+  private final boolean exact;
+  private final int version;
   private final EventList changes;
   private final EventList omitted;
   private final EventList notUndone;
+  private long changedBytes; // at least those of an exact import's writes
 
-  /** Begins a plan that lists so many events of each kind. */
-  public RewindPlan(int limit) {
+  /**
+   * Begins a plan that lists so many events of each kind.
+   *
+   * @param exact whether the exports have {@link ExportLine#EXACT_VERSION}, so that only the changes are written
+   */
+  public RewindPlan(int limit, boolean exact) {
+    this.exact = exact;
+    version = exact ? ExportLine.EXACT_VERSION : ExportLine.VERSION;
     changes = new EventList(limit);
     omitted = new EventList(limit);
     notUndone = new EventList(limit);
+  }
+
+  /** Writes the past state to a file. */
+  public void save(Replay replay, Path past) throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(past))) {
+      replay.export(line -> {
+        try {
+          out.write(ExportWriter.bytesOf(line, version));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /** Notes a write that the rewind takes back. */
@@ -59,7 +82,7 @@ public final class RewindPlan {
   public void select(Path past, Path selected, boolean timers, long nowMs) throws IOException {
     try (ExportFile in = new ExportFile(past);
         OutputStream out = new BufferedOutputStream(Files.newOutputStream(selected))) {
-      out.write(ExportWriter.bytesOf(in.next()));
+      out.write(ExportWriter.bytesOf(in.next(), version));
       long count = 0;
       KeyRange leased = null; // by the last lease that has expired
       for (ExportLine line = in.next(); !(line instanceof ExportLine.End); line = in.next()) {
@@ -69,14 +92,14 @@ public final class RewindPlan {
             omitted.add(new Event(Kind.OMITTED_TIMER).timer(timer));
             continue;
           }
-        } else if (leased != null && leased.contains(keyOf(line))) {
+        } else if (leased != null && leased.contains(line.key())) {
           continue;
         } else if (expiryOf(line) != 0 && expiryOf(line) <= nowMs) {
-          omitted.add(new Event(Kind.EXPIRED_ENTRY).key("key", keyOf(line)).time("at", expiryOf(line)));
-          leased = line instanceof ExportLine.Lease ? KeyRange.prefix(keyOf(line)) : null;
+          omitted.add(new Event(Kind.EXPIRED_ENTRY).key("key", line.key()).time("at", expiryOf(line)));
+          leased = line instanceof ExportLine.Lease ? KeyRange.prefix(line.key()) : null;
           continue;
         }
-        out.write(ExportWriter.bytesOf(line));
+        out.write(ExportWriter.bytesOf(line, version));
         count++;
       }
       out.write(ExportWriter.bytesOf(new ExportLine.End(count)));
@@ -91,26 +114,32 @@ public final class RewindPlan {
 
   /** Notes how the selected export differs from the present one, and its tasks and overdue timers. */
   public void compare(Path selected, Path present, long nowMs) throws IOException {
-    if (Files.size(selected) > BoroughOptions.DEFAULT_MAX_BATCH_BYTES) { // no route tells the node's own limit
-      notUndone.add(new Event(Kind.NOT_ATOMIC).number("bytes", Files.size(selected))
-          .say("bytes may take several writes, between which requests and messages would meet a part of the state"));
-    }
     try (ExportFile wanted = new ExportFile(selected); ExportFile found = new ExportFile(present)) {
       addTasks(Kind.LOST_TASKS, wanted.next(), "open at that time, which would not run again");
       addTasks(Kind.OPEN_TASKS, found.next(), "open now, which would be cancelled; 'borough tasks' lists them");
       ExportLine then = wanted.next();
       ExportLine now = found.next();
+      long deletes = 0; // in a row
       while (!(then instanceof ExportLine.End && now instanceof ExportLine.End)) {
-        int order = EXPORT_ORDER.compare(then, now);
+        int order = ExportLine.ORDER.compare(then, now);
+        deletes = order > 0 && !(now instanceof ExportLine.Timer) ? deletes + 1 : 0;
         if (order > 0) {
+          if (deletes <= ImportDifference.MAX_DELETES_IN_A_ROW + 3) { // the rest takes three keys
+            changedBytes += now.key().length() + REMOVAL_BYTES;
+          }
           changes.add(now instanceof ExportLine.Timer timer ? new Event(Kind.CANCEL_TIMER).timer(timer)
-              : withPresent(new Event(Kind.DELETE).key("key", keyOf(now)), now, null));
+              : withPresent(new Event(Kind.DELETE).key("key", now.key()), now, null));
         } else {
           addWanted(then, order == 0 ? now : null, nowMs);
         }
         then = order <= 0 ? wanted.next() : then;
         now = order >= 0 ? found.next() : now;
       }
+    }
+    long bytes = exact ? changedBytes : Files.size(selected);
+    if (bytes > BoroughOptions.DEFAULT_MAX_BATCH_BYTES) { // no route tells the node's own limit
+      notUndone.add(new Event(Kind.NOT_ATOMIC).number("bytes", bytes)
+          .say("bytes may take several writes, between which requests and messages would meet a part of the state"));
     }
   }
 
@@ -121,23 +150,19 @@ public final class RewindPlan {
   }
 
   private void addWanted(ExportLine then, ExportLine now, long nowMs) {
-    if (then instanceof ExportLine.Timer timer && timer.dueMs() <= nowMs) {
+    if (then instanceof ExportLine.Timer timer && timer.dueMs() <= nowMs && !(exact && then.equals(now))) {
       notUndone.add(new Event(Kind.OVERDUE_TIMER).timer(timer).say("would run at once"));
     }
     if (!then.equals(now)) {
+      changedBytes += ExportWriter.bytesOf(then, version).length;
       changes.add(then instanceof ExportLine.Timer timer ? new Event(Kind.SET_TIMER).timer(timer)
-          : withPresent(new Event(Kind.PUT).key("key", keyOf(then)).say("=").text("value", shown(then, now))
+          : withPresent(new Event(Kind.PUT).key("key", then.key()).say("=").text("value", shown(then, now))
               .time("expires", expiryOf(then)), now, then));
     }
   }
 
   private static Event withPresent(Event event, ExportLine now, ExportLine then) {
     return now == null ? event : event.say("which is now").text("now", shown(now, then));
-  }
-
-  private static Buffer keyOf(ExportLine line) {
-    return line instanceof ExportLine.Entry entry ? entry.key() : line instanceof ExportLine.Lease lease ? lease.key()
-        : Buffer.buffer(line instanceof ExportLine.Timer timer ? timer.id() : "");
   }
 
   /** Returns the shortened value, since the plan holds many. The line that it is compared with may be null. */

@@ -20,6 +20,7 @@ public final class UnplannedWrites implements Consumer<AppliedWrite> {
     if (write.command() == null) {
       return; // an expiry loses nothing
     } else if (write.command().conditions().stream().anyMatch(condition -> ImportMark.isCondition(condition)
+        || condition.equals(ImportMark.EXACT)
         || condition.revision() == Condition.UNCHANGED && kinds.contains(Kind.DROP))) { // only imports have these
       late = others;
     } else if (!kinds.isEmpty()) {

@@ -7,20 +7,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.Cron;
 import io.borough.Migration;
+import io.borough.Partition;
+import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.Principal;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
+import io.borough.Turn;
 import io.borough.Value;
 import io.borough.ViewRow;
+import io.borough.WriteBatch;
+import io.borough.impl.node.AbstractNode;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.testing.BufferSink;
 import io.borough.testing.NodeTest;
+import io.borough.verticles.access.AccessRole;
+import io.borough.verticles.access.Grant;
+import io.borough.verticles.access.Tokens;
 import io.borough.verticles.cli.BoroughCommand;
 import io.borough.verticles.cli.Run;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cluster.lives.DataFiles;
+import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -35,6 +48,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -65,6 +79,7 @@ class RewindCommandTest {
 
   private Path target = shared.resolve("backups");
   private Borough serving = node;
+  private String token = "";
   private Runnable afterPlan = () -> { };
 
   /** A wallet that counts euros in version 0, and cents in version 1. */
@@ -87,6 +102,15 @@ class RewindCommandTest {
     }
   }
 
+  /** Sets the timer that a request names. */
+  private static final class OwnedTimers extends PartitionActor {
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      turn.setTimer(turn.payload().<String>body(), Duration.ofDays(1), null);
+      return Future.succeededFuture(Payload.of(null));
+    }
+  }
+
   @BeforeAll
   static void start() {
     cluster = new LocalCluster(shared).withShards(2);
@@ -100,6 +124,7 @@ class RewindCommandTest {
       turn.startTask(turn.payload().body(), "hangs", null);
       return Future.succeededFuture();
     });
+    node.deployActor("owned/*", OwnedTimers::new, new ActorOptions());
     node.view("values", 1, "seen/*", (partition, entry) -> List.of(ViewRow.of(entry.value(), "")));
     await(node.deployService("wallet/*", Wallet.class, WalletActor::new, new ActorOptions().setVersion(1)));
     await(node.admin().backup());
@@ -132,7 +157,7 @@ class RewindCommandTest {
     int exitCode = BoroughCommand.run(Run.patient().variable("BOROUGH_FROM", target.toString())
         .variable("BOROUGH_URL", "http://127.0.0.1:" + await(serving.ring()).nodes().get(0).httpPort())
         .variable("BOROUGH_SCRATCH", scratch.toString()).variable("BOROUGH_UNDO", undo().toString())
-        .console(out, err), arguments);
+        .variable("BOROUGH_TOKEN", token).console(out, err), arguments);
     return new Run(exitCode, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
   }
 
@@ -192,16 +217,95 @@ class RewindCommandTest {
 
     Awaitility.await().atMost(PATIENCE).until(() -> changes.contains("PUT good"));
     feed.close();
-    assertThat(changes).hasSize(2);
+    assertThat(changes).containsExactly("DELETE null", "PUT good");
     await(node.view("values").awaitCurrent(PATIENCE));
     assertThat(await(node.view("values").list(new ScanOptions())).rows()).extracting(row -> row.key().toString())
         .containsExactly("good");
     assertThat(failed("rewind", "seen/1", "--at", time)).contains("no file is overwritten");
-    assertThat(undo()).hasContent(former);
+    assertThat(undo()).hasContent(former.replace("\"version\":1", "\"version\":2"));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(undo()))).isEqualTo("rw-------");
     Files.delete(undo());
     assertThat(done("rewind", "seen/1", "--at", time)).endsWith("changes nothing\n");
     assertThat(folder).isEmptyDirectory();
+  }
+
+  private static void setTimerAs(Borough through, String principal, String id) {
+    await(through.request("owned/1", Payload.of(id), new RequestOptions().setPrincipal(Principal.of(principal))));
+  }
+
+  /** Returns the partition's export with whole timers, and the revision of its entry "same". */
+  private String exactState() {
+    BufferSink sink = new BufferSink();
+    await(((AbstractNode) serving).cluster().exportExactly("owned/1", sink, PATIENCE.toMillis()));
+    return sink.text() + await(serving.partition("owned/1").getEntry(buffer("same"))).revision();
+  }
+
+  @Test
+  void aRewindAndItsUndoFileWriteOnlyWhatDiffersAndKeepTimersWhole() {
+    Partition owned = node.partition("owned/1");
+    await(owned.put(buffer("same"), KEY, Duration.ofDays(1)));
+    Stream.of("kept", "cancelled", "taken").forEach(id -> setTimerAs(node, "ada", id));
+    await(owned.setCron("cron", Cron.parse("0 0 1 1 *", "UTC"), Payload.of("old")));
+    String past = exactState();
+    String time = now();
+    await(owned.cancelTimer("cancelled"));
+    Stream.of("taken", "added").forEach(id -> setTimerAs(node, "bob", id));
+    await(owned.setCron("cron", Cron.parse("0 0 1 1 *", "UTC"), Payload.of("new")));
+    WriteBatch many = owned.batch();
+    IntStream.range(0, 300).forEach(i -> many.put(buffer("a" + i), KEY).put(buffer("z" + i), KEY));
+    await(many.write());
+    String present = exactState();
+
+    assertThat(new JsonObject(done("rewind", "owned/1", "--at", time, "-o", "json").lines().findFirst().orElseThrow())
+        .getJsonObject("changes").getJsonObject("counts"))
+        .isEqualTo(JsonObject.of("delete", 600, "cancel-timer", 1, "set-timer", 3));
+    assertThat(exactState()).isEqualTo(past);
+    assertThat(done("export", "owned/1")).doesNotContain("stored");
+    done("import", "owned/1", undo().toString());
+    assertThat(exactState()).isEqualTo(present);
+  }
+
+  private String tokenOf(AccessRole... roles) throws IOException {
+    String created = Tokens.create();
+    Tokens.append(folder.resolve("tokens"),
+        Tokens.line(created, new Grant("of " + roles.length, Set.of(roles), List.of())));
+    return created;
+  }
+
+  @Test
+  void onlyAnOperatorSeesAndSetsThePrincipalsOfTimers() throws IOException {
+    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
+      String writer = tokenOf(AccessRole.WRITER);
+      token = tokenOf(AccessRole.WRITER, AccessRole.OPERATOR);
+      target = folder.resolve("backups");
+      BoroughOptions options = other.options(0).setHttpPort(0);
+      options.getBackup().setTo(target.toString());
+      options.getSecurity().setTokensPath(folder.resolve("tokens").toString());
+      serving = other.add(options);
+      await(serving.deployActor("owned/*", OwnedTimers::new, new ActorOptions()));
+      await(serving.partition("owned/1").put(buffer("same"), KEY));
+      String backup = await(serving.admin().backup()).id();
+      setTimerAs(serving, "ada", "added");
+      String present = exactState();
+      assertThat(run("rewind", "owned/1", "--backup", backup, "--force").err()).doesNotContain("also writes");
+
+      String operator = token;
+      token = writer;
+      assertThat(run("import", "owned/1", undo().toString()).err()).contains("needs the role operator");
+      assertThat(await(serving.partition("owned/1").timers(null, 1))).isEmpty();
+      assertThat(RawHttp.ask(await(serving.ring()).nodes().get(0).httpPort(), "GET",
+          "/partitions/owned%2F1/export?exact", "Authorization: Bearer " + writer).status()).isEqualTo(403);
+      token = operator;
+      done("import", "owned/1", undo().toString());
+      assertThat(exactState()).isEqualTo(present);
+
+      token = writer;
+      Files.delete(undo());
+      assertThat(run("rewind", "owned/1", "--backup", backup, "--force").err())
+          .contains("without the role operator a rewind also writes what its plan does not list");
+      assertThat(await(serving.partition("owned/1").timers(null, 1))).isEmpty();
+      assertThat(undo()).content().contains("\"version\":1", "added").doesNotContain("stored");
+    }
   }
 
   @Test
@@ -269,18 +373,23 @@ class RewindCommandTest {
     assertThat(failed("rewind", "rewritten", "--at", time)).contains("was rewound, but other writes (1)");
   }
 
+  private static void fillLarge(String letter) {
+    await(Future.all(IntStream.range(0, 1_500)
+        .mapToObj(i -> node.partition("large").put(buffer("a" + i), buffer(letter.repeat(500)))).toList()));
+  }
+
   @Test
   void aPartitionOfManyBatchesIsRewoundButNotIntoTheMiddleOfThat() throws IOException {
-    await(Future.all(IntStream.range(0, 1_500)
-        .mapToObj(i -> node.partition("large").put(buffer("a" + i), buffer("x".repeat(500)))).toList()));
+    fillLarge("x");
     String time = spoil("large");
     String wanted = done("export", "large").replace("bad", "good");
+    fillLarge("y");
 
     done("rewind", "large", "--at", time);
 
     assertThat(done("export", "large")).isEqualTo(wanted);
     Files.delete(undo());
-    String begun = done("history", "large", "--since", time).lines().filter(line -> line.endsWith("  drop"))
+    String begun = done("history", "large", "--since", time).lines().filter(line -> line.contains("borough.import"))
         .findFirst().orElseThrow().split(" ")[0];
     assertThat(failed("rewind", "large", "--at", begun, "--force")).contains("only a part of an import");
     done("rewind", "large", "--before", begun);

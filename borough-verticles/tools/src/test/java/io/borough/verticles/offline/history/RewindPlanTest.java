@@ -37,7 +37,7 @@ class RewindPlanTest {
   }
 
   private RewindPlan plan(String then, String now) throws IOException {
-    RewindPlan plan = new RewindPlan(20);
+    RewindPlan plan = new RewindPlan(20, true);
     plan.compare(export("then", new ExportLine.Entry(buffer("k"), buffer(then), 0)),
         export("now", new ExportLine.Entry(buffer("k"), buffer(now), 0)), 5_000);
     return plan;
@@ -58,6 +58,7 @@ class RewindPlanTest {
 
     assertThat(large.toText()).contains("not-atomic");
     assertThat(large.needsForce()).isTrue();
+    assertThat(plan("x".repeat(4 << 20), "x".repeat(4 << 20)).needsForce()).isFalse();
     assertThat(plan("small", "x".repeat(4 << 20)).needsForce()).isFalse();
   }
 
@@ -66,13 +67,14 @@ class RewindPlanTest {
     Path past = export("past", entry("a", 1_000), new ExportLine.Lease(buffer("b"), 2_000), entry("b1", 0),
         entry("c", 9_000), entry("ä", 0), timer("a"));
     Path selected = folder.resolve("selected");
-    RewindPlan plan = new RewindPlan(20);
+    RewindPlan plan = new RewindPlan(20, true);
 
     plan.select(past, selected, true, 5_000);
     plan.compare(selected, export("present", entry("c", 0), entry("z", 0), entry("ä", 0), timer("a"), timer("b")),
         5_000);
 
-    assertThat(selected).hasSameBinaryContentAs(export("wanted", entry("c", 9_000), entry("ä", 0), timer("a")));
+    assertThat(selected).content().isEqualTo(Files.readString(
+        export("wanted", entry("c", 9_000), entry("ä", 0), timer("a"))).replace("\"version\":1", "\"version\":2"));
     assertThat(plan.toText().replace("1970-01-01T00:00:", "")).isEqualTo("""
         changes:
           put c = v expires 09Z which is now v

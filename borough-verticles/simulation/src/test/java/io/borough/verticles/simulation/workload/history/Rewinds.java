@@ -14,7 +14,6 @@ import io.borough.testing.ListStream;
 import io.borough.verticles.cli.data.RewindCommand;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.simulation.loop.Life;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.borough.verticles.simulation.workload.history.Diaries.Step;
@@ -38,7 +37,8 @@ import java.util.function.Predicate;
  * An operator runs {@code borough rewind} on one new partition after another, each of which has a right and then a
  * wrong write. The plan counts exactly what differs and what cannot be undone. The partition goes back whole or not at
  * all, and not without {@code --force} past a message, a task or an overdue timer, nor ever past an erasure. No write
- * that comes meanwhile is lost unnoticed, and the undo file takes the rewind back. Without faults a rewind succeeds.
+ * that comes meanwhile is lost unnoticed, and the undo file takes the rewind back. Both keep timers whole, and leave an
+ * equal entry its revision. Without faults a rewind succeeds.
  */
 public final class Rewinds implements Workload {
   private static final String PREFIX = "rewind";
@@ -129,7 +129,7 @@ public final class Rewinds implements Workload {
         state.put(line.getString("key"), line.getString("value") + (!line.containsKey("expires") ? ""
             : " until hour " + Duration.between(Life.EPOCH, line.getInstant("expires")).toHours()));
       } else if (line.containsKey("id")) {
-        state.put(TIMER + line.getString("id"), line.getString("due") + " " + line.getString("body"));
+        state.put(TIMER + line.getString("id"), line.getString("due") + " " + line.getString("storedBase64"));
       } else if (line.getLong("omittedMessages", 0L) + line.getLong("omittedTasks", 0L) > 0) {
         state.put("pending work", "");
       }
@@ -159,6 +159,7 @@ public final class Rewinds implements Workload {
     private final SimulatedGateway gateway = new SimulatedGateway(users, operator, partition, this::interfere);
     private Map<String, String> past;
     private Map<String, String> present;
+    private long keptRevision;
     private long wrongMs;
     private Future<?> late; // the write that has come after the plan; null for none
     private int requests;
@@ -181,6 +182,10 @@ public final class Rewinds implements Workload {
       return stateOf(operator.call(node -> SimulatedGateway.exportOf(node, partition)));
     }
 
+    private long keptRevision() {
+      return operator.call(node -> node.partition(partition).getEntry(Buffer.buffer("kept"))).revision();
+    }
+
     private Map<String, String> stateWhen(Predicate<Map<String, String>> holds) {
       Map<String, String> state = state();
       for (; !holds.test(state); state = state()) {
@@ -195,6 +200,7 @@ public final class Rewinds implements Workload {
           new Step("put", "deleted", "right", Diaries.FAR_MS), new Step("set-timer", "kept", EFFECT, timerMs),
           new Step("set-timer", "cancelled", "right", Diaries.FAR_MS));
       past = state();
+      keptRevision = keptRevision();
       operator.sleep(CLOCK_ERROR_MS); // so that the right write is earlier by the log's clock too
       write(partition, Step.of("put", "changed", "wrong"), Step.of("delete", "deleted", ""),
           Step.of("put", "added", "wrong"), Step.of("cancel-timer", "cancelled", ""),
@@ -289,6 +295,7 @@ public final class Rewinds implements Workload {
         return false;
       }
       assertThat(state).as("%s after %s", partition, result).isEqualTo(isRewound ? wanted : present);
+      assertThat(keptRevision()).as("the revision of an entry that the plan does not list").isEqualTo(keptRevision);
       Probes.reached("a partition is rewound", isRewound);
       Probes.reached("a write stops a rewind", !isRewound);
       rewound += isRewound ? 1 : 0;
@@ -312,15 +319,15 @@ public final class Rewinds implements Workload {
         throw new UncheckedIOException(e);
       }
       assertThat(state()).as("%s after the import of its undo file", partition).isEqualTo(present);
+      assertThat(keptRevision()).as("the revision of an entry that is not undone").isEqualTo(keptRevision);
     }
 
     /** Returns whether a rewind succeeds, and checks that a timer which its plan does not list keeps its principal. */
     boolean keepsTimer() {
-      boolean keepsPrincipal = !KnownGap.REWIND_REPLACES_TIMERS.excuses(true);
-      writeBoth(keepsPrincipal ? 10_000 : Diaries.FAR_MS);
+      writeBoth(10_000);
       present = state();
       boolean isRewound = rewind(false, false, false);
-      if (isRewound && keepsPrincipal) {
+      if (isRewound) {
         assertThat(stateWhen(state -> state.containsKey(EFFECT))).as("the timer's turn").containsEntry(EFFECT, OWNER);
       }
       return isRewound;

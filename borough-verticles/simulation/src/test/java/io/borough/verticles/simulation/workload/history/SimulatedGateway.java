@@ -50,7 +50,7 @@ final class SimulatedGateway implements PartitionGateway {
 
   static Future<String> exportOf(Borough node, String partition) {
     BufferSink sink = new BufferSink();
-    return ((AbstractNode) node).cluster().partition(partition, TIMEOUT_MS).exportTo(sink).map(info -> sink.text());
+    return ((AbstractNode) node).cluster().exportExactly(partition, sink, TIMEOUT_MS).map(info -> sink.text());
   }
 
   static ListStream<Buffer> read(Path file) throws IOException {
@@ -90,7 +90,12 @@ final class SimulatedGateway implements PartitionGateway {
   }
 
   @Override
-  public InputStream export() throws CommandException {
+  public String whyNotExact() {
+    return null;
+  }
+
+  @Override
+  public InputStream export(boolean exact) throws CommandException {
     return new ByteArrayInputStream(call(node -> exportOf(node, partition)).getBytes(UTF_8));
   }
 

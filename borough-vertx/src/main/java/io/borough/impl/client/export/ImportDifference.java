@@ -1,0 +1,123 @@
+package io.borough.impl.client.export;
+
+import io.borough.impl.client.call.PartitionCalls;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.TaskMessages.TasksPage;
+import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.topology.Feature;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Compares the lines of an import with those of the partition's present export, and passes on only what differs. So
+ * what is equal keeps its revision, and no feed sees it. Open tasks are cancelled, as by every import.
+ *
+ * <p>Thread: the importer's context. It holds one page of the partition.
+ */
+public final class ImportDifference {
+  /** How many neighbouring keys are deleted one by one. One clear removes the rest, however many they are. */
+  public static final int MAX_DELETES_IN_A_ROW = 100;
+
+  private final PartitionCalls partition;
+  private final ImportWrites writes;
+  private final ExportItems items;
+  private final ScanPages pages;
+  private final Queue<ExportLine> present = new ArrayDeque<>();
+  private ExportLine wanted; // null when it has been compared
+  private long wantedNumber;
+  private int deletes; // since the last line of the import
+  private Buffer firstCleared; // null unless further keys have followed those deletes
+  private Buffer lastCleared;
+
+  ImportDifference(PartitionCalls partition, ImportWrites writes) {
+    this.partition = partition;
+    this.writes = writes;
+    this.items = new ExportItems(partition.name());
+    this.pages = partition.exportPages(PartitionExport.PAGE_ITEMS);
+  }
+
+  /** Takes the import's next line behind its header. */
+  void add(ExportLine line, long number) {
+    wanted = line;
+    wantedNumber = number;
+  }
+
+  /** Returns whether the last line needs a further {@link #compare}. */
+  boolean isComparing() {
+    return wanted != null;
+  }
+
+  /** Compares the last line with one present line and returns null, or else returns the read that must come first. */
+  Future<Void> compare() {
+    ExportLine now = present.peek();
+    if (now == null) {
+      return pages.next(null).map(page -> {
+        page.entries().forEach(item -> present.add(items.lineOf(item)));
+        if (page.last()) {
+          present.add(items.end());
+        }
+        return null;
+      });
+    } else if (now instanceof ExportLine.Header header) {
+      present.remove();
+      return header.omittedTasks() == 0 ? null : cancelTasks(null);
+    }
+    int order = ExportLine.ORDER.compare(wanted, now);
+    if (order >= 0) {
+      present.remove();
+    }
+    if (order > 0) {
+      remove(now);
+      return null;
+    }
+    endDeletes();
+    if (!wanted.equals(now) || now instanceof ExportLine.End
+        || now instanceof ExportLine.Timer timer && timer.id().equals(ImportMark.ID)) { // a mark may replace it
+      writes.add(wanted, wantedNumber);
+    }
+    wanted = null;
+    return null;
+  }
+
+  private void remove(ExportLine line) {
+    Buffer key = line.key();
+    if (line instanceof ExportLine.Timer) {
+      writes.remove(new Mutation.RemoveTimer(key, 0), key.length());
+    } else if (deletes < MAX_DELETES_IN_A_ROW) {
+      deletes++;
+      writes.remove(new Mutation.Delete(key), key.length());
+    } else {
+      firstCleared = firstCleared == null ? key : firstCleared;
+      lastCleared = key;
+    }
+  }
+
+  private void endDeletes() {
+    if (firstCleared != null) {
+      writes.remove(new Mutation.Clear(firstCleared, lastCleared), firstCleared.length() + lastCleared.length());
+      writes.remove(new Mutation.Delete(lastCleared), lastCleared.length());
+    }
+    firstCleared = null;
+    deletes = 0;
+  }
+
+  private Future<Void> cancelTasks(String after) {
+    return partition.<TasksPage>list(Feature.MESSAGES, null, SizeLimits.MAX_LISTED,
+        shard -> new TasksRequest(shard, partition.name(), after, SizeLimits.MAX_LISTED)).compose(page -> {
+          page.tasks().stream().map(listed -> listed.task().key())
+              .forEach(key -> writes.remove(new TaskChange.Cancel(key), Buffer.buffer(key).length()));
+          return page.more() ? cancelTasks(page.tasks().get(page.tasks().size() - 1).task().key())
+              : Future.succeededFuture();
+        });
+  }
+
+  void close() {
+    pages.close();
+  }
+}
