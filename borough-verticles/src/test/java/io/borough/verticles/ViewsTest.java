@@ -483,11 +483,12 @@ class ViewsTest {
     assertThat(calls).as("with a foreign cursor").hasValue(3);
   }
 
-  @Test
-  void withTheHistoryInFilesAViewGoesOnAfterAStopOfAllNodes(@TempDir Path other) {
+  @ParameterizedTest
+  @ValueSource(longs = {0, 64 << 20})
+  void aViewGoesOnAfterAStopOfAllNodes(long historyBytes, @TempDir Path other) {
     try (LocalCluster alone = new LocalCluster(other).withShards(1)) {
       BoroughOptions options = alone.options(0).setRequestTimeoutMs(20_000);
-      options.getFeed().setHistoryBytes(64 << 20);
+      options.getFeed().setHistoryBytes(historyBytes);
       Borough only = alone.add(options);
       await(only.partition("kept/1").put(KEY, Buffer.buffer("a")));
       List<String> calls = new CopyOnWriteArrayList<>();
@@ -554,7 +555,7 @@ class ViewsTest {
         .map(feed -> failureCode(feed.started())).containsOnly(ErrorCode.INVALID_ARGUMENT);
   }
 
-  /** The stored cursor lies before the write that has stored it, which the restarted node does not remember. */
+  /** The stored cursor lies before the write that has stored it, which is older than the restarted node. */
   @Test
   void anIdleViewOfAClientIsCurrentAfterARestartOfTheDataNodes(@TempDir Path other) {
     try (LocalCluster alone = new LocalCluster(other).withShards(1)) {

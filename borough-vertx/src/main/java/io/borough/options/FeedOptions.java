@@ -65,7 +65,7 @@ public final class FeedOptions extends AbstractOptions<FeedOptions> {
 
   /**
    * Sets how many bytes of recent writes the node keeps in files behind its window, for all its replicas together. With
-   * them a cursor outlives a restart of all nodes, and a reader may fall further behind. The files are not synced, so a
+   * them a cursor outlives a crash of all nodes, and a reader may fall further behind. The files are not synced, so a
    * power cut may shorten the history. They need a {@linkplain #setWindowBytes window}.
    *
    * @param historyBytes up to 1 TiB; 0, the default, keeps no files and deletes those of an earlier start

@@ -105,7 +105,7 @@ final class RocksStore implements ShardStore {
     this.database = database;
     this.entries = load(database);
     this.compactor = new StoreCompactor(database, settings, entries::rangeDeletions);
-    this.history = windows.open(shard, folder.root(), revision(), this::arc, erasures());
+    this.history = windows.open(shard, folder.root(), revision(), this::arc, erasures(), entries.lastChange());
   }
 
   EntryApplier load(GuardedRocksDb from) {
@@ -452,13 +452,17 @@ final class RocksStore implements ShardStore {
     synchronized (this) {
       checkUsable();
       folder.clean(); // what a failed installation has left
-      Untrimmed split = untrimmed(); // a later one, which may be abandoned
-      kept = !partitions.contains(OpenErasure.FOREIGN) ? null
-          : split == null ? arc() : new Arc(split.first(), split.last(), 0, List.of(), List.of());
+      kept = partitions.contains(OpenErasure.FOREIGN) ? storedArc() : null;
     }
     TablePurge tables = new TablePurge(database, settings, partitions, kept, this::rewrite);
     history.scrub(kept); // after the flush, or a restart would record the erased entries again
     return tables::advance;
+  }
+
+  /** Returns the shard's arc with the half of a split that is not trimmed, and may yet be abandoned. */
+  private Arc storedArc() {
+    Untrimmed split = untrimmed();
+    return split == null ? arc() : new Arc(split.first(), split.last(), 0, List.of(), List.of());
   }
 
   /**
@@ -537,6 +541,9 @@ final class RocksStore implements ShardStore {
     if (!closed) {
       closed = true;
       try {
+        if (failure == null) {
+          history.save(folder.root(), storedArc());
+        }
         history.close();
         database.close();
         scans.drop(database);

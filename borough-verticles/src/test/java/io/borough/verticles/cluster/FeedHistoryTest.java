@@ -37,7 +37,7 @@ class FeedHistoryTest {
   private Path folder;
 
   @Test
-  void aCursorOutlivesARestartUntilTheOptionIsUnset() throws IOException {
+  void aCursorOutlivesARestartAndNoFilesRemainWithoutTheOption() throws IOException {
     try (LocalCluster cluster = new LocalCluster(folder).withShards(1)) {
       BoroughOptions options = cluster.options(0);
       options.getFeed().setHistoryBytes(8 << 20);
@@ -62,11 +62,11 @@ class FeedHistoryTest {
 
       await(cluster.node(1).stop());
       options.getFeed().setHistoryBytes(0);
+      options.getFeed().setWindowBytes(PUTS * VALUE.length() / 2);
       assertThat(failureCode(cluster.add(options).partition("p").changes(resume).started()))
           .isEqualTo(ErrorCode.COMPACTED);
-      await(cluster.node(2).stop());
-      try (Stream<Path> files = Files.walk(folder)) {
-        assertThat(files).noneMatch(file -> file.endsWith(FeedLogs.FOLDER));
+      try (Stream<Path> groups = Files.list(Path.of(options.getDataDir(), "shards"))) {
+        assertThat(groups).isNotEmpty().noneMatch(group -> Files.exists(group.resolve(FeedLogs.FOLDER)));
       }
     }
   }

@@ -39,6 +39,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Feeds and views of a cluster whose only shard splits. */
 @NodeTest
@@ -223,9 +225,10 @@ class SimulatedSplitFeedsTest {
     assertReadsAll(ofUpper, PARTITIONS.subList(3, 4));
   }
 
-  @Test
-  void withFilesACursorFromBeforeTwoSplitsResumesAfterARestartOfAllNodes() {
-    start(1 << 20);
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1 << 20})
+  void aCursorFromBeforeTwoSplitsResumesAfterARestartOfAllNodes(long historyBytes) {
+    start(historyBytes);
     ChangeCursor before;
     try (FeedRecorder first = follow(new ChangeOptions())) {
       before = first.feed().cursor();

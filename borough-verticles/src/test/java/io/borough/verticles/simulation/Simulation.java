@@ -57,7 +57,7 @@ public final class Simulation {
     return new AssertionError(String.join("\n", failure.toString(), "",
         "This command repeats the run:",
         "  mvn -ntp -pl " + MODULE + " -am -Dtest=" + test + " -Dsurefire.failIfNoSpecifiedTests=false"
-            + " -Dborough.seed=" + cluster.world().seed() + flag("borough.workloads") + flag("borough.strict")
+            + " -Dborough.seed=" + cluster.world().seed() + flag("borough.workloads")
             + " test",
         "The trace is in " + file + ". Its last faults, and its end:",
         last(lines.stream().filter(line -> line.matches("(?s) *\\S+ (fault|run) .*")).toList()), "...",

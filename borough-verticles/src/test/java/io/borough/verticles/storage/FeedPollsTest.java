@@ -36,20 +36,31 @@ import io.borough.impl.transport.Inbound;
 import io.borough.options.FeedOptions;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.DirectMessenger.Asked;
 import io.borough.verticles.storage.feed.FeedServer;
 import io.borough.verticles.storage.feed.FeedWindow;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a store records for feeds, and how its node answers polls from that. */
 @UnitTest
@@ -126,6 +137,52 @@ class FeedPollsTest extends OpenStore {
     assertThat(changes(first)).extracting(Change::revision).containsExactly(1L, 1L);
     assertThat(first.result().revision()).isEqualTo(1);
     assertThat(changes(poll(1, 0))).extracting(Change::revision).containsExactly(2L, 2L);
+  }
+
+  private Path history() {
+    return root.resolve("shard").resolve(FeedLogs.FOLDER);
+  }
+
+  @Test
+  void theWindowOutlivesACloseWithoutTheChangesOfAnErasedPartition() throws IOException {
+    apply(0, put("p", "first", "v"), put("erased", "k", "secret"));
+    apply(0, put(".view/v", "h", "cursor"));
+    apply(0, Command.of("erased", new Mutation.Erase()));
+    apply(0, put(".view/v", "h", "cursor"));
+    List<Change> before = changes(poll(0, 0));
+    stores.close();
+    assertThat(DurableFiles.list(history())).singleElement(InstanceOfAssertFactories.PATH)
+        .content(StandardCharsets.ISO_8859_1).contains("first").doesNotContain("secret");
+
+    open();
+
+    assertThat(changes(poll(0, 0))).hasSize(2).isEqualTo(before);
+    assertThat(await(poll(0, 0)).revision()).isEqualTo(5);
+    assertThat(history()).doesNotExist();
+  }
+
+  /** Without a saved window, as after a crash, or with a damaged one. */
+  @ParameterizedTest
+  @CsvSource({"11, false, 4", "12, false, 2", "12, true, 2"})
+  void aCursorBehindTheLastChangeNeedsNoHistoryFromLevel12On(int level, boolean damaged, long oldest)
+      throws IOException {
+    for (String partition : List.of(".view/v", "p", ".view/v", ".view/v")) {
+      CommandBatch.Item write = new CommandBatch.Item(null, put(partition, "k", "v").toBytes());
+      apply(new CommandBatch(0, List.of(write)).toBytes(level));
+    }
+    stores.close();
+    if (damaged) {
+      Files.writeString(DurableFiles.list(history()).get(0), "damaged");
+    } else {
+      DurableFiles.delete(history());
+    }
+
+    open();
+
+    assertThat(await(poll(oldest, 0))).isEqualTo(new FeedPage(Buffer.buffer(), 4, 4));
+    assertThat(failureCode(poll(oldest - 1, 0))).isEqualTo(ErrorCode.COMPACTED);
+    assertThat(store.<byte[]>onCurrent(current -> current.use("read", db -> db.get(KeyLayout.UNCHANGED_KEY))))
+        .isEqualTo(level == 11 ? null : HexFormat.of().parseHex("00000000000000020000000000000004"));
   }
 
   @Test

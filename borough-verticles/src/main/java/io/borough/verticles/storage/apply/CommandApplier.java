@@ -68,6 +68,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private FeedRecord.Builder recorded; // null when the node keeps no history
   private final RawWriteBatch batch;
   private long revision;
+  private boolean hasChanges;
   private CommandView current;
   private byte[] prefix; // of the last command's partition: many commands have the same
   private int nameAt;
@@ -254,6 +255,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     revision++;
     current = command;
     command.forEach(this);
+    hasChanges = hasChanges || FeedRecord.Builder.hasChanges(command);
     if (recorded != null) { // not from the results, in which a repeated write is APPLIED a second time
       recorded.applied(command, revision);
     }
@@ -271,12 +273,18 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     replies.remove(db, batch, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES, null);
     boolean removed = expiries.remove(db, batch, timeMs, limit, true, recorded) > 0;
     revision += removed ? 1 : 0;
+    hasChanges = removed;
     return new CommandResult(CommandResult.Status.APPLIED, removed ? revision : 0);
   }
 
   /** Returns the last revision given. */
   long revision() {
     return revision;
+  }
+
+  /** Returns whether a feed can have a change from the entry. */
+  boolean hasChanges() {
+    return hasChanges;
   }
 
   /** Returns the changes so far. */

@@ -30,6 +30,7 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ public final class EntryApplier {
   private volatile MessageHold.State hold = MessageHold.State.NONE;
   private volatile MessageHold.Position heldAt;
   private long changedIndex; // the entries after it were steps of holds
+  private long lastChange;
   private boolean passedOver; // whether the field applied is ahead of the one on the disk
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, ArcApplier arcs, long clockLagMs,
@@ -100,6 +102,10 @@ public final class EntryApplier {
         database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))),
         database.use("count tasks", TaskApplier::readTotals));
     loaded.hold = holdOf(database.use("read the hold of messages", db -> db.get(KeyLayout.HOLD_KEY)));
+    byte[] unchanged = database.use("read the last change", db -> db.get(KeyLayout.UNCHANGED_KEY));
+    long revision = loaded.applied.revision();
+    loaded.lastChange = unchanged != null && ByteBuffer.wrap(unchanged).getLong(Long.BYTES) == revision
+        ? ByteBuffer.wrap(unchanged).getLong() : revision;
     return loaded;
   }
 
@@ -140,6 +146,11 @@ public final class EntryApplier {
 
   public AppliedState applied() {
     return applied;
+  }
+
+  /** Returns a revision after which feeds have no change. */
+  public long lastChange() {
+    return lastChange;
   }
 
   /** Returns the partitions that the shard holds; null when no entry has said it yet. */
@@ -279,6 +290,9 @@ public final class EntryApplier {
     AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
     applier.finish();
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
+    if (next.revision() > before) {
+      noteRevision(applier, decoded.level());
+    }
     if (format < KeyLayout.FORMAT && decoded.level() >= FeatureLevel.ENTRY_KINDS) {
       changes.put(KeyLayout.FORMAT_KEY, KeyLayout.format(KeyLayout.FORMAT));
       format = KeyLayout.FORMAT;
@@ -318,6 +332,19 @@ public final class EntryApplier {
 
   private long dateMs(byte[] entry, long timeMs) {
     return EntryDate.of(entry, LogEntry.timersMs(timeMs, clockLagMs));
+  }
+
+  /**
+   * Records revisions without a change, so that a cursor before them outlives a crash. That of an idle view always has
+   * one behind it: the write that has stored the cursor.
+   */
+  private void noteRevision(CommandApplier applier, int level) {
+    if (applier.hasChanges() || level < FeatureLevel.LEVEL_12) {
+      lastChange = applier.revision();
+    } else {
+      applier.batch().put(KeyLayout.UNCHANGED_KEY,
+          ByteBuffer.allocate(2 * Long.BYTES).putLong(lastChange).putLong(applier.revision()).array());
+    }
   }
 
   private List<CommandResult> applyCommands(CommandApplier applier, List<CommandView> commands, long timeMs)
@@ -383,6 +410,8 @@ public final class EntryApplier {
     applied = new AppliedState(applied.term(), applied.index(), Math.addExact(applied.revision(), revisions),
         applied.timeMs(), applied.digest());
     db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
+    lastChange = applied.revision();
+    db.delete(writes, KeyLayout.UNCHANGED_KEY);
     db.delete(writes, KeyLayout.HOLD_KEY);
     hold = MessageHold.State.NONE;
   }

@@ -138,13 +138,18 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
 
     /** Notes a command that takes effect for the first time. */
     public void applied(CommandView command, long revision) {
-      if (isOfView(command)) {
-        writesView = true;
-      } else if (command.changesEntries()) {
+      if (hasChanges(command)) {
         writes[length++] = (int) (revision - afterRevision);
         writes[length++] = command.start();
         writes[length++] = command.length();
+      } else if (isOfView(command)) {
+        writesView = true;
       }
+    }
+
+    /** Returns whether a feed can have a change from a command. Stores record that, so it is part of their format. */
+    public static boolean hasChanges(CommandView command) {
+      return command.changesEntries() && !isOfView(command);
     }
 
     private static boolean isOfView(CommandView command) {

@@ -67,14 +67,42 @@ public final class FeedWindow {
    */
   private record Split(FeedWindow parent, Arc arc, long revision) {}
 
-  FeedWindow(FeedWindows all, ShardId shard, long revision, Supplier<Arc> arc, FeedLog files, Ticker ticker) {
+  FeedWindow(FeedWindows all, ShardId shard, long floor, long revision, Supplier<Arc> arc, FeedLog files,
+      Ticker ticker) {
     this.all = all;
     this.ticker = ticker;
     this.shard = shard;
     this.arc = arc;
     this.files = files;
-    this.floor = revision;
+    this.floor = floor;
     this.head = revision;
+  }
+
+  /** Begins with the records of the replica's last close, and returns their bytes. */
+  synchronized long resume(SavedWindow saved) {
+    floor = Math.min(floor, saved.floor());
+    records.addAll(saved.records());
+    bytes = records.stream().mapToLong(FeedRecord::heldBytes).sum();
+    return bytes;
+  }
+
+  /**
+   * Keeps the records for the replica's next opening, unless the files have them. Called before {@link #close}. Blocks.
+   *
+   * @param held the partitions of which the store may have records; null for all
+   */
+  public void save(Path root, Arc held) {
+    all.save(shard, this, root, held);
+  }
+
+  /** Returns all that polls can read from the window. */
+  SavedWindow whole() {
+    Split split = origin;
+    SavedWindow own;
+    synchronized (this) {
+      own = new SavedWindow(floor, head, List.copyOf(records.subList(evicted, records.size())), erased);
+    }
+    return split == null || own.floor() > split.revision() ? own : own.after(split.parent().whole());
   }
 
   /** Returns whether the store is to append its records. */

@@ -54,17 +54,59 @@ public final class FeedWindows {
    * @param arc returns the partitions that the shard holds, or null, on any thread
    */
   public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc) {
-    return open(shard, root, revision, arc, List.of());
+    return open(shard, root, revision, arc, List.of(), revision);
   }
 
-  /** Opens a window as above, which hides the store's open erasures before any poll can find it. */
-  public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc, List<OpenErasure> erasures) {
-    FeedLog files = shard.equals(ShardId.SYSTEM) ? null : logs.open(shard, root, revision); // no feed reads the ring
-    FeedWindow window = new FeedWindow(this, shard, revision, arc, files, logs.ticker());
+  /**
+   * Opens a window as above, which hides the store's open erasures before any poll can find it.
+   *
+   * @param lastChange a revision after which the store has had no change for feeds
+   */
+  public FeedWindow open(ShardId shard, Path root, long revision, Supplier<Arc> arc, List<OpenErasure> erasures,
+      long lastChange) {
+    FeedLog files = shard.equals(ShardId.SYSTEM) || saves(shard) ? null // no feed reads the ring
+        : logs.open(shard, root, revision);
+    FeedWindow window = new FeedWindow(this, shard, lastChange, revision, arc, files, logs.ticker());
     window.hide(erasures);
+    if (saves(shard)) {
+      try (FeedLog log = logs.openSaved(shard, root, revision)) {
+        resume(window, SavedWindow.takeFrom(log, revision));
+      }
+    }
     windows.values().forEach(window::inheritFrom);
     windows.put(shard, window);
     return window;
+  }
+
+  private boolean saves(ShardId shard) {
+    return keepsHistory() && !logs.keepsFiles() && !shard.equals(ShardId.SYSTEM);
+  }
+
+  /** Spreads the records evenly among the others, or the first shard to open would be the first to lose them all. */
+  private synchronized void resume(FeedWindow window, SavedWindow saved) {
+    bytes += window.resume(saved);
+    long others = owners.size();
+    long own = saved.records().size();
+    for (long moved = 0, added = 0; own > 0 && moved + added < others + own;) {
+      if (added < own && added * others <= moved * own) {
+        owners.add(window);
+        added++;
+      } else {
+        owners.add(owners.remove());
+        moved++;
+      }
+    }
+    evictExcess();
+  }
+
+  /** See {@link FeedWindow#save}. */
+  void save(ShardId shard, FeedWindow window, Path root, Arc held) {
+    if (saves(shard)) {
+      SavedWindow saved = window.whole().newest();
+      try (FeedLog log = logs.openSaved(shard, root, saved.floor())) {
+        saved.writeTo(log, held);
+      }
+    }
   }
 
   void remove(ShardId shard, FeedWindow window) {
@@ -96,15 +138,19 @@ public final class FeedWindows {
       owners.add(window);
       bytes += recordBytes;
       writtenBytes += recordBytes;
-      while (bytes > capacityBytes && owners.size() > 1) {
-        bytes -= owners.remove().evictOldest();
-      }
+      evictExcess();
       if (writtenBytes - refreshedBytes < capacityBytes / REFRESHES) {
         return;
       }
       refreshedBytes = writtenBytes;
     }
     windows.values().forEach(FeedWindow::releaseOutdated);
+  }
+
+  private void evictExcess() {
+    while (bytes > capacityBytes && owners.size() > 1) {
+      bytes -= owners.remove().evictOldest();
+    }
   }
 
   synchronized void evictAll(FeedWindow window) {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  * 00 | text                           -> metadata: "format" -> int16, "applied" -> {@link AppliedState},
  *                                     "arc" -> {@link Arc}, "clock lag" -> int64; since format 3
  *                                     "untrimmed" -> {@link Untrimmed}; since feature level 11
+ *                                     "unchanged" -> int64 revision | int64 later revision; since feature level 12
  * 01 | NAME | key                     -> 01 | int64 revision | value
  *                                     or 02 | int64 revision | int64 when it expires | value; since format 3
  * 02 | 16 bytes of a session's id | int64 index -> {@link WriteSession}; since format 2
@@ -71,6 +72,9 @@ public final class KeyLayout {
 
   /** Metadata: the last step of a hold of messages; absent until an entry of the log has one. */
   public static final byte[] HOLD_KEY = metadata("hold");
+
+  /** Metadata: two revisions, after the first of which no entry of an application has changed up to the second. */
+  public static final byte[] UNCHANGED_KEY = metadata("unchanged");
 
   /** The bytes of a stored value before the user's bytes. */
   public static final int VALUE_HEADER_BYTES = 9;

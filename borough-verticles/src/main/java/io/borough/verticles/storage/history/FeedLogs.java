@@ -24,6 +24,9 @@ public final class FeedLogs implements MetricSource {
   /** The name of a replica's history in the folder of its group. */
   public static final String FOLDER = "history";
 
+  /** The most bytes of a window that a closed replica keeps. They bound the time of its close and its opening. */
+  public static final long SAVED_BYTES = 16 << 20;
+
   private static final Logger LOG = EscapingLogger.of(FeedLogs.class);
   private static final int SEGMENTS = 64; // so that an eviction takes little of the history
   private static final long MIN_SEGMENT_BYTES = 4 << 10;
@@ -69,6 +72,15 @@ public final class FeedLogs implements MetricSource {
     log.recover();
     trim();
     return log;
+  }
+
+  public boolean keepsFiles() {
+    return maxBytes > 0;
+  }
+
+  /** Opens the log in which a node that keeps no files has a replica's window while the replica is closed. */
+  public FeedLog openSaved(ShardId shard, Path root, long revision) {
+    return new FeedLogs(SAVED_BYTES, minFreeBytes, ticker).open(shard, root, revision);
   }
 
   void closed(FeedLog log) {

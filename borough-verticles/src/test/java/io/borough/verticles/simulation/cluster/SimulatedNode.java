@@ -12,18 +12,24 @@ import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.BoroughOptions;
 import io.borough.verticles.NodeProvider;
+import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.storage.RocksStores;
+import io.borough.verticles.storage.history.FeedLogs;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A data node or a client over all its lives; its parts are those of the last one. No method runs the world, so each
@@ -48,6 +54,7 @@ public final class SimulatedNode {
   private boolean stopping;
   private boolean hasPower;
   private boolean hasLeft;
+  private boolean keepsFeedFiles;
 
   /** Creates a node that does not run. The port, which is 0 for a client, only names it in the ring. */
   SimulatedNode(SimulatedCluster cluster, String name, int port) {
@@ -70,6 +77,7 @@ public final class SimulatedNode {
     life.skew(skewMs);
     application = CallerContext.ofNode(vertx());
     BoroughOptions options = cluster.optionsOf(this);
+    keepsFeedFiles = options.getFeed().getHistoryBytes() > 0;
     machine = new SimulatedMachine(life, options, new MemoryCarrier(cluster.network(), world.trace(), this),
         cluster.logs(), cluster.target());
     borough = isClient() ? new ClientNode(machine, options.validate(), life.ticker(), life.clock())
@@ -95,6 +103,21 @@ public final class SimulatedNode {
     if (isAlive()) {
       hasPower = world.random().nextInt(4) > 0;
       end(hasPower ? "crashes" : "loses its power");
+      loseWindows();
+    }
+  }
+
+  /** The end of a life closes its stores, which save their windows. A process that is killed does not. */
+  private void loseWindows() {
+    if (keepsFeedFiles || Files.notExists(folder())) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(folder())) {
+      for (Path saved : files.filter(file -> file.endsWith(FeedLogs.FOLDER)).toList()) {
+        DurableFiles.delete(saved);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -7,12 +7,10 @@ import io.borough.ScanOptions;
 import io.borough.View;
 import io.borough.ViewPage;
 import io.borough.info.ViewInfo;
-import io.borough.options.BoroughOptions;
 import io.borough.verticles.kit.history.RandomWrites;
 import io.borough.verticles.kit.history.ViewWorkload;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
-import io.borough.verticles.simulation.workload.KnownGap;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.vertx.core.Future;
@@ -32,15 +30,10 @@ public final class Views implements Workload {
   private static final Buffer ONE_ROW = Buffer.buffer().appendInt(1);
   private static final Buffer NO_ROW = Buffer.buffer().appendInt(0); // a new keeper calls the function for some rows
   private static final Buffer FIRST_KEY = Buffer.buffer("first");
+  private static final Buffer LAST_KEY = Buffer.buffer("last");
 
   private RandomWrites writes;
-  private boolean keepsFiles;
   private int firstKeyCalls; // of the view's function
-
-  @Override
-  public void configure(BoroughOptions options) {
-    keepsFiles = options.getFeed().getHistoryBytes() > 0;
-  }
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
@@ -57,13 +50,15 @@ public final class Views implements Workload {
       mark(users, FIRST_KEY);
       cluster.runFor(Duration.ofMillis(200));
       firstKeyCalls = 0;
+      users.await(node -> node.partition(NAME + "less").delete(FIRST_KEY)); // a change behind the view's cursor
+      users.await(node -> node.partition(MARKS).put(LAST_KEY, ONE_ROW)); // which the view may lack at the stop
       cluster.await(Future.all(cluster.nodes().stream().map(SimulatedNode::stop).toList()));
       cluster.await(Future.all(cluster.nodes().stream().map(SimulatedNode::start).toList()));
       cluster.awaitSettled();
       mark(users, Buffer.buffer("second"));
-      if (!KnownGap.STOP_REBUILDS_VIEWS.excuses(!keepsFiles)) {
-        assertThat(firstKeyCalls).as("the builds of a view after a stop of all nodes").isZero();
-      }
+      assertThat(firstKeyCalls).as("the builds of a view after a stop of all nodes").isZero();
+      assertThat(users.<List<ViewPage.Row>>await(node -> ViewWorkload.list(node.view(NAME), new ScanOptions())))
+          .as("the rows after a stop of all nodes").anyMatch(row -> row.sourceKey().equals(LAST_KEY));
     }
   }
 
