@@ -19,12 +19,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.function.CheckedConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +92,22 @@ class SplitOnFullDiskTest {
     Partition moving = node.partition(MOVING);
     patiently(() -> assertThat(await(moving.get(KEY))).isEqualTo(KEY));
     patiently(() -> await(moving.put(KEY, KEY)));
+  }
+
+  @Test
+  void aParentThatCannotStoreItsVoteStandsAgainOnceItCan() throws IOException {
+    List<Path> obstacles = DurableFiles.list(shards).stream().map(group -> group.resolve("current"))
+        .filter(Files::isDirectory).map(log -> log.resolve("raft-meta.tmp")).toList();
+    for (Path obstacle : obstacles) {
+      Files.createDirectories(obstacle.resolve("obstacle"));
+    }
+    node.admin().split(1);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !SeedFolder.list(shards).isEmpty());
+    assertThat(failure(node.partition(MOVING).put(KEY, KEY))).isInstanceOf(BoroughException.class);
+    for (Path obstacle : obstacles) {
+      DurableFiles.delete(obstacle);
+    }
+    assertServes();
   }
 
   @ParameterizedTest

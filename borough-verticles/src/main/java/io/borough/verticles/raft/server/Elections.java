@@ -145,6 +145,13 @@ public record Elections(RaftServer server) {
     requests.lock(); // else Ratis might add entries of the last leader after those of this replica's own term
     try {
       server.startLeaderElection(request(division, leader, server.getId()));
+    } catch (IllegalStateException e) {
+      // Ratis has made the replica a candidate, and then failed to store its vote, as on a full disk. It starts no
+      // election and no timer, so the replica would never stand again unless it is reopened.
+      if (e.getCause() instanceof IOException cause) {
+        ((GroupStateMachine) division.getStateMachine()).health().fail("its vote could not be stored", cause);
+      }
+      throw e;
     } finally {
       requests.unlock();
     }
