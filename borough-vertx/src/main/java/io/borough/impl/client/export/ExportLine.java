@@ -69,9 +69,11 @@ public sealed interface ExportLine {
       this(id, dueMs, everyMs, payload, cron, dueMs, null);
     }
 
+    /** Leaves out the timer's origin: a timer that a rewind brings back is new work, which needs new ids. */
     static Timer of(String id, long nextMs, Buffer stored) {
       StoredTimer timer = StoredTimer.of(stored);
-      return new Timer(id, timer.dueMs(nextMs), timer.everyMs(), timer.payload(), timer.cron(), nextMs, stored);
+      return new Timer(id, timer.dueMs(nextMs), timer.everyMs(), timer.payload(), timer.cron(), nextMs,
+          timer.origin() == null ? stored : timer.withoutOrigin().toBuffer());
     }
   }
 

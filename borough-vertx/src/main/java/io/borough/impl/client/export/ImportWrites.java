@@ -130,13 +130,12 @@ final class ImportWrites {
     } else if (line instanceof ExportLine.Lease lease) {
       openLeases.push(lease);
     } else if (line instanceof ExportLine.Timer timer) {
-      Buffer stored = timer.stored();
-      if (stored != null) {
+      if (timer.stored() != null) {
         permit.run();
-      } else {
-        stored = new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron())
-            .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses()).toBuffer();
       }
+      Buffer stored = (timer.stored() != null ? StoredTimer.of(timer.stored())
+          : new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron()))
+          .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses()).toBuffer();
       boolean byCron = timer.cron() != null && permit == null; // which would continue the present timer
       Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
       Waiting next = new Waiting(set, set.id().length() + set.timer().length(), number);

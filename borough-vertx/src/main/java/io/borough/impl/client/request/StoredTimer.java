@@ -158,6 +158,10 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
         new Origin(cause.get(), PartitionHash.of(clusterId)));
   }
 
+  public StoredTimer withoutOrigin() {
+    return new StoredTimer(dueMs, everyMs, failures, lastFailure, payload, cron, principal, null);
+  }
+
   /** Returns the cause of the next run, given the time beside the timer; null without an origin. */
   public Cause causeOfRun(long atMs) {
     return origin == null ? null

@@ -10,6 +10,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.command.Cause;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.testing.UnitTest;
@@ -199,5 +200,13 @@ class ExportFormatTest {
     assertThatThrownBy(() -> read(VERSION_1.replace("\\u00fc", "ü").getBytes(ISO_8859_1), 100_000))
         .hasMessage("line 2: it is not UTF-8 text");
     assertThatThrownBy(() -> read(HEADER + " ".repeat(3 << 20))).hasMessageStartingWith("line 2: it has more than");
+  }
+
+  /** Otherwise a timer that a rewind brings back would start tasks under the ids of its former run. */
+  @Test
+  void aWholeTimerLacksItsOrigin() {
+    StoredTimer plain = StoredTimer.of(null, 0);
+    Buffer caused = plain.causedBy(() -> new Cause(1, 2), "cluster").toBuffer();
+    assertThat(ExportLine.Timer.of("t", 1, caused).stored()).isEqualTo(plain.toBuffer());
   }
 }
