@@ -93,8 +93,9 @@ class MalformedEntriesTest extends OpenStore {
   void noFlippedBitIsAppliedOrRefused() {
     byte[] entry = entry(put("p", "a", "1"));
     int level = FeatureLevel.NEWEST;
+    Arc arc = new Arc(1, 1, 1, List.of(), List.of());
     for (byte[] whole : List.of(entry, LogEntry.expire(level, 7, 1), LogEntry.setClockLag(level, 7, 1),
-        LogEntry.setArc(level, 7, new Arc(1, 1, 1, List.of(), List.of())))) {
+        LogEntry.setArc(level, 7, arc), LogEntry.setSearchArc(level, 7, arc), LogEntry.trim(11, 7, arc, 1))) {
       for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
         byte[] damaged = whole.clone();
         damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);

@@ -14,6 +14,8 @@ final class EntryChecksum {
   static final int AT = 11;
   static final int END = AT + Integer.BYTES;
 
+  private static final int LEVEL_AT = 2;
+
   private EntryChecksum() {}
 
   /** Writes the checksum into an entry that has space for it. */
@@ -30,6 +32,13 @@ final class EntryChecksum {
     if (checksum != of(entry)) {
       throw new WireFormatException("the entry does not match the checksum that its leader wrote");
     }
+  }
+
+  /** Returns whether an entry would match a checksum if it had another level. */
+  static boolean matchesAt(int level, byte[] entry) {
+    byte[] changed = entry.clone();
+    changed[LEVEL_AT] = (byte) level;
+    return changed.length >= END && ByteBuffer.wrap(changed).getInt(AT) == of(changed);
   }
 
   private static int of(byte[] entry) {

@@ -71,6 +71,10 @@ final class EntryCodec {
     Kind kind = Kind.of(number, level);
     long timeMs = wire.int64();
     if (level < FeatureLevel.ENTRY_CHECKSUMS) {
+      // One flipped bit turns the levels 9 to 15 into these. Only an unsupported kind has no content that shows it.
+      if (kind == Kind.UNSUPPORTED && EntryChecksum.matchesAt(level + FeatureLevel.ENTRY_CHECKSUMS, entry)) {
+        throw new WireFormatException("the entry's feature level has changed since its leader wrote it");
+      }
       return content(wire, entry, kind, level, timeMs);
     }
     EntryChecksum.verify(entry, wire.int32());
