@@ -15,15 +15,18 @@ public final class IgnoredFields {
 
   /** Returns the name of such a field, or null. The key must have a {@link Key#comparable}. */
   public static String find(Key key, EntryFormat format) {
-    Object original = key.comparable();
-    for (Class<?> type = original.getClass(); type.getClassLoader() != null; type = type.getSuperclass()) {
-      for (Field field : type.getDeclaredFields()) {
-        if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible() && isIgnored(field, key, format)) {
-          return field.getName();
+    try {
+      for (Class<?> type = key.comparable().getClass(); type.getClassLoader() != null; type = type.getSuperclass()) {
+        for (Field field : type.getDeclaredFields()) {
+          if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible() && isIgnored(field, key, format)) {
+            return field.getName();
+          }
         }
       }
+      return null;
+    } catch (LinkageError | StackOverflowError e) {
+      return null; // a field's class may be missing, for example, and a warning must not fail the call
     }
-    return null;
   }
 
   private static boolean isIgnored(Field field, Key key, EntryFormat format) {
