@@ -243,6 +243,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         machine.watchLoops(this::stepDownOnStall, resources));
     RocksStores stores = new RocksStores(options.getStorage(), options.getFeed(), client.ticker());
     resources.add(machine.releasing(stores::close));
+    stores.shareFilesAmong(
+        () -> home.folder().ring() == null ? options.getShards() + 1 : home.folder().ring().shards().size());
     Machine.Shards shards = machine.shards(home.nodeId(), client.membership(), client.routes());
     LivePeers peers = new LivePeers(client.membership(), client.routes());
     ReadBounds reads =

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.IntSupplier;
 
 /**
  * Holds this node's stores in RocksDB, and the objects that they share.
@@ -39,6 +40,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
   private final FeedServer feeds;
+  private volatile IntSupplier shards = () -> 1;
   private boolean closed;
 
   /** Creates the objects that stores share outside of a node. */
@@ -64,6 +66,11 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     buffers = new WriteBuffers(stores.values(), options.getWriteBufferBytes());
   }
 
+  /** Gives each store that opens its share of the process's files, by the number of shards at that time. */
+  public void shareFilesAmong(IntSupplier shardCount) {
+    shards = shardCount;
+  }
+
   /**
    * Opens a shard's store.
    *
@@ -81,6 +88,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
       }
       RocksStore store = null;
       try {
+        settings.shareFilesAmong(Math.max(shards.getAsInt(), taken.size()));
         store = RocksStore.open(shard, root, snapshot, settings, sessionBounds, scans, buffers, feeds.windows(),
             () -> forget(shard));
         stores.put(shard, store);

@@ -1,7 +1,9 @@
 package io.borough.verticles.storage.rocks;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.borough.impl.async.Ticker;
 import io.borough.options.StorageOptions;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -54,6 +56,12 @@ public final class RocksSettings implements AutoCloseable {
   /** From the third level on tables grow, so that a large store has few: 8 MiB up to 1.6 GiB, 32 MiB up to 16 GiB. */
   private static final int TABLE_GROWTH = 4;
   private static final int KEY_SPACE_BYTES = 1; // the byte by which KeyLayout tells kinds of records apart
+  /** The tables of all stores get half of the files that the process may open. */
+  private static final long MAX_OPEN_TABLES =
+      ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+          && system.getMaxFileDescriptorCount() > 0 ? system.getMaxFileDescriptorCount() / 2 : Long.MAX_VALUE;
+  /** Each part of RocksDB's cache of open tables keeps at least one, so its usual 64 parts would exceed a low bound. */
+  private static final int OPEN_TABLES_SHARD_BITS = 2;
 
   private final Cache cache;
   private final WriteBufferManager writeBuffers;
@@ -69,6 +77,7 @@ public final class RocksSettings implements AutoCloseable {
   private final CompactionRoom room;
   private final Ticker ticker;
   private final long emptyBufferBytes;
+  private final int maxOpenFiles;
 
   public RocksSettings(StorageOptions options, Ticker ticker) {
     RocksLibrary.prepare();
@@ -99,7 +108,7 @@ public final class RocksSettings implements AutoCloseable {
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE)
         .setMemtableWholeKeyFiltering(true) // a get does not search a buffer without its key
         .setMemtableMaxRangeDeletions(MAX_RANGE_DELETIONS_IN_MEMORY)
-        .setMaxOpenFiles(options.getMaxOpenFiles())
+        .setTableCacheNumshardbits(OPEN_TABLES_SHARD_BITS)
         // One job in four flushes memory. With one other job, a long compaction would make all writes wait.
         .setMaxBackgroundJobs(Math.max(4, Math.min(8, Runtime.getRuntime().availableProcessors())))
         .setBytesPerSync(MIB) // a file is synced while it is written, not only at its end
@@ -129,6 +138,14 @@ public final class RocksSettings implements AutoCloseable {
     tables = new TableVerifier(ticker);
     room = new CompactionRoom(options.getMinFreeBytes());
     this.ticker = ticker;
+    maxOpenFiles = options.getMaxOpenFiles();
+    shareFilesAmong(1);
+  }
+
+  /** Bounds the open files of each database that opens from here on, so that this many databases fit the process. */
+  public synchronized void shareFilesAmong(int databases) {
+    int files = (int) Math.min(maxOpenFiles, MAX_OPEN_TABLES / databases); // RocksDB raises it to at least 20
+    List.of(existing, fresh, paused).forEach(options -> options.setMaxOpenFiles(files));
   }
 
   /** Returns options with the one setting that has no method in Java. */
