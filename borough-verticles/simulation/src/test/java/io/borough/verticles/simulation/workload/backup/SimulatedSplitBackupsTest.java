@@ -2,7 +2,9 @@ package io.borough.verticles.simulation.workload.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingMoments;
+import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.info.BackupInfo;
@@ -138,8 +140,16 @@ class SimulatedSplitBackupsTest {
       assertThat(scenario.await(cluster.split(ShardId.of(shard))).failure()).isEmpty();
     }
     List<Long> acknowledged = transfers.acknowledged();
+    List<NodeId> holders = cluster.nodes().stream().map(SimulatedNode::nodeId).toList();
     IntStream.range(0, 6).forEach(added -> cluster.await(cluster.join().started()));
-    cluster.runFor(Duration.ofSeconds(15));
+    List<RingShard> rows = List.of();
+    for (int round = 0; round < 20 && !rows.equals(cluster.ring().shards()); round++) {
+      cluster.awaitSettled();
+      rows = cluster.ring().shards();
+      cluster.runFor(Duration.ofSeconds(3));
+    }
+    assertThat(rows).filteredOn(row -> !row.shard().isSystem())
+        .allSatisfy(row -> assertThat(row.replicas()).containsAnyElementsOf(holders));
     assertThat(RingMoments.atRisk(cluster.ring())).as("the shards whose moves wait").isNotEmpty();
     cluster.target().set(SimulatedTarget.Health.WELL);
     users.await(node -> node.admin().backupLog());
