@@ -226,12 +226,6 @@ public final class StoreSeed implements AutoCloseable {
     return untrimmed() != null || store.erasures().stream().anyMatch(OpenErasure::isOfSplit);
   }
 
-  /** Gives the store all points, so that the next {@link #fit} trims it, and so opens the purge of all other points. */
-  public void widen() {
-    Arc all = new Arc(0, -1, arc().epoch() + 1, List.of(), List.of());
-    apply(term(), index() + 1, LogEntry.setArc(Feature.SPLITS.level(), store.timeMs(), all));
-  }
-
   /** Returns a value, or null when there is none. */
   public Buffer get(String partition, Buffer key) {
     return store.getMany(List.of(KeyLayout.key(KeyLayout.prefix(partition), key))).get(0).value();

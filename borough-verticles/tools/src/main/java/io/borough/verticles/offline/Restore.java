@@ -190,8 +190,8 @@ public final class Restore {
     long term;
     try (ShardReplay replay = new ShardReplay(target, start, group.folder(), seedsChild, progress, environment)) {
       replay.advance(Replay.END);
-      replay.trim(); // before the erasures, whose rewrite then drops the other half's bytes too
       StoreSeed store = replay.store();
+      store.fit(replay.arc()); // before the erasures, whose rewrite then drops the other half's bytes too
       long revision = store.revision();
       store.leap(environment.now().toEpochMilli());
       erasures.applyTo(replay.arc(), store, revision);

@@ -39,7 +39,6 @@ final class ShardReplay implements AutoCloseable {
   private final Deque<Moment.Split> splits = new ArrayDeque<>(); // that lie ahead in the open file
   private ShardId shard;
   private Arc arc; // that the ring has given to the shard
-  private boolean hasForeignBytes; // whether the store's files may have bytes of the other half of a split
   private int position; // of the first moment that is not applied completely
   private Moment moment; // that one; null until it is opened
   private Moment.Cut cut; // of that moment
@@ -88,7 +87,6 @@ final class ShardReplay implements AutoCloseable {
     this.progress = progress;
     store = StoreSeed.make(shard, folder, start.checkpoint(), environment.allowsCompactions());
     timeMs = store.timeMs();
-    hasForeignBytes = store.hasForeignBytes();
     try {
       DurableFiles.delete(start.checkpoint());
       if (store.index() < start.index()) {
@@ -136,17 +134,6 @@ final class ShardReplay implements AutoCloseable {
 
   private Arc arcFrom(long first, long last) {
     return new Arc(first, last, arc.epoch(), List.of(), List.of());
-  }
-
-  /**
-   * Leaves the store the records of its arc. The log has the completion of the purge that follows a split, but a replay
-   * purges nothing. So that purge is opened again: otherwise a later erasure would miss the other half's bytes.
-   */
-  void trim() {
-    if (hasForeignBytes && !store.hasForeignBytes()) {
-      store.widen();
-    }
-    store.fit(arc);
   }
 
   /** Returns the earliest time up to which a replay has the last entry, also where the clock was set back before it. */
@@ -207,7 +194,6 @@ final class ShardReplay implements AutoCloseable {
         || store.arc().last() != split.point() - 1) {
       throw lackOf(split);
     }
-    hasForeignBytes = true;
     if (listener.reached(this, split)) {
       closeCut();
       shard = split.child();
