@@ -6,6 +6,7 @@ import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
@@ -62,6 +63,15 @@ record LocalNode(BoroughOptions options, RingNode own, DataFolder folder, Messen
   Ring ringFor(BusId sender, Ring ring) {
     return liveNodes.all().stream().filter(peer -> peer.busId().equals(sender)).findFirst()
         .map(peer -> ringFor(peer, ring)).orElse(ring);
+  }
+
+  /**
+   * Returns whether a sender without a ring may get this one. A sender whose announcement has not arrived may be a
+   * client that would miss the ring's pause or split until the next epoch. It gets no ring, and asks again.
+   */
+  boolean mayBeFirstRing(BusId sender, Ring ring) {
+    return ring.featureLevel() < FeatureLevel.LEVEL_12 || !ring.backups().resting() && !ring.split().isOpen()
+        || liveNodes.all().stream().anyMatch(peer -> peer.busId().equals(sender));
   }
 
   /** Returns this node's row of the ring, or null. */

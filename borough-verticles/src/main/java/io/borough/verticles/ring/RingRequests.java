@@ -111,7 +111,8 @@ final class RingRequests {
       inbound.fail(noRing());
       return;
     }
-    inbound.reply(new RingReply(ring.epoch() > epoch ? node.ringFor(inbound.from(), ring) : null));
+    boolean sends = ring.epoch() > epoch && (epoch != 0 || node.mayBeFirstRing(inbound.from(), ring));
+    inbound.reply(new RingReply(sends ? node.ringFor(inbound.from(), ring) : null));
     if (epoch > ring.epoch() // not from a client, which could keep this node from asking others
         && node.members(node.clusterId()).stream().anyMatch(member -> member.busId().equals(inbound.from()))) {
       replicator.pull(inbound.from());

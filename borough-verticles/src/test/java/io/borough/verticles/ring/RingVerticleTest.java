@@ -26,6 +26,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingBackups;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
@@ -556,6 +557,18 @@ class RingVerticleTest {
     assertThat(List.of(released.<RingReply>request(first.busId, new GetNewerRing(0), 5_000).map(RingReply::ring),
         released.<RingReply>request(first.busId, new ResumeRequest(), 5_000).map(RingReply::ring), pushed.future()))
         .map(ring -> await(ring).featureLevel()).containsOnly(data ? FeatureLevel.NEWEST : 11);
+  }
+
+  @Test
+  void aStrangerGetsNoFirstRingThatRestsButOneWithAnOldRingGetsTheTrueLevel() throws Exception {
+    Member first = cluster.start("a", 100, options());
+    await(first.ring.ready());
+    first.routes.setRing(cluster.table().withBackups(RingBackups.RESTORED));
+    Messenger stranger = cluster.bus.node(busId("stranger"));
+
+    assertThat(await(stranger.<RingReply>request(first.busId, new GetNewerRing(0), 5_000)).ring()).isNull();
+    assertThat(await(stranger.<RingReply>request(first.busId, new GetNewerRing(1), 5_000)).ring().featureLevel())
+        .isEqualTo(FeatureLevel.NEWEST);
   }
 
   @Test
