@@ -15,6 +15,7 @@ import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.ViewRow;
@@ -37,6 +38,7 @@ import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -49,6 +51,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -306,6 +309,36 @@ class RewindCommandTest {
       assertThat(await(serving.partition("owned/1").timers(null, 1))).isEmpty();
       assertThat(undo()).content().contains("\"version\":1", "added").doesNotContain("stored");
     }
+  }
+
+  @Test
+  void aTimerThatARewindRunsAgainStartsATaskWithANewId() {
+    List<String> ids = new CopyOnWriteArrayList<>();
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    node.task("charge", new TaskOptions(), task -> {
+      ids.add(task.id());
+      return Promise.<Payload>promise().future();
+    });
+    await(node.deployActor("billed/*", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Void> timer(Turn turn, Timer timer) {
+        turn.startTask("due", "charge", null);
+        return Future.fromCompletionStage(held, Vertx.currentContext());
+      }
+    }, new ActorOptions()));
+    await(node.partition("billed/1").setTimer("bill", Instant.EPOCH, null));
+    String time = now();
+    held.complete(null);
+    Awaitility.await().atMost(PATIENCE).until(() -> ids.size() == 1);
+
+    assertThat(done("rewind", "billed/1", "--at", time, "--force")).contains("overdue-timer");
+    Awaitility.await().atMost(PATIENCE).until(() -> ids.size() == 2);
+    assertThat(ids).doesNotHaveDuplicates();
   }
 
   @Test
