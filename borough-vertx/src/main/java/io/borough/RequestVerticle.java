@@ -30,8 +30,9 @@ public abstract class RequestVerticle extends VerticleBase {
    * <p>At the deadline of a request its caller gets {@code TIMEOUT}. A handler that was not called by then is not
    * called. One second after the deadline the request no longer counts as open, its streams are reset, and a reply is
    * dropped with its streams. The handler itself is not stopped: its writes are applied as long as this node leads the
-   * shard in the term in which the request began, and are refused after that. So a handler that may take long needs a
-   * time limit of its own, or requests with a deadline that is long enough.
+   * shard in the term in which the request began (see {@link Request#partition()} for splits), and are refused after
+   * that. So a handler that may take long needs a time limit of its own, or requests with a deadline that is long
+   * enough.
    *
    * @param request the payload, with the partition that it is for
    * @return the reply; a future of null is a reply without a body; a null future is {@code HANDLER_FAILED}

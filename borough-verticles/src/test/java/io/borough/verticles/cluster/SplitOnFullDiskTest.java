@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NodeTest
 class SplitOnFullDiskTest {
   private static final String ELECTED = "LeaderState.placeholder";
+  private static final String STANDS = "RaftServerImpl.startLeaderElection";
   private static final Buffer KEY = Buffer.buffer("k");
   private static final String MOVING = IntStream.iterate(0, i -> i + 1).mapToObj(i -> "p" + i)
       .filter(name -> PartitionHash.of(name) < 0).findFirst().orElseThrow();
@@ -59,6 +60,7 @@ class SplitOnFullDiskTest {
   @AfterEach
   void stop() {
     CodeInjectionForTesting.remove(ELECTED);
+    CodeInjectionForTesting.remove(STANDS);
     cluster.close();
   }
 
@@ -107,6 +109,24 @@ class SplitOnFullDiskTest {
     for (Path obstacle : obstacles) {
       DurableFiles.delete(obstacle);
     }
+    assertServes();
+  }
+
+  @Test
+  void aChildThatCannotStoreItsVoteAfterItsTimeoutStandsAgainOnceItCan() throws IOException {
+    changeSeed(seed -> { });
+    CodeInjectionForTesting.put(STANDS, (local, remote, args) -> {
+      if (child == null || Files.notExists(child)) {
+        return false;
+      }
+      child.resolve("current/raft-meta.tmp/obstacle").toFile().mkdirs();
+      throw new IllegalStateException("the child is left to its election timer");
+    });
+    assertThat(await(node.admin().split(1))).isEqualTo(2);
+    assertThat(failure(node.partition(MOVING).put(KEY, KEY))).isInstanceOf(BoroughException.class);
+    CodeInjectionForTesting.remove(STANDS);
+    assertThat(child.resolve("current/raft-meta.tmp")).isDirectory();
+    DurableFiles.delete(child.resolve("current/raft-meta.tmp"));
     assertServes();
   }
 

@@ -112,6 +112,19 @@ public final class VoteFiles {
     }
   }
 
+  /**
+   * Checks that Ratis has stored a term, or a later one.
+   *
+   * @throws FileSystemException when it has not
+   */
+  public synchronized void requireTerm(long term) throws IOException {
+    byte[] bytes = vote.bytes();
+    Vote stored = bytes == null ? null : Vote.of(bytes);
+    if ((stored == null ? 0 : stored.term) < term) {
+      throw unfinished(vote);
+    }
+  }
+
   /** Returns a failure after which the replica may be opened again: its copies are intact. */
   private static IOException unfinished(GuardedFile file) {
     return new FileSystemException(file.path().toString(), null, "not written to its end; the disk may be full");

@@ -30,7 +30,9 @@ record ReplicaSymptom(Kind kind, long term, long committed) {
      * A follower receives nothing from its leader, and waits for the end of a request, so that it does not stand for
      * election.
      */
-    DOES_NOT_STAND
+    DOES_NOT_STAND,
+    /** A candidate stays in its term. That is normal while it reaches no majority. */
+    STAYS_CANDIDATE
   }
 
   /** Returns what a replica shows now, or null. Any thread; does not wait. */
@@ -53,6 +55,7 @@ record ReplicaSymptom(Kind kind, long term, long committed) {
             self, term, info.isLeaderReady(), committed, written, RaftPeers.quorumOf(division.getRaftConf()));
       }
       case FOLLOWER -> ofFollower(term, role.getFollowerInfo(), electionTimeoutMs);
+      case CANDIDATE -> new ReplicaSymptom(Kind.STAYS_CANDIDATE, term, 0);
       default -> null;
     };
   }

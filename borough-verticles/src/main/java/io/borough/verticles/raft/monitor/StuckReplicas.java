@@ -13,6 +13,7 @@ import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RoleSnapshot;
 import io.vertx.core.Vertx;
 import java.util.Collection;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 
@@ -28,6 +29,7 @@ import org.slf4j.Logger;
  *   <li>When a new replica cannot be added, a leader may stop to send to a voter too, for the same reason.
  *   <li>A follower waits for the end of a request that has failed half-way, and never stands for election. Nobody else
  *       can win when its log is the latest.
+ *   <li>A candidate cannot store its vote, and Ratis ends its election for good. This replica fails and is reopened.
  * </ul>
  *
  * <p>Ratis takes a voter for a new one after an error in reading the log for that voter.
@@ -84,6 +86,10 @@ public final class StuckReplicas implements GroupMonitor {
       case COMMITS_NOTHING -> stepDown(group, symptom, "a majority has written entries that it does not commit");
       case FORGETS_VOTER -> stepDown(group, symptom, "it sends nothing to one of the voters");
       case NO_MAJORITY -> askForLaterTerm(group, symptom);
+      case STAYS_CANDIDATE -> run(group, () -> {
+        elections.checkCandidate(group.division(), symptom.term());
+        return null;
+      });
       default -> {
         LOG.warn("Shard {}: a request of the last leader has not ended, and this replica restarts as a follower",
             group.shard());
@@ -113,13 +119,19 @@ public final class StuckReplicas implements GroupMonitor {
   }
 
   private void begin(HostedGroup group, long term) {
+    run(group, () -> {
+      elections.followAnew(group.division(), term);
+      return null;
+    });
+  }
+
+  private void run(HostedGroup group, Callable<Void> repair) {
     if (!stalls.setRepairing(group, true)) {
       return;
     }
-    workers.call(vertx, () -> {
-      elections.followAnew(group.division(), term);
-      return null;
-    }).onFailure(failure -> LOG.warn("Shard {}: the replica does not restart as a follower: {}", group.shard(),
-        failure.toString())).onComplete(ended -> stalls.setRepairing(group, false));
+    workers.call(vertx, repair)
+        .onFailure(failure -> LOG.warn("Shard {}: the replica does not restart as a follower: {}", group.shard(),
+            failure.toString()))
+        .onComplete(ended -> stalls.setRepairing(group, false));
   }
 }

@@ -134,6 +134,11 @@ public record Elections(RaftServer server) {
     }
   }
 
+  /** Fails a replica that has long been a candidate in a term, if it could not store that term. */
+  public void checkCandidate(RaftServer.Division division, long term) {
+    ((GroupStateMachine) division.getStateMachine()).health().requireTerm(term);
+  }
+
   private boolean isOnlyVoter(RaftConfiguration configuration) {
     List<RaftPeerId> voters = configuration.getCurrentPeers().stream().map(RaftPeer::getId).toList();
     return configuration.getPreviousPeers().isEmpty() && voters.equals(List.of(server.getId()));

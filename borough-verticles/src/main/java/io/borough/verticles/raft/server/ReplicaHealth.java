@@ -158,6 +158,18 @@ public final class ReplicaHealth {
     }
   }
 
+  /**
+   * Fails this candidate if Ratis has not stored its term, as on a full disk. Ratis then ends the election and sets no
+   * timer, so the replica would never stand again unless it is reopened. Blocks.
+   */
+  void requireTerm(long term) {
+    try {
+      votes.requireTerm(term);
+    } catch (IOException e) {
+      fail("its vote could not be stored", e);
+    }
+  }
+
   /** Sets the entry that this replica must have to lead: see {@link RemovalFloors}. Null for none. */
   void leadOnlyFrom(TermIndex removalFloor) {
     floor = removalFloor;
