@@ -452,6 +452,7 @@ final class RocksStore implements ShardStore {
     synchronized (this) {
       checkUsable();
       folder.clean(); // what a failed installation has left
+      history.deleteSaved(folder.root());
       kept = partitions.contains(OpenErasure.FOREIGN) ? storedArc() : null;
     }
     TablePurge tables = new TablePurge(database, settings, partitions, kept, this::rewrite);

@@ -161,6 +161,15 @@ class FeedPollsTest extends OpenStore {
     assertThat(history()).doesNotExist();
   }
 
+  @Test
+  void aPurgeRemovesASavedWindowThatTheOpeningHasFailedToDelete() throws IOException {
+    Files.writeString(Files.createDirectory(history()).resolve("left"), "secret");
+
+    store.purge(List.of("erased"));
+
+    assertThat(history()).doesNotExist();
+  }
+
   /** Without a saved window, as after a crash, or with a damaged one. */
   @ParameterizedTest
   @CsvSource({"11, false, 4", "12, false, 2", "12, true, 2"})

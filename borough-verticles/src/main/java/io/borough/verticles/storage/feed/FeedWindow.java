@@ -7,7 +7,9 @@ import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.history.FeedLog;
+import io.borough.verticles.storage.history.FeedLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,6 +95,17 @@ public final class FeedWindow {
    */
   public void save(Path root, Arc held) {
     all.save(shard, this, root, held);
+  }
+
+  /**
+   * Removes the files of the last close durably, for an erasure. The opening deletes them without a sync, and
+   * continues if the disk refuses. Blocks.
+   */
+  public void deleteSaved(Path root) throws IOException {
+    if (files == null) {
+      DurableFiles.delete(root.resolve(FeedLogs.FOLDER));
+      DurableFiles.sync(root);
+    }
   }
 
   /** Returns all that polls can read from the window. */
