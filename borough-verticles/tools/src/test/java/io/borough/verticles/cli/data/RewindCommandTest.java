@@ -266,6 +266,8 @@ class RewindCommandTest {
     assertThat(done("export", "owned/1")).doesNotContain("stored");
     done("import", "owned/1", undo().toString());
     assertThat(exactState()).isEqualTo(present);
+    done("import", "owned/1", undo().toString()); // nothing differs
+    assertThat(exactState()).isEqualTo(present);
   }
 
   private String tokenOf(AccessRole... roles) throws IOException {
@@ -364,7 +366,8 @@ class RewindCommandTest {
 
     assertThat(failed("rewind", "sink", "--at", time)).contains("receive from busy/1");
     assertThat(failed("rewind", "busy/1", "--at", time, "--limit", "1")).contains("send to sink with hi",
-        "start-task b running hangs", "and 1 more of the kind send", "--force").doesNotContain("start-task c");
+        "start-task b running hangs", "and 1 more of the kind send", "the undo file lacks", "--force")
+        .doesNotContain("start-task c");
     assertThat(done("get", "busy/1", "k")).isEqualTo("bad");
     List<JsonObject> forced =
         done("rewind", "busy/1", "--at", time, "--force", "-o", "json").lines().map(JsonObject::new).toList();
