@@ -187,6 +187,7 @@ class AttentionTest {
   void theLogOfEachMinuteIsMissedLikewise(long ageMs, boolean failed, boolean running, String expected) {
     backup = new BackupAge(true, 0, 0, false, running, false, new ClusterStatus.LogAge(60_000, ageMs, failed));
     assertThat(kinds()).isEqualTo(expected);
+    assertThat(concerns().toString().contains("Erasures and the balancing of replicas may wait")).isEqualTo(failed);
   }
 
   @Test
