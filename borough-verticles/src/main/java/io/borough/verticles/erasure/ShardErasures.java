@@ -160,17 +160,21 @@ final class ShardErasures {
   /** Returns what an open erasure waits for: at least one sentence. */
   List<String> describe(OpenErasure erasure) {
     ErasurePlan plan = plan();
-    List<String> left = plan.waitsOf(erasure).stream().flatMap(wait -> (switch (wait) {
+    List<String> left = plan.waitsOf(erasure).stream().flatMap(wait -> describe(erasure, wait, plan).stream()).toList();
+    if (left.isEmpty() && !erasure.isOfSplit()) {
+      left = leftBySplits;
+    }
+    return left.isEmpty() ? List.of(completing.explain("the completion is not recorded")) : left;
+  }
+
+  private List<String> describe(OpenErasure erasure, ErasurePlan.Wait wait, ErasurePlan plan) {
+    return switch (wait) {
       case SWEEP ->
           List.of(sweeping.explain("the replicas purge when recent replies have expired and the indexes are swept"));
       case SURVEY -> List.of("the replicas have not answered yet");
       case REPLICAS -> survey.remaining(erasure, plan.row());
       case VIEWS -> views.remaining(erasure);
       case TARGET -> List.of(recording.explain("the erasure is not recorded for restores"));
-    }).stream()).toList();
-    if (left.isEmpty() && !erasure.isOfSplit()) {
-      left = leftBySplits;
-    }
-    return left.isEmpty() ? List.of(completing.explain("the completion is not recorded")) : left;
+    };
   }
 }
