@@ -91,7 +91,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   }
 
   /**
-   * Gives a timer of an earlier level a cause from what a restore keeps. The revision of a timer by cron is not among
+   * Gives a timer without an origin a cause from what a restore keeps. The revision of a timer by cron is not among
    * that, because each node that starts sets its schedules again.
    */
   private StoredTimer withOrigin(StoredTimer read, long revision) {

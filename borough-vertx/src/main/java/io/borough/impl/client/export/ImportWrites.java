@@ -46,6 +46,7 @@ final class ImportWrites {
   private final Queue<Waiting> waiting = new ArrayDeque<>(); // of the last line
   private EncodedMutations batch = new EncodedMutations();
   private long batchBytes;
+  private long timers;
   private Command.Condition unchanged; // of an ImportGuard; null without one
   private Runnable permit; // null unless the export is exact
   private boolean drops = true; // false when only differences are added
@@ -133,12 +134,14 @@ final class ImportWrites {
       if (timer.stored() != null) {
         permit.run();
       }
-      Buffer stored = (timer.stored() != null ? StoredTimer.of(timer.stored())
-          : new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron()))
+      StoredTimer read = timer.stored() != null ? StoredTimer.of(timer.stored()).withoutOrigin()
+          : new StoredTimer(0, timer.everyMs(), 0, null, timer.payload(), timer.cron());
+      Buffer counted = read.toBuffer();
+      Buffer stored = ++timers > StoredTimer.MAX_ORIGINS ? counted : read
           .causedBy(() -> Cause.random(partition.environment().random()), partition.clusterWithCauses()).toBuffer();
       boolean byCron = timer.cron() != null && permit == null; // which would continue the present timer
       Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
-      Waiting next = new Waiting(set, set.id().length() + set.timer().length(), number);
+      Waiting next = new Waiting(set, set.id().length() + counted.length(), number);
       if (timer.id().equals(ImportMark.ID)) {
         timerWithMarksId = next;
       } else {

@@ -35,6 +35,7 @@ public final class BatchClient implements WriteBatch {
   private Cause turn; // null outside a turn
   private long bytes;
   private int mutations;
+  private int timers;
   private int conditions;
   private BoroughException bad;
 
@@ -96,9 +97,13 @@ public final class BatchClient implements WriteBatch {
     return this;
   }
 
-  private Buffer encode(String id, StoredTimer timer) {
-    return timer.onBehalfOf(principal).causedBy(() -> turn == null ? Cause.random(partition.environment().random())
-        : turn.then("timer", id), partition.clusterWithCauses()).toBuffer();
+  private void addTimer(String id, StoredTimer given, long atMs) {
+    StoredTimer timer = given.onBehalfOf(principal);
+    Buffer counted = timer.toBuffer();
+    Buffer stored = ++timers > StoredTimer.MAX_ORIGINS ? counted
+        : timer.causedBy(() -> turn == null ? Cause.random(partition.environment().random()) : turn.then("timer", id),
+            partition.clusterWithCauses()).toBuffer();
+    add(new Mutation.SetTimer(Buffer.buffer(id), stored, atMs, timer.cron() != null), id.length() + counted.length());
   }
 
   /**
@@ -111,8 +116,7 @@ public final class BatchClient implements WriteBatch {
     refuse(StoredTimer.refusalOf(id));
     if (bad == null) {
       try {
-        Buffer timer = encode(id, StoredTimer.of(payload, everyMs.getAsLong()));
-        add(new Mutation.SetTimer(Buffer.buffer(id), timer, atMs.getAsLong()), id.length() + timer.length());
+        addTimer(id, StoredTimer.of(payload, everyMs.getAsLong()), atMs.getAsLong());
       } catch (BoroughException e) {
         refuse(e);
       }
@@ -130,9 +134,7 @@ public final class BatchClient implements WriteBatch {
     refuse(cron == null ? ErrorCode.INVALID_ARGUMENT.failure("the timer's cron is null") : null);
     if (bad == null) {
       try {
-        Buffer timer = encode(id, StoredTimer.of(payload, 0).by(CronText.of(cron)));
-        add(new Mutation.SetTimer(Buffer.buffer(id), timer, StoredTimer.at(cron.next(now)), true),
-            id.length() + timer.length());
+        addTimer(id, StoredTimer.of(payload, 0).by(CronText.of(cron)), StoredTimer.at(cron.next(now)));
       } catch (BoroughException e) {
         refuse(e);
       }

@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
  * @param lastFailure their last message, or null
  * @param cron null for other timers
  * @param principal that of the turn which has set the timer, or null
- * @param origin null when it was set below feature level 12, or by a client of an earlier level
+ * @param origin null when it was set below feature level 12, by an earlier client, or beyond {@link #MAX_ORIGINS}
  */
 public record StoredTimer(long dueMs, long everyMs, int failures, String lastFailure, PayloadParts payload,
     CronText cron, Principal principal, Origin origin) {
@@ -43,6 +43,11 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
   public static final int MAX_ID_BYTES = 64;
   /** The most bytes of an encoded payload. */
   public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
+  /**
+   * How many timers of one write get an origin at once. Origins do not count towards {@code maxBatchBytes}, so that a
+   * write fits at every feature level, and so many fit into the rest of a log entry. The others get one when they run.
+   */
+  public static final int MAX_ORIGINS = 512;
   /** The shortest time between two runs. */
   static final long MIN_EVERY_MS = 100;
 
