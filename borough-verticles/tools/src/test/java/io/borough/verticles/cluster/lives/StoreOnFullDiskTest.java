@@ -35,28 +35,34 @@ class StoreOnFullDiskTest {
   private static final int VALUES_PER_TABLE = 12;
 
   private final Random random = new Random(1); // only so that values cannot be compressed
-  private final RocksStores stores =
-      new RocksStores(new StorageOptions().setMinFreeBytes(0).setWriteBufferBytes(256 * MIB)); // no flush by size
+  private final RocksStores stores = new RocksStores(options());
   private Machine.Disk disk;
   private Path snapshot;
   private ShardStore store;
 
-  /** RocksDB compacts at the fourth table, which closing the store writes. */
+  /** Writes four tables, the last by closing the store. The writer never finds room to compact them. */
   @BeforeEach
   void fill(@TempDir Path folder) {
     disk = new Machine.Disk(folder.resolve("disk"), PowerCutDisk.of(folder.resolve("disk"), 128 * MIB).orElse(null));
     assumeTrue(disk.powerCut() != null, "file systems cannot be made here");
-    store = stores.open(SHARD, disk.data(), null);
-    for (int table = 0; table < 3; table++) {
-      for (int value = 0; value < VALUES_PER_TABLE; value++) {
-        put(value + "-" + table, MIB);
+    try (RocksStores writer = new RocksStores(options().setMinFreeBytes(128 * MIB))) {
+      writer.open(SHARD, disk.data(), null).close(); // only an existing store opens with its compactions paused
+      store = writer.open(SHARD, disk.data(), null);
+      for (int table = 0; table < 3; table++) {
+        for (int value = 0; value < VALUES_PER_TABLE; value++) {
+          put(value + "-" + table, MIB);
+        }
+        snapshot = disk.data().resolve("1_" + store.appliedIndex());
+        store.checkpoint(snapshot);
       }
-      snapshot = disk.data().resolve("1_" + store.appliedIndex());
-      store.checkpoint(snapshot);
+      disk.fill(16 * MIB);
+      put("last", 1);
+      store.close();
     }
-    disk.fill(16 * MIB);
-    put("last", 1);
-    store.close();
+  }
+
+  private static StorageOptions options() {
+    return new StorageOptions().setMinFreeBytes(0).setWriteBufferBytes(256 * MIB); // no flush by size
   }
 
   @AfterEach
@@ -73,11 +79,12 @@ class StoreOnFullDiskTest {
     store = stores.open(SHARD, disk.data(), snapshot);
     assertThat(store.appliedIndex()).isEqualTo(3 * VALUES_PER_TABLE);
     store.checkpoint(disk.data().resolve("renewed"));
-    assertThat(store.tableBytes()).hasSize(4);
+    assertThat(store.tableBytes().values()).filteredOn(bytes -> bytes > VALUES_PER_TABLE * MIB).hasSize(3);
 
     disk.free();
     store.reclaim(0, false);
-    Awaitility.await().atMost(1, TimeUnit.MINUTES).until(() -> store.tableBytes().size() < 4);
+    Awaitility.await().atMost(1, TimeUnit.MINUTES)
+        .until(() -> store.tableBytes().values().stream().allMatch(bytes -> bytes < VALUES_PER_TABLE * MIB));
   }
 
   /** Space that a compaction took in advance, by the size of its input, would be missing for the Raft log. */
