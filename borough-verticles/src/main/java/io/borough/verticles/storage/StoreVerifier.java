@@ -18,6 +18,7 @@ import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.rocks.RocksLibrary;
 import io.borough.verticles.storage.rocks.StoreFolder;
 import io.borough.verticles.storage.rocks.TableVerifier;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,7 +130,24 @@ public final class StoreVerifier {
           format, applied.term(), applied.index(), applied.revision(), applied.digest(), entries, arc, files);
     } catch (RocksDBException e) {
       add(folder, e);
+      if (!PLACE.matcher(String.valueOf(e.getMessage())).find()) {
+        reportDamagedTables(folder);
+      }
       return null;
+    }
+  }
+
+  /** RocksDB parses a table's properties before their checksum, and blames the manifest when it cannot. */
+  private void reportDamagedTables(Path folder) {
+    File[] files = folder.toFile().listFiles((parent, name) -> name.endsWith(".sst"));
+    try (TableVerifier tables = new TableVerifier(Ticker.SYSTEM)) {
+      for (File file : files == null ? new File[0] : files) {
+        try {
+          tables.verify(file.toPath());
+        } catch (StorageException e) {
+          add(file.toPath(), e);
+        }
+      }
     }
   }
 

@@ -18,6 +18,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -99,7 +100,8 @@ class VerifyCommandTest {
     Path copy = copy();
     Path file = largest(copy, path -> path.toString().endsWith(".sst"));
     long size = Files.size(file);
-    for (long offset : new long[] {10, size / 3, size / 2}) {
+    long property = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).indexOf("rocksdb.block.based");
+    for (long offset : new long[] {10, size / 3, size / 2, property + "rocksdb.".length()}) { // b becomes r: unsorted
       flip(file, offset);
       assertProblem(copy, file, "");
       flip(file, offset);
