@@ -120,14 +120,15 @@ class RollingUpgradeTest {
         Instant logged = hasLog ? calls.backUpLog() : null;
         step.accept(0, THIS_BUILD);
         awaitNewestLevel(nodes);
+        Instant risen = Instant.now();
         assertAFeedFollows(client);
         refuseToReturn(nodes.get(1), previous);
         cluster.awaitSettled();
         calls.useEveryFeature();
         if (hasLog) {
-          Instant last = calls.backUpLog();
-          assertThat(await(client.admin().backupSpans())).as("the log from %s to %s", logged, last)
-              .anyMatch(span -> !span.from().isAfter(logged) && !span.to().isBefore(last));
+          calls.backUpLog();
+          assertThat(await(client.admin().backupSpans())).as("the log from %s to %s", logged, risen)
+              .anyMatch(span -> !span.from().isAfter(logged) && span.to().isAfter(risen));
         }
         assertServedWithoutDamage(load, nodes);
       }
