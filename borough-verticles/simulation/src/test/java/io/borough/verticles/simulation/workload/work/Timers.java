@@ -57,6 +57,7 @@ public final class Timers implements Workload {
   private final Map<Plan, Long> acknowledgedMs = new HashMap<>();
   private Users users;
   private TurnLog<Step> log;
+  private long restoredMs = Long.MAX_VALUE;
 
   private enum Kind { AFTER, AT, EVERY, CRON, FAR, CANCEL, DIRECT }
 
@@ -241,7 +242,7 @@ public final class Timers implements Workload {
     checkTime(armed, timer);
   }
 
-  private static void checkTime(Armed armed, Timer timer) {
+  private void checkTime(Armed armed, Timer timer) {
     long periodMs = armed.plan.kind == Kind.CRON ? 60_000 : armed.plan.ms;
     String time = "the time of " + timer + " after " + armed;
     if (armed.due != null) {
@@ -252,7 +253,8 @@ public final class Timers implements Workload {
       long gapMs = Duration.between(armed.last.due(), timer.due()).toMillis();
       Probes.reached("one run of a periodic timer makes up for several", gapMs > periodMs);
       assertThat(gapMs % periodMs).as(time).isZero();
-      assertThat(timer.due()).as(time).isAfter(armed.last.next())
+      // A timer's first run in a restored cluster makes up for no other time, so the next may be one that has passed.
+      assertThat(timer.due()).as(time).isAfter(armed.since.atMs() < restoredMs ? armed.last.next() : armed.last.due())
           .isBeforeOrEqualTo(timeOf(armed.since.atMs() + periodMs + CLOCK_ERROR_MS));
     }
   }
@@ -357,6 +359,7 @@ public final class Timers implements Workload {
 
   @Override
   public void verifyResting(Restored restored) {
+    restoredMs = users.nowMs();
     log.doubtCancellations();
     int runs = log.size();
     PARTITIONS.forEach(partition -> checkListing(restored.users(), partition));
