@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Purges a replica in the stages of {@code ReplicaPurge}. By chance it is slow or fails, so that an erasure which does
- * not wait for it leaves bytes behind.
+ * Purges a replica in the stages of {@code ReplicaPurge}. By chance it is slow, and during a run's faults it may
+ * fail, so that an erasure which does not wait for it leaves bytes behind.
  */
 final class MemoryPurge implements ShardStore.Purge {
   private static final int MAX_DELAY_MS = 2_000;
@@ -73,7 +73,7 @@ final class MemoryPurge implements ShardStore.Purge {
   private PurgeWait awaitRoom() throws IOException {
     if (!delay.hasPassed()) {
       return new PurgeWait(PurgeReason.NO_ROOM);
-    } else if (member.group.random.nextInt(16) == 0) {
+    } else if (host.logs.failsPurges && member.group.random.nextInt(16) == 0) {
       throw new IOException("the disk has refused a file");
     }
     return null;

@@ -43,6 +43,7 @@ public final class SimulatedLogs {
   private double refusals;
   boolean hasLackedEntries;
   boolean keepsPurged = true;
+  boolean failsPurges;
 
   /** Carries Raft's messages. */
   @FunctionalInterface
@@ -140,6 +141,11 @@ public final class SimulatedLogs {
   /** Has leaders refuse a share of the entries as {@code OVERLOADED}, although they take the entries after those. */
   public void setRefusals(double share) {
     refusals = share;
+  }
+
+  /** Lets purges fail by chance. Each failure delays an erasure by a minute, so no bound on its duration holds. */
+  public void setFailsPurges(boolean fails) {
+    failsPurges = fails;
   }
 
   /** Ends the faults of the disks, and all delays and refusals for the entries to come. */

@@ -87,7 +87,9 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
 
     Splits splits = new Splits(cluster);
     world.preempt(world.choices().oneOf("hand-overs per preemption", List.of(0, 0, 100, 30, 30, 10)));
+    cluster.logs().setFailsPurges(true);
     faults.runFor(FAULTY_TIME);
+    cluster.logs().setFailsPurges(false);
     world.preempt(0);
     splits.end();
 
