@@ -27,6 +27,12 @@ public record ErasureHost(NodeId nodeId, Messenger messenger, RoutingTable route
   /** The deadline of each call. One that fails is repeated for as long as its erasure is open. */
   static final long CALL_MS = 5_000;
 
+  /** Returns whether some shard has no live majority, so that no log backup can be made. */
+  boolean lacksMajority() {
+    return routes.ring().shards().stream().anyMatch(row ->
+        2 * row.replicas().stream().filter(node -> nodes.byNodeId(node) != null).count() <= row.replicas().size());
+  }
+
   SearchArc searchArcOf(ShardId shard) {
     return new SearchArc(routes.ring(), shard, searchArc.apply(shard));
   }

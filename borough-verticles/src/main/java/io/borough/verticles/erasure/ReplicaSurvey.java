@@ -28,8 +28,12 @@ import java.util.UUID;
  * @param row the shard when the round began
  */
 record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
-  /** Asks the shard's replicas, and the nodes that have yet to delete a former replica. Never fails. */
-  static Future<ReplicaSurvey> of(ErasureHost host, ShardId shard) {
+  /**
+   * Asks the shard's replicas, and the nodes that have yet to delete a former replica. Never fails.
+   *
+   * @param leavesGap see {@link PurgeRequest}
+   */
+  static Future<ReplicaSurvey> of(ErasureHost host, ShardId shard, boolean leavesGap) {
     Ring ring = host.routes().ring();
     RingShard row = ring.shard(shard);
     Map<NodeId, UUID> groups = new HashMap<>();
@@ -38,14 +42,15 @@ record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
     row.replicas().forEach(node -> groups.put(node, row.groupId()));
     Map<NodeId, PurgeState> states = new TreeMap<>(Comparator.comparing(NodeId::text));
     return Future.join(groups.keySet().stream()
-        .map(node -> ask(host, node, groups.get(node)).map(state -> states.put(node, state))).toList())
+        .map(node -> ask(host, node, new PurgeRequest(groups.get(node), leavesGap))
+            .map(state -> states.put(node, state))).toList())
         .map(answered -> new ReplicaSurvey(row, states));
   }
 
-  private static Future<PurgeState> ask(ErasureHost host, NodeId node, UUID group) {
+  private static Future<PurgeState> ask(ErasureHost host, NodeId node, PurgeRequest request) {
     NodeAnnouncement live = host.nodes().byNodeId(node);
     return live == null ? Future.succeededFuture(PurgeState.of(-1, PurgeReason.NODE_DOWN, ""))
-        : host.messenger().<PurgeState>request(live.busId(), new PurgeRequest(group), ErasureHost.CALL_MS)
+        : host.messenger().<PurgeState>request(live.busId(), request, ErasureHost.CALL_MS)
             .otherwise(cause -> PurgeState.of(-1, PurgeReason.NO_ANSWER, Failures.messageOf(cause)));
   }
 
@@ -66,6 +71,11 @@ record ReplicaSurvey(RingShard row, Map<NodeId, PurgeState> states) {
       left.add("a replica of shard " + row.shard() + " is being moved");
     }
     return left;
+  }
+
+  boolean hasAllAnswers() {
+    return states.values().stream()
+        .noneMatch(state -> state.reason() == PurgeReason.NODE_DOWN || state.reason() == PurgeReason.NO_ANSWER);
   }
 
   boolean waitsForBackup() {

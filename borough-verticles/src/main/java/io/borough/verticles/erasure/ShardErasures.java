@@ -12,9 +12,11 @@ import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.erasure.ErasurePlan.Step;
+import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
+import org.slf4j.Logger;
 
 /**
  * Takes the steps of an {@link ErasurePlan}, for one shard and one term in which this node leads it. The steps have
@@ -23,6 +25,8 @@ import java.util.List;
  * <p>Thread: the event loop. Bound: the shard's open erasures.
  */
 final class ShardErasures {
+  private static final Logger LOG = EscapingLogger.of(ShardErasures.class);
+  private static final long OTHER_SHARDS_MS = 90_000; // longer than their nodes take to restart
   private static final long SWEEP_PAUSE_MS = 10; // about as long as a step holds up the shard's writes
   private static final long LOG_BACKUP_PAUSE_MS = 2_000;
   private static final long SEARCH_PAUSE_MS = 2_000;
@@ -37,12 +41,14 @@ final class ShardErasures {
   private final Chore sweeping;
   private final Chore surveying;
   private final Chore backingUp;
+  private final Chore leavingGap;
   private final Chore completing;
   private final Chore shrinking;
   private long recorded; // the last revision that the target has
   private ReplicaSurvey survey; // null before the first
   private List<String> leftBySplits = List.of(); // what the last search has found
   private Deadline nextSearch;
+  private Deadline otherShards; // until when the purges wait for them; null unless they hold up the log backup
   private boolean ended;
 
   ShardErasures(Vertx vertx, ErasureHost host, ErasureLedger ledger, ShardId shard) {
@@ -56,6 +62,7 @@ final class ShardErasures {
     this.sweeping = new Chore(ticker, 0);
     this.surveying = new Chore(ticker, 0);
     this.backingUp = new Chore(ticker, LOG_BACKUP_PAUSE_MS);
+    this.leavingGap = new Chore(ticker, LOG_BACKUP_PAUSE_MS);
     this.completing = new Chore(ticker, 0);
     this.shrinking = new Chore(ticker, ended -> SHRINK_PAUSE_MS * host.searchArcOf(shard).shardCount());
     this.nextSearch = Deadline.after(ticker, 0);
@@ -64,6 +71,9 @@ final class ShardErasures {
   /** Takes the steps that are due. */
   void poll() {
     views.retain(open());
+    if (open().isEmpty()) { // no survey would notice that the other shards have returned
+      otherShards = null;
+    }
     plan().steps().forEach(this::take);
     if (mayShrink()) {
       shrinking.run(this::shrinkSearchArc);
@@ -92,7 +102,7 @@ final class ShardErasures {
       case WATCH_VIEWS -> views.watch();
       case SWEEP -> sweeping.run(() ->
           log(ErasureStep.SWEEP).onSuccess(done -> vertx.setTimer(SWEEP_PAUSE_MS, timer -> sweepOn())));
-      case SURVEY -> surveying.run(() -> ReplicaSurvey.of(host, shard).onSuccess(this::surveyed));
+      case SURVEY -> surveying.run(() -> ReplicaSurvey.of(host, shard, false).onSuccess(this::surveyed));
       case BACK_UP_LOG -> backingUp.run(() -> host.cluster().admin().backupLog());
       case COMPLETE_AFTER_SPLIT -> completing.run(() -> complete(erasures));
       case COMPLETE -> completing.run(() -> completeUnlessSplit(erasures));
@@ -111,6 +121,34 @@ final class ShardErasures {
   private void surveyed(ReplicaSurvey answers) {
     survey = answers;
     plan().stepsAfterSurvey(nextSearch.hasPassed()).forEach(this::take);
+    if (!host.lacksMajority() || !survey.hasAllAnswers()) {
+      otherShards = null;
+    } else if (otherShards == null) {
+      otherShards = Deadline.after(host.messenger().ticker(), OTHER_SHARDS_MS);
+    } else if (mayLeaveGap()) {
+      leavingGap.run(this::leaveGap);
+    }
+  }
+
+  /** The purge after a split keeps waiting, since it is no user's erasure. */
+  private boolean mayLeaveGap() {
+    return otherShards != null && otherShards.hasPassed() && survey.waitsForBackup()
+        && !open().stream().allMatch(OpenErasure::isOfSplit);
+  }
+
+  /**
+   * Has the replicas purge without a log backup, which waits for nodes that never had the erased bytes. The target must
+   * answer first: an erasure cannot be completed without it, so the gap would gain nothing.
+   */
+  private Future<?> leaveGap() {
+    return ledger.holders(host.routes().ring()).compose(answered -> {
+      if (!mayLeaveGap()) {
+        return Future.succeededFuture();
+      }
+      LOG.warn("Shard {} purges its log for an erasure, which leaves a gap in the backup of the log: no log backup"
+          + " can be made while another shard has no majority", shard);
+      return ReplicaSurvey.of(host, shard, true);
+    });
   }
 
   /**

@@ -42,6 +42,9 @@ public interface ShardStore {
   interface Purge {
     /** Goes on as far as it can. Returns null when it is done, and otherwise what it waits for. */
     PurgeWait advance() throws IOException;
+
+    /** Lets the purge delete the entries that a log backup has yet to upload. Thread: any. */
+    default void leaveGap() {}
   }
 
   /**

@@ -221,7 +221,8 @@ public final class Attention {
   private void judgeLog(ClusterStatus.LogAge log, boolean isBackingUp) {
     if (log.failed()) {
       ofNode(Kind.BACKUP, false, null, "The last backup of the log has failed. Erasures and the balancing of replicas "
-          + "may wait until one succeeds. \"borough backups\" says why it has failed; repair the cause.");
+          + "may wait until one succeeds. If a shard has no majority, erasures in other shards go on after 90 seconds "
+          + "and leave a gap. \"borough backups\" says why it has failed; repair the cause.");
     } else if (log.ageMs() < 0) {
       ofNode(Kind.BACKUP, false, null, isBackingUp
           ? "The log has no base: the newest writes cannot be restored until the running backup is complete."

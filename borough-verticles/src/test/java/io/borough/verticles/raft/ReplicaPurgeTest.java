@@ -72,7 +72,7 @@ class ReplicaPurgeTest extends ThreeNodes {
   }
 
   private static PurgeState stateOf(TestNode node) {
-    return (PurgeState) node.call(new PurgeRequest(GROUP));
+    return (PurgeState) node.call(new PurgeRequest(GROUP, false));
   }
 
   private void awaitPurged(TestNode node, long index) {

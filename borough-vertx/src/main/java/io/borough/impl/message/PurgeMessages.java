@@ -8,8 +8,12 @@ import java.util.UUID;
 /** The messages about removing the bytes of erased partitions from a node's disk; since feature level 11. */
 public sealed interface PurgeMessages extends RecordMessage {
 
-  /** Asks a node how far it has purged its replica of a group; answered with {@link PurgeState}. */
-  record PurgeRequest(UUID groupId) implements PurgeMessages {}
+  /**
+   * Asks a node how far it has purged its replica of a group; answered with {@link PurgeState}.
+   *
+   * @param leavesGap whether a purge that waits for a log backup shall go on without one
+   */
+  record PurgeRequest(UUID groupId, @Added boolean leavesGap) implements PurgeMessages {}
 
   /**
    * How far a replica is purged. The index falls when the replica is opened again or installs a snapshot.

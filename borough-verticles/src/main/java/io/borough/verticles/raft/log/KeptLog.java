@@ -32,7 +32,7 @@ public final class KeptLog {
   /**
    * The entries after an index are needed, as far as their files fit into some bytes.
    *
-   * @param isFirm whether a purge must wait for their backup, however long that takes
+   * @param isFirm whether a purge must wait for their backup until the shard's leader gives that up
    */
   public record Need(long afterIndex, long maxBytes, boolean isFirm) {
     /** Nothing is kept. */
@@ -104,10 +104,10 @@ public final class KeptLog {
     return SegmentFile.list(folder).stream().anyMatch(file -> file.first() <= index);
   }
 
-  /** Deletes the kept files that have an entry at or before an index, unless the backup's need is firm. */
-  public synchronized void drop(long index) throws IOException {
+  /** Deletes the kept files that have an entry at or before an index. A firm need keeps them, unless overruled. */
+  public synchronized void drop(long index, boolean overrules) throws IOException {
     Need now = need.get();
-    if (now != null && now.isFirm()) {
+    if (now != null && now.isFirm() && !overrules) {
       return;
     }
     for (SegmentFile file : SegmentFile.list(folder)) {

@@ -44,6 +44,7 @@ public final class ReplicaPurge implements ShardStore.Purge {
   private long snapshotIndex; // of the first snapshot of the purged store
   private Deadline patience;
   private List<Path> uploads; // that began before the store and the log were purged
+  private volatile boolean leavesGap;
 
   /**
    * Creates a purge that has done nothing yet.
@@ -70,6 +71,11 @@ public final class ReplicaPurge implements ShardStore.Purge {
       }
     }
     return null;
+  }
+
+  @Override
+  public void leaveGap() {
+    leavesGap = true;
   }
 
   /**
@@ -120,8 +126,8 @@ public final class ReplicaPurge implements ShardStore.Purge {
   }
 
   private PurgeWait purgeKeptLog() throws IOException {
-    if (patience.hasPassed()) {
-      stateMachine.keptLog().drop(index);
+    if (leavesGap || patience.hasPassed()) {
+      stateMachine.keptLog().drop(index, leavesGap);
     }
     return stateMachine.keptLog().has(index) ? new PurgeWait(PurgeReason.KEPT_FOR_BACKUP) : null;
   }

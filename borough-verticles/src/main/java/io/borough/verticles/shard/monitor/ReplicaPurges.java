@@ -160,6 +160,11 @@ public final class ReplicaPurges {
         purged = waitsFor == null;
         return purged ? waitsForSeeds(seed -> !isOfOthers(seed, shard)) : waitsFor;
       }
+
+      @Override
+      public void leaveGap() {
+        ofReplica.leaveGap();
+      }
     };
   }
 
@@ -246,6 +251,10 @@ public final class ReplicaPurges {
     UUID groupId = inbound.message().groupId();
     Progress progress = progresses.get(replicas.of(groupId));
     if (progress != null && !progress.isVoid()) {
+      if (inbound.message().leavesGap() && progress.purge != null
+          && progress.waitsFor.reason() == PurgeReason.KEPT_FOR_BACKUP) {
+        progress.purge.leaveGap();
+      }
       inbound.reply(
           stateOf(progress.purgedIndex, progress == advancing && working.hasPassed() ? WORKING : progress.waitsFor));
       return;

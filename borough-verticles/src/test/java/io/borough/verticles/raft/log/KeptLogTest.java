@@ -58,8 +58,10 @@ class KeptLogTest {
   void aPurgeDropsKeptFilesUnlessTheirNeedIsFirm(boolean isFirm) throws IOException {
     kept.need(new KeptLog.Need(-1, 100, isFirm));
     purge(19);
-    kept.drop(19);
+    kept.drop(19, false);
     assertThat(kept.has(19)).isEqualTo(isFirm);
+    kept.drop(19, true);
+    assertThat(kept.has(19)).isFalse();
   }
 
   @Test

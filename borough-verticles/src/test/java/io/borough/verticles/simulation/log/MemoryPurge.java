@@ -41,6 +41,7 @@ final class MemoryPurge implements ShardStore.Purge {
       List.of(this::awaitEntry, this::awaitRoom, this::purgeStore, this::awaitMoment, this::awaitUploads));
   private ShardStore.Purge store;
   private List<Path> uploads;
+  private boolean leavesGap;
 
   MemoryPurge(MemoryLogVerticle host, RaftMember member, ReplicaFiles files, Collection<String> partitions,
       long index) {
@@ -64,6 +65,11 @@ final class MemoryPurge implements ShardStore.Purge {
       }
     }
     return null;
+  }
+
+  @Override
+  public void leaveGap() {
+    leavesGap = true;
   }
 
   private PurgeWait awaitEntry() {
@@ -96,6 +102,10 @@ final class MemoryPurge implements ShardStore.Purge {
   }
 
   private PurgeWait awaitMoment() {
+    if (leavesGap) {
+      files.dropKept(index);
+      return null;
+    }
     boolean isKept = host.config.keptLogBytes() > 0 && !member.group.shard.isSystem()
         && (!patience.hasPassed() || RingMoments.crossesSplits(host.routes.ring()))
         && host.routes.ring().moments().marks().stream()

@@ -15,6 +15,7 @@ final class RaftDisk {
   String votedFor;
   int firstIndex; // a follower that needs an earlier entry gets the snapshot
   int installedIndex = -1; // of the last snapshot that a leader has sent
+  long droppedIndex = -1; // the entries up to it are not kept for the backup of the log
   Snapshot snapshot; // null before the first
   boolean flushed = true; // whether the store was closed in order
 

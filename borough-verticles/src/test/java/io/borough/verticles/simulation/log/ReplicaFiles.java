@@ -93,9 +93,15 @@ final class ReplicaFiles {
     }
   }
 
+  /** Stops keeping the entries up to an index for the backup of the log. */
+  void dropKept(long index) {
+    disk.droppedIndex = Math.max(disk.droppedIndex, index);
+  }
+
   /** Writes entries into a new folder. Returns false if the replica has never had some, or has not kept them. */
   boolean writeEntries(int first, int last, Path folder, boolean keepsPurged) throws IOException {
-    if (first < (keepsPurged ? disk.installedIndex + 1 : disk.firstIndex) && first <= last) {
+    long firstKept = keepsPurged ? Math.max(disk.installedIndex, disk.droppedIndex) + 1 : disk.firstIndex;
+    if (first < firstKept && first <= last) {
       return false;
     }
     Buffer file = Buffer.buffer();
