@@ -79,8 +79,18 @@ public final class Timers implements Workload {
   /** The turn of an order, which has no timer, or that of a timer, which has no order. */
   private record Step(long order, Plan fired, Timer timer, Instant now, List<Plan> changes) {}
 
-  /** A timer of the model, with the run that has set it or that it had last. Its time is null if it is not known. */
-  private record Armed(Plan plan, Run<Step> since, Instant due, Timer last) {}
+  /**
+   * A timer of the model, with the run that has set it or that it had last.
+   *
+   * @param due null if it is not known
+   * @param armedMs when it has got its time, which setting the same schedule again does not change
+   * @param lastWasRestored whether it has got the time of its last run from the cluster before a restore
+   */
+  private record Armed(Plan plan, Run<Step> since, Instant due, Timer last, long armedMs, boolean lastWasRestored) {
+    Armed(Plan plan, Run<Step> since, Instant due) {
+      this(plan, since, due, null, since.atMs(), false);
+    }
+  }
 
   @Override
   public void prepare(Users own) {
@@ -208,9 +218,11 @@ public final class Timers implements Workload {
         passed = passed.isAfter(timer.next()) ? passed : timer.next();
       }
       if (timer != null && step.fired.kind != Kind.DIRECT) {
-        check(partition, timers.remove(timer.id()), run);
+        Armed armed = timers.remove(timer.id());
+        check(partition, armed, run);
         if (step.fired.kind == Kind.EVERY || step.fired.kind == Kind.CRON) {
-          timers.put(timer.id(), new Armed(step.fired, run, null, timer));
+          boolean isRestored = armed.armedMs < restoredMs && run.atMs() >= restoredMs;
+          timers.put(timer.id(), new Armed(step.fired, run, null, timer, run.atMs(), isRestored));
         }
       }
       step.changes.forEach(plan -> timers.compute(plan.id, (id, former) -> changed(former, plan, run)));
@@ -221,11 +233,11 @@ public final class Timers implements Workload {
   private static Armed changed(Armed former, Plan plan, Run<Step> run) {
     return switch (plan.kind) {
       case CANCEL -> null;
-      case AT -> new Armed(plan, run, timeOf(plan.ms), null);
+      case AT -> new Armed(plan, run, timeOf(plan.ms));
       case CRON -> former != null && former.plan.cron().equals(plan.cron())
-          ? new Armed(plan, run, former.due, former.last)
-          : new Armed(plan, run, plan.cron().next(run.event().now), null);
-      default -> new Armed(plan, run, null, null);
+          ? new Armed(plan, run, former.due, former.last, former.armedMs, former.lastWasRestored)
+          : new Armed(plan, run, plan.cron().next(run.event().now));
+      default -> new Armed(plan, run, null);
     };
   }
 
@@ -254,7 +266,7 @@ public final class Timers implements Workload {
       Probes.reached("one run of a periodic timer makes up for several", gapMs > periodMs);
       assertThat(gapMs % periodMs).as(time).isZero();
       // A timer's first run in a restored cluster makes up for no other time, so the next may be one that has passed.
-      assertThat(timer.due()).as(time).isAfter(armed.since.atMs() < restoredMs ? armed.last.next() : armed.last.due())
+      assertThat(timer.due()).as(time).isAfter(armed.lastWasRestored ? armed.last.due() : armed.last.next())
           .isBeforeOrEqualTo(timeOf(armed.since.atMs() + periodMs + CLOCK_ERROR_MS));
     }
   }
