@@ -565,9 +565,10 @@ public interface Partition {
    * io.borough.error.UnknownOutcomeException} {@code IMPORT_INCOMPLETE}, whose message says how far the import came:
    * drop the partition, and import again.
    *
-   * <p><b>A rewind's undo file</b> also sets the principals of timers, so import only files that you trust. Into a
-   * partition of up to 1,000 entries it writes only what differs, and fails with {@code REVISION_MISMATCH} if an entry
-   * changes meanwhile.
+   * <p><b>A rewind's undo file</b> also sets the principals of timers, so import only files that you trust. It
+   * writes only what differs, leaves open tasks alone, and needs no empty partition. It fails with {@code
+   * REVISION_MISMATCH} if an entry changes meanwhile; beyond the first 1,000 entries it misses a change that comes
+   * just before its write.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException}: {@code INVALID_ARGUMENT}, {@code KEY_TOO_LARGE},
    * {@code VALUE_TOO_LARGE} or {@code PAYLOAD_TOO_LARGE} with the number of the line; {@code INVALID_ARGUMENT} when

@@ -1,14 +1,9 @@
 package io.borough.impl.client.export;
 
 import io.borough.impl.client.call.PartitionCalls;
-import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.ImportMark;
-import io.borough.impl.command.TaskChange;
-import io.borough.impl.message.TaskMessages.TasksPage;
-import io.borough.impl.message.TaskMessages.TasksRequest;
-import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -16,7 +11,7 @@ import java.util.Queue;
 
 /**
  * Compares the lines of an import with those of the partition's present export, and passes on only what differs. So
- * what is equal keeps its revision, and no feed sees it. Open tasks are cancelled, as by every import.
+ * what is equal keeps its revision, and no feed sees it. Open tasks stay, since no undo file could start them.
  *
  * <p>Thread: the importer's context. It holds one page of the partition.
  */
@@ -24,7 +19,6 @@ public final class ImportDifference {
   /** How many neighbouring keys are deleted one by one. One clear removes the rest, however many they are. */
   public static final int MAX_DELETES_IN_A_ROW = 100;
 
-  private final PartitionCalls partition;
   private final ImportWrites writes;
   private final ExportItems items;
   private final ScanPages pages;
@@ -36,7 +30,6 @@ public final class ImportDifference {
   private Buffer lastCleared;
 
   ImportDifference(PartitionCalls partition, ImportWrites writes) {
-    this.partition = partition;
     this.writes = writes;
     this.items = new ExportItems(partition.name());
     this.pages = partition.exportPages(PartitionExport.PAGE_ITEMS);
@@ -64,9 +57,9 @@ public final class ImportDifference {
         }
         return null;
       });
-    } else if (now instanceof ExportLine.Header header) {
+    } else if (now instanceof ExportLine.Header) {
       present.remove();
-      return header.omittedTasks() == 0 ? null : cancelTasks(null);
+      return null;
     }
     int order = ExportLine.ORDER.compare(wanted, now);
     if (order >= 0) {
@@ -105,16 +98,6 @@ public final class ImportDifference {
     }
     firstCleared = null;
     deletes = 0;
-  }
-
-  private Future<Void> cancelTasks(String after) {
-    return partition.<TasksPage>list(Feature.MESSAGES, null, SizeLimits.MAX_LISTED,
-        shard -> new TasksRequest(shard, partition.name(), after, SizeLimits.MAX_LISTED)).compose(page -> {
-          page.tasks().stream().map(listed -> listed.task().key())
-              .forEach(key -> writes.remove(new TaskChange.Cancel(key), Buffer.buffer(key).length()));
-          return page.more() ? cancelTasks(page.tasks().get(page.tasks().size() - 1).task().key())
-              : Future.succeededFuture();
-        });
   }
 
   void close() {

@@ -30,6 +30,8 @@ final class ImportGuard {
   private int entries;
   private long newest;
   private Buffer end; // the first key that the condition does not cover; null when it covers all
+  private long restEntries; // from that key on
+  private long restNewest;
 
   private ImportGuard(PartitionCalls partition, Context context) {
     this.partition = partition;
@@ -39,25 +41,32 @@ final class ImportGuard {
   /** Completes with the condition for the first write, or fails as {@link #changed} says. */
   static Future<Condition> check(PartitionCalls partition, Context context, byte[] sha256) {
     ImportGuard guard = new ImportGuard(partition, context);
-    return guard.scan().compose(unchanged -> guard.digest().map(found -> {
+    return guard.scan(RangeCondition.MAX_ENTRIES + 1).compose(scanned -> guard.digest().map(found -> {
       if (!Arrays.equals(found, sha256)) {
         throw changed(partition.name());
       }
-      return unchanged;
+      return guard.condition();
     }));
   }
 
-  /** Completes with the condition that all entries stay as they are, or with null when there are too many. */
-  static Future<Condition> ofAllEntries(PartitionCalls partition, Context context) {
-    ImportGuard guard = new ImportGuard(partition, context);
-    return guard.scan().map(unchanged -> guard.end == null ? unchanged : null);
+  /** Notes the present state of all entries. */
+  static Future<ImportGuard> ofAllEntries(PartitionCalls partition, Context context) {
+    return new ImportGuard(partition, context).scan(ScanOptions.DEFAULT_LIMIT);
   }
 
-  private Future<Condition> scan() {
-    ScanPages keys =
-        partition.pages(new ScanOptions().setValues(false).setLimit(RangeCondition.MAX_ENTRIES + 1), false);
-    return read(keys, this::count)
-        .map(counted -> new RangeCondition(Buffer.buffer(), end, entries, newest).toCondition());
+  private Future<ImportGuard> scan(long limit) {
+    return read(partition.pages(new ScanOptions().setValues(false).setLimit(limit), false), this::count).map(this);
+  }
+
+  Condition condition() {
+    return new RangeCondition(Buffer.buffer(), end, entries, newest).toCondition();
+  }
+
+  /** Fails as {@link #changed} says if an entry that the condition does not cover has changed. */
+  Future<Void> checkRest() {
+    return end == null ? Future.succeededFuture() : ofAllEntries(partition, context).compose(now ->
+        now.restEntries == restEntries && now.restNewest == restNewest ? Future.succeededFuture()
+            : Future.failedFuture(changed(partition.name())));
   }
 
   static BoroughException changed(String partition) {
@@ -70,7 +79,9 @@ final class ImportGuard {
       entries++;
       newest = Math.max(newest, entry.revision());
     } else {
-      end = entry.key();
+      end = end == null ? entry.key() : end;
+      restEntries++;
+      restNewest = Math.max(restNewest, entry.revision());
     }
   }
 

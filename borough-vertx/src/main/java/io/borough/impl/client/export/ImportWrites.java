@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Stream;
 
 /**
  * Turns the lines of one import into commands. It collects up to {@code maxBatchBytes}: if the export ends by then, one
@@ -48,8 +49,8 @@ final class ImportWrites {
   private long batchBytes;
   private long timers;
   private Command.Condition unchanged; // of an ImportGuard; null without one
-  private Runnable permit; // null unless the export is exact
-  private boolean drops = true; // false when only differences are added
+  private ImportGuard guard; // of an exact export whose caller has named no state; null otherwise
+  private Runnable permit; // null unless the export is exact, so that only its differences are added
   private Waiting timerWithMarksId; // its change; null for none
   private long markRevision; // 0 until the first of several commands is written
   private boolean several; // the export needs more than one command
@@ -89,20 +90,18 @@ final class ImportWrites {
   }
 
   /**
-   * Prepares for an exact export. Completes with whether only its differences are to be added, which needs a condition:
-   * otherwise a concurrent write could survive in part.
+   * Prepares for the differences of an exact export. They need a guard, or a concurrent write could survive in part.
    *
    * @param permit runs before a timer is set from its stored bytes, and throws to refuse it
    */
-  Future<Boolean> exact(Runnable permit) {
+  Future<Void> exact(Runnable permit) {
     Feature.EXACT_EXPORTS.require(partition.featureLevel());
     this.permit = permit;
-    return (unchanged != null ? Future.succeededFuture(unchanged) : ImportGuard.ofAllEntries(partition, context))
-        .map(condition -> {
-          unchanged = condition;
-          drops = condition == null;
-          return !drops;
-        });
+    return unchanged != null ? Future.succeededFuture() : ImportGuard.ofAllEntries(partition, context).map(noted -> {
+      guard = noted;
+      unchanged = noted.condition();
+      return null;
+    });
   }
 
   /** Takes a mutation that removes something which the export lacks, and the bytes of its keys. */
@@ -187,8 +186,7 @@ final class ImportWrites {
     }
     Mutation mark =
         new Mutation.SetTimer(Buffer.buffer(ImportMark.ID), StoredTimer.of(null, 0).toBuffer(), ImportMark.AT_MS);
-    Future<Long> first = unchanged != null
-        ? write(List.of(unchanged), drops ? List.of(new Mutation.Drop(), mark) : List.of(mark))
+    Future<Long> first = unchanged != null ? writeFirst(List.of(mark))
         : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportMark.hasRevision(0)),
             List.of(mark));
     return first.map(revision -> {
@@ -199,10 +197,17 @@ final class ImportWrites {
 
   /** Writes the last batch, when the whole export was read and checked. */
   Future<Void> writeLast() {
-    return (markRevision == 0
-        ? write(unchanged == null ? List.of() : List.of(unchanged), drops ? List.of(new Mutation.Drop()) : List.of())
+    return (markRevision == 0 ? writeFirst(List.of())
         : write(List.of(ImportMark.hasRevision(markRevision)),
             List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportMark.ID), 0)))).mapEmpty();
+  }
+
+  /** Writes the first command of an import that replaces the partition. */
+  private Future<Long> writeFirst(List<Mutation> marks) {
+    List<Command.Condition> conditions = unchanged == null ? List.of() : List.of(unchanged);
+    List<Mutation> first =
+        permit != null ? marks : Stream.concat(Stream.of(new Mutation.Drop()), marks.stream()).toList();
+    return guard == null ? write(conditions, first) : guard.checkRest().compose(same -> write(conditions, first));
   }
 
   private Future<Long> write(List<Command.Condition> conditions, List<Mutation> first) {
@@ -247,6 +252,6 @@ final class ImportWrites {
     return ErrorCode.IMPORT_INCOMPLETE.failure("the import into " + partition.name() + " has stopped with "
         + (writtenLine == 0 ? "no line" : "lines 1 to " + writtenLine) + " written"
         + (inDoubt ? ", and perhaps those up to " + batchLine : "")
-        + "; drop the partition and import again. The cause: " + why, cause);
+        + (permit == null ? "; drop the partition and" : ";") + " import again. The cause: " + why, cause);
   }
 }

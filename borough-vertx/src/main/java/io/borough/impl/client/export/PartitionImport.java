@@ -135,7 +135,7 @@ public final class PartitionImport {
       }
       ExportLine line = reader.next();
       if (line instanceof ExportLine.Header && reader.isExact()) {
-        await(writes.exact(permit), compares -> difference = compares ? new ImportDifference(partition, writes) : null);
+        await(writes.exact(permit), guarded -> difference = new ImportDifference(partition, writes));
       } else if (line != null && difference != null) {
         difference.add(line, reader.lineNumber());
       } else if (line != null) {

@@ -115,9 +115,11 @@ public final class RewindPlan {
   /** Notes how the selected export differs from the present one, and its tasks and overdue timers. */
   public void compare(Path selected, Path present, long nowMs) throws IOException {
     try (ExportFile wanted = new ExportFile(selected); ExportFile found = new ExportFile(present)) {
-      addTasks(Kind.LOST_TASKS, wanted.next(), "open at that time, which would not run again");
-      addTasks(Kind.OPEN_TASKS, found.next(),
-          "open now, which would be cancelled, and which the undo file lacks; 'borough tasks' lists them");
+      addTasks(Kind.LOST_TASKS, wanted.next(), "open at that time, which would not "
+          + (exact ? "run again if they have ended" : "run again"));
+      addTasks(Kind.OPEN_TASKS, found.next(), "open now, which "
+          + (exact ? "stay open, so that the earlier state would get their results"
+              : "would be cancelled, and which the undo file lacks") + "; 'borough tasks' lists them");
       ExportLine then = wanted.next();
       ExportLine now = found.next();
       long deletes = 0; // in a row

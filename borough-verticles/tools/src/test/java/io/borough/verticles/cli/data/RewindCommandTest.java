@@ -3,24 +3,32 @@ package io.borough.verticles.cli.data;
 import static io.borough.testing.Futures.await;
 import static io.vertx.core.buffer.Buffer.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Cron;
+import io.borough.DeadLetter;
 import io.borough.Migration;
+import io.borough.OutboxMessage;
 import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
+import io.borough.TaskInfo;
+import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.ViewRow;
 import io.borough.WriteBatch;
+import io.borough.error.HandlerException;
 import io.borough.impl.node.AbstractNode;
+import io.borough.impl.stream.PullStream;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
@@ -36,11 +44,13 @@ import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cluster.lives.DataFiles;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.offline.HeldLevel;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +59,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -366,7 +378,7 @@ class RewindCommandTest {
 
     assertThat(failed("rewind", "sink", "--at", time)).contains("receive from busy/1");
     assertThat(failed("rewind", "busy/1", "--at", time, "--limit", "1")).contains("send to sink with hi",
-        "start-task b running hangs", "and 1 more of the kind send", "the undo file lacks", "--force")
+        "start-task b running hangs", "and 1 more of the kind send", "which stay open", "--force")
         .doesNotContain("start-task c");
     assertThat(done("get", "busy/1", "k")).isEqualTo("bad");
     List<JsonObject> forced =
@@ -376,7 +388,126 @@ class RewindCommandTest {
         .isEqualTo(JsonObject.of("send", 2, "start-task", 2, "open-tasks", 1, "lost-tasks", 1));
     assertThat(forced.get(1).getString("undo")).isEqualTo(undo().toString());
     assertThat(done("get", "busy/1", "k")).isEqualTo("good");
-    assertThat(await(node.partition("busy/1").tasks(null, 1))).isEmpty();
+    assertThat(await(node.partition("busy/1").tasks(null, 9))).extracting(TaskInfo::key).containsExactly("a", "b", "c");
+  }
+
+  private static List<List<?>> pendingWork(Partition partition) {
+    return List.of(await(partition.tasks(null, 9)).stream().map(TaskInfo::id).toList(),
+        await(partition.outbox(null, 9)).stream().map(OutboxMessage::number).toList(),
+        await(partition.deadLetters(0, 9)).stream().map(DeadLetter::number).toList());
+  }
+
+  @Test
+  void tasksMessagesAndDeadLettersOutlastARewindAndItsUndo() {
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    List<String> results = new CopyOnWriteArrayList<>();
+    node.task("echo", new TaskOptions(),
+        task -> Future.fromCompletionStage(held, Vertx.currentContext()).map(task.payload()));
+    node.turns("refuses", turn -> Future.failedFuture(new HandlerException(409, "NO", "no")));
+    await(node.deployActor("working/*", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        turn.startTask("t", "echo", Payload.of("input"));
+        turn.sendAfter(Duration.ofDays(1), "later", Payload.of("hi"));
+        turn.send("refuses", Payload.of("hi"));
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Void> taskEnded(Turn turn, TaskResult result) {
+        results.add(result.payload().body());
+        return Future.succeededFuture();
+      }
+    }, new ActorOptions()));
+    Partition working = node.partition("working/1");
+    String time = spoil("working/1");
+    await(node.request("working/1", Payload.of(null)));
+    Awaitility.await().atMost(PATIENCE).until(() -> pendingWork(working).stream().allMatch(each -> each.size() == 1));
+    List<List<?>> pending = pendingWork(working);
+
+    done("rewind", "working/1", "--at", time, "--force");
+    assertThat(pendingWork(working)).isEqualTo(pending);
+    done("import", "working/1", undo().toString());
+    assertThat(pendingWork(working)).isEqualTo(pending);
+
+    held.complete(null);
+    Awaitility.await().atMost(PATIENCE).until(() -> await(working.tasks(null, 1)).isEmpty());
+    assertThat(results).containsExactly("input");
+  }
+
+  /** Makes a partition of 1,201 entries, of which the last one is rewound. */
+  private Partition rewoundWide(String name) {
+    WriteBatch many = node.partition(name).batch();
+    IntStream.range(1_000, 2_200).forEach(i -> many.put(buffer("a" + i), KEY));
+    await(many.write());
+    done("rewind", name, "--at", spoil(name));
+    return node.partition(name);
+  }
+
+  @Test
+  void theUndoOfManyEntriesWritesOnlyWhatDiffers() {
+    Partition wide = rewoundWide("wide/1");
+    long revision = await(wide.getEntry(buffer("a2199"))).revision();
+
+    done("import", "wide/1", undo().toString());
+
+    assertThat(await(wide.get(KEY))).hasToString("bad");
+    assertThat(await(wide.getEntry(buffer("a2199"))).revision()).isEqualTo(revision);
+  }
+
+  @Test
+  void aWriteBeyondTheFirstThousandEntriesStopsAnUndo() throws IOException {
+    Partition wide = rewoundWide("wide/2");
+    Queue<Buffer> file = new ArrayDeque<>(List.of(buffer(Files.readAllBytes(undo()))));
+    ReadStream<Buffer> endsAfterAWrite = new PullStream<Buffer, ReadStream<Buffer>>(null) {
+      private Future<Void> written;
+
+      @Override
+      protected Buffer poll() {
+        return file.poll();
+      }
+
+      @Override
+      protected void advance() {
+        if (file.isEmpty() && isWanted() && written == null) {
+          written = wide.put(buffer("a2199"), buffer("late")).onComplete(done -> emitEnd()).mapEmpty();
+        }
+      }
+    };
+
+    assertThatThrownBy(() -> await(wide.importFrom(endsAfterAWrite))).hasMessageContaining("Nothing was written");
+
+    assertThat(await(wide.get(KEY))).hasToString("good");
+  }
+
+  @Test
+  void atLevel11ARewindAndItsUndoReplaceThePartitionAndAnExactFileIsRefused() throws IOException {
+    done("rewind", "exact", "--at", spoil("exact"), "--undo", folder + "/exact");
+    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
+      BoroughOptions options = other.options(0).setHttpPort(0);
+      target = folder.resolve("backups");
+      options.getBackup().setTo(target.toString()).setLogEveryMs(3_600_000);
+      HeldLevel.seed(options, FeatureLevel.LEVEL_11);
+      serving = other.add(options);
+      await(serving.admin().backupLog());
+      put("p", "good");
+      await(serving.partition("p").setTimer("far", Instant.now().plus(Duration.ofDays(1)), null));
+      String past = done("export", "p");
+      String time = await(serving.admin().backupLog()).toString();
+      put("p", "bad");
+      await(serving.partition("p").cancelTimer("far"));
+      String present = done("export", "p");
+
+      Run rewind = run("rewind", "p", "--at", time);
+      assertThat(rewind.exitCode()).as(rewind.err()).isZero();
+      assertThat(rewind.err()).contains("below feature level 12 a rewind also writes");
+      assertThat(done("export", "p")).isEqualTo(past);
+      done("import", "p", undo().toString());
+      assertThat(done("export", "p")).isEqualTo(present);
+
+      assertThat(failed("import", "p", folder + "/exact")).contains("UNSUPPORTED", "feature level 12");
+      assertThat(done("export", "p")).isEqualTo(present);
+    }
   }
 
   @Test
@@ -430,6 +561,8 @@ class RewindCommandTest {
     assertThat(failed("rewind", "large", "--at", begun, "--force")).contains("only a part of an import");
     done("rewind", "large", "--before", begun);
     assertThat(done("get", "large", "k")).isEqualTo("bad");
+    done("import", "large", undo().toString());
+    assertThat(done("export", "large")).isEqualTo(wanted);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.borough.Borough;
 import io.borough.KeyRange;
 import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.Task;
 import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
@@ -20,6 +21,7 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -62,11 +64,19 @@ final class Diaries {
     }
   }
 
-  /** Deploys the actor for the partitions that begin with a prefix, and their task. */
-  static Future<?> deploy(Borough node, Vertx vertx, String prefix, Users users) {
-    node.task(prefix, new TaskOptions(), task ->
-        vertx.timer(Long.parseLong(task.payload().headers().get("ms"))).map(task.payload()));
+  /**
+   * Deploys the actor for the partitions that begin with a prefix, and their task.
+   *
+   * @param isHeld whether a partition's tasks are to stay open
+   */
+  static Future<?> deploy(Borough node, Vertx vertx, String prefix, Users users, Predicate<String> isHeld) {
+    node.task(prefix, new TaskOptions(), task -> work(vertx, task, isHeld));
     return node.deployActor(prefix + "/*", () -> new Actor(prefix, users), new ActorOptions());
+  }
+
+  private static Future<Payload> work(Vertx vertx, Task task, Predicate<String> isHeld) {
+    return isHeld.test(task.partition()) ? vertx.timer(500).compose(waited -> work(vertx, task, isHeld))
+        : vertx.timer(Long.parseLong(task.payload().headers().get("ms"))).map(task.payload());
   }
 
   /** Runs the world until the cluster has made a moment, which may first need a full backup. */

@@ -82,7 +82,7 @@ public final class Histories implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    return Diaries.deploy(node, vertx, PREFIX, users);
+    return Diaries.deploy(node, vertx, PREFIX, users, partition -> false);
   }
 
   @Override

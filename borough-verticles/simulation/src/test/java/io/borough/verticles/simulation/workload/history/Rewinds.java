@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Principal;
+import io.borough.TaskInfo;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
@@ -38,13 +39,14 @@ import java.util.function.Predicate;
  * wrong write. The plan counts exactly what differs and what cannot be undone. The partition goes back whole or not at
  * all, and not without {@code --force} past a message, a task or an overdue timer, nor ever past an erasure. No write
  * that comes meanwhile is lost unnoticed, and the undo file takes the rewind back. Both keep timers whole, and leave an
- * equal entry its revision. Without faults a rewind succeeds.
+ * equal entry its revision and an open task its id. Without faults a rewind succeeds.
  */
 public final class Rewinds implements Workload {
   private static final String PREFIX = "rewind";
   private static final String OTHER = PREFIX + "/other";
   private static final String OWNER = "owner";
   private static final String EFFECT = "effect"; // the key that a message, a timer or a task's result puts
+  private static final String PENDING = "pending work";
   private static final String TIMER = "timer ";
   private static final int CLOCK_ERROR_MS = 1_000;
   private static final int BESIDE_FAULTS = 3;
@@ -53,11 +55,12 @@ public final class Rewinds implements Workload {
   private Users users;
   private Operator operator;
   private int rewound;
+  private String held; // the partition whose task stays open; null for none
 
   /** What happens to a partition besides its wrong write, with the lines that its plan then has under "cannot undo". */
   private enum Sequel {
     NOTHING, SENT_MESSAGE("send"), RECEIVED_MESSAGE("receive"), ENDED_TASK("start-task", "end-task"),
-    FIRED_TIMER("overdue-timer"), ERASURE,
+    OPEN_TASK("start-task", "open-tasks"), FIRED_TIMER("overdue-timer"), ERASURE,
     /** A write comes between the plan and the import. */
     LATE_WRITE,
     /** Such a write leaves the export as it was. */
@@ -84,7 +87,7 @@ public final class Rewinds implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    return Diaries.deploy(node, vertx, PREFIX, users);
+    return Diaries.deploy(node, vertx, PREFIX, users, partition -> partition.equals(held));
   }
 
   @Override
@@ -99,6 +102,7 @@ public final class Rewinds implements Workload {
         } catch (BoroughException e) {
           assertThat(isExplained(e)).as("a fault explains %s", e).isTrue();
         }
+        held = null;
       }
     }));
   }
@@ -131,7 +135,7 @@ public final class Rewinds implements Workload {
       } else if (line.containsKey("id")) {
         state.put(TIMER + line.getString("id"), line.getString("due") + " " + line.getString("storedBase64"));
       } else if (line.getLong("omittedMessages", 0L) + line.getLong("omittedTasks", 0L) > 0) {
-        state.put("pending work", "");
+        state.put(PENDING, "");
       }
     });
     return state;
@@ -186,6 +190,10 @@ public final class Rewinds implements Workload {
       return operator.call(node -> node.partition(partition).getEntry(Buffer.buffer("kept"))).revision();
     }
 
+    private List<String> taskIds() {
+      return operator.call(node -> node.partition(partition).tasks(null, 2)).stream().map(TaskInfo::id).toList();
+    }
+
     private Map<String, String> stateWhen(Predicate<Map<String, String>> holds) {
       Map<String, String> state = state();
       for (; !holds.test(state); state = state()) {
@@ -217,16 +225,27 @@ public final class Rewinds implements Workload {
         case SENT_MESSAGE -> write(partition, Step.of("send", OTHER, EFFECT));
         case RECEIVED_MESSAGE -> write(OTHER, Step.of("send", partition, EFFECT));
         case ENDED_TASK -> write(partition, new Step("start-task", "task", EFFECT, 10));
+        case OPEN_TASK -> {
+          held = partition;
+          write(partition, new Step("start-task", "task", EFFECT, 10));
+        }
         case ERASURE -> operator.call(node -> node.admin().startErasure(partition));
         default -> { }
       }
-      boolean hasEffect = !sequel.notUndone.isEmpty() && sequel != Sequel.SENT_MESSAGE;
-      present = stateWhen(state -> !state.containsKey("pending work") && state.containsKey(EFFECT) == hasEffect);
+      boolean isOpen = sequel == Sequel.OPEN_TASK;
+      boolean hasEffect = !sequel.notUndone.isEmpty() && sequel != Sequel.SENT_MESSAGE && !isOpen;
+      present = stateWhen(state -> state.containsKey(PENDING) == isOpen && state.containsKey(EFFECT) == hasEffect);
+      List<String> tasks = taskIds();
       boolean noTimers = users.random().nextInt(sequel == Sequel.FIRED_TIMER ? 2 : 5) == 0;
       boolean force = users.random().nextBoolean() && (noTimers || sequel != Sequel.FIRED_TIMER);
       rewind(users.random().nextInt(10) == 0, force, noTimers);
       if (Files.exists(undo) && !gateway.hasFailed()) {
         undo();
+      }
+      if (isOpen) {
+        assertThat(taskIds()).as("the open tasks of %s", partition).isEqualTo(tasks);
+        held = null;
+        assertThat(stateWhen(state -> !state.containsKey(PENDING))).as("the task's result").containsKey(EFFECT);
       }
     }
 
@@ -251,6 +270,9 @@ public final class Rewinds implements Workload {
       assertThat(result.toString()).as("what a rewind says").doesNotContain("a shard was split");
       Map<String, String> wanted = new TreeMap<>(past);
       wanted.keySet().removeIf(key -> noTimers && key.startsWith(TIMER));
+      if (sequel == Sequel.OPEN_TASK) {
+        wanted.put(PENDING, "");
+      }
       if (result.lines().isEmpty()) {
         assertThat(gateway.hasFailed() || result.failure().contains("cannot reach")
             || sequel == Sequel.ERASURE && result.failure().contains("was erased"))
