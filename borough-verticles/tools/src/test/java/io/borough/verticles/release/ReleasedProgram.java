@@ -95,6 +95,10 @@ final class ReleasedProgram implements AutoCloseable {
     return facts;
   }
 
+  Borough node() {
+    return node;
+  }
+
   GatewayFacts gateway() throws ReflectiveOperationException, TimeoutException {
     NodeInfo row = node.ring().await(WAIT_SECONDS, TimeUnit.SECONDS).nodes().get(0);
     Map<String, String> placeholders = new HashMap<>(Map.of("node", row.nodeId()));
