@@ -283,7 +283,9 @@ public final class SocketCarrier implements Carrier {
     @Override
     public Future<List<String>> missing(Function<String, Integer> counted) {
       List<SocketPeer> there = peers.there();
-      Stream<String> unconnected = config.awaited().get().stream()
+      // A data node must not take the others for absent, and open its replicas, while it is still connecting to them.
+      Stream<String> possible = config.isNode() ? peers.possible() : Stream.empty();
+      Stream<String> unconnected = Stream.concat(config.awaited().get().stream(), possible).distinct()
           .filter(awaited -> there.stream().noneMatch(peer -> peer.addresses().contains(awaited)))
           .map(awaited -> "the node at " + awaited + ", which is not connected yet");
       Stream<String> silent = there.stream()

@@ -1,6 +1,7 @@
 package io.borough.impl.transport.socket;
 
 import io.borough.error.Failures;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
@@ -44,11 +45,14 @@ final class SocketPeers {
   private final Carrier.Receiver receiver;
   private final SocketDialer dialer;
   private final Ticker ticker;
+  private final Deadline firstAttempts; // to connect have ended by then
   private final Map<BusId, SocketPeer> peers = new HashMap<>(); // bounded by ClientQuota
   private final Set<SocketConnection> strangers = new LinkedHashSet<>(); // connections without a hello yet
   private final Set<String> ownAddresses = new HashSet<>();
+  private final Set<String> failed = new HashSet<>(); // the addresses at which one of the first attempts has failed
   private Set<String> known = Set.of(); // addresses to connect to
   private volatile Set<String> instances;
+  private boolean lookedUp;
   private boolean lookingUp;
   private boolean closed;
   private long lookedUpNanos;
@@ -67,6 +71,7 @@ final class SocketPeers {
     this.instance = instance;
     this.receiver = receiver;
     this.ticker = ticker;
+    this.firstAttempts = Deadline.after(ticker, SILENCE_MS);
     this.tickedNanos = ticker.nanos();
     instances = Set.of(instance);
     dialer = new SocketDialer(vertx, config.clientOptions(), new SocketDialer.Listener() {
@@ -110,6 +115,12 @@ final class SocketPeers {
   /** Returns the nodes that can be reached. */
   List<SocketPeer> there() {
     return peers.values().stream().filter(SocketPeer::isThere).toList();
+  }
+
+  /** Returns the addresses that may have a node, because the first attempt to connect to them has not failed. */
+  Stream<String> possible() {
+    return firstAttempts.hasPassed() ? Stream.empty() : !lookedUp ? Stream.of("an address that is being looked up")
+        : known.stream().filter(address -> !failed.contains(address) && !ownAddresses.contains(address));
   }
 
   /** Returns the connections with nodes that have said who they are. */
@@ -261,6 +272,9 @@ final class SocketPeers {
   }
 
   private void failWaiting(String address, int lane) {
+    if (!firstAttempts.hasPassed()) {
+      failed.add(address);
+    }
     peers.values().stream().filter(peer -> peer.addresses().contains(address))
         .toList() // a failed frame may remove its peer
         .forEach(peer -> peer.failWaiting(lane));
@@ -324,6 +338,7 @@ final class SocketPeers {
     lookedUpNanos = ticker.nanos();
     vertx.<Collection<String>>executeBlocking(() -> config.peers().get(), false).onComplete(found -> {
       lookingUp = false;
+      lookedUp = true;
       if (found.succeeded() && !closed) {
         known = Set.copyOf(found.result());
         dialer.retain(Stream.concat(known.stream(), reached()).collect(Collectors.toSet()));
