@@ -109,6 +109,7 @@ final class MemoryCarrier implements Carrier {
     }
     byte[] bytes = frame.reader().raw(frame.length());
     trace.mix(bytes.length); // not the bytes, some of which measure the real machine
+    network.frames++;
     link.send(lane, () -> link.peer.receiver.receive(new WireReader(bytes), lane.ordinal(), identity));
     return Future.succeededFuture();
   }

@@ -27,6 +27,7 @@ public final class Network {
   private final Map<Way, Duration> slowed = new HashMap<>();
   private long maxDelayNanos = CALM_DELAY_NANOS;
   private double loss;
+  long frames;
 
   private record Way(SimulatedNode from, SimulatedNode to) {}
 
@@ -92,6 +93,11 @@ public final class Network {
   /** Sets the share of frames and messages that are lost. A lost frame takes those behind it in its lane along. */
   public void setLoss(double share) {
     loss = share;
+  }
+
+  /** Returns how many frames the nodes and clients have sent to each other. The messages of logs are no frames. */
+  public long frames() {
+    return frames;
   }
 
   /** Ends all cuts, losses and long delays. */

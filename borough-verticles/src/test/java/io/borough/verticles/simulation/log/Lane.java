@@ -27,7 +27,7 @@ final class Lane implements Executor {
   public void execute(Runnable task) {
     long now = group.world.nanos();
     boolean isSlow = !group.world.isSteady() && group.random.nextInt(50) == 0;
-    long delayNanos = group.random.nextLong(USUAL_NANOS * (isSlow ? 100 : 1));
+    long delayNanos = group.world.isEven() ? USUAL_NANOS / 2 : group.random.nextLong(USUAL_NANOS * (isSlow ? 100 : 1));
     freeNanos = Math.max(freeNanos, now + extra.get().toNanos()) + delayNanos;
     tasks.add(task);
     group.world.after(freeNanos - now, () -> life.execute(() -> tasks.remove().run()));

@@ -150,6 +150,9 @@ public final class Life {
 
   /** Draws a delay of up to {@code usualNanos}. Now and then it is up to 20 times as long, and rarely 500 times. */
   long delay(long usualNanos) {
+    if (world.isEven()) {
+      return usualNanos / 2;
+    }
     int luck = world.isSteady() ? Integer.MAX_VALUE : delays.nextInt(2_000);
     return 1 + delays.nextLong(usualNanos * (luck == 0 ? 500 : luck < 40 ? 20 : 1));
   }

@@ -37,10 +37,14 @@ class VirtualLoop extends AbstractEventLoop {
 
   @Override
   public void execute(Runnable work) {
+    enqueue(work);
+    world.handedOver(this);
+  }
+
+  private void enqueue(Runnable work) {
     boolean awake = lastDueNanos > world.nanos() || inEventLoop();
     lastDueNanos = Math.max(lastDueNanos, world.nanos()) + (awake ? TASK_NANOS : life.delay(WAKE_NANOS));
     world.schedule(lastDueNanos, life, this, work);
-    world.handedOver(this);
   }
 
   @Override
@@ -74,7 +78,7 @@ class VirtualLoop extends AbstractEventLoop {
       dueNanos += Math.min(Math.max(0, delayNanos), NEVER_NANOS);
       world.schedule(dueNanos, life, null, () -> {
         if (work != null) {
-          execute(this::ring);
+          enqueue(this::ring);
         }
       });
       return this;

@@ -32,9 +32,11 @@ public final class World implements AutoCloseable {
   private final List<Task> deferred = new ArrayList<>(); // until a preempted task continues
   private final Set<String> expectedErrors = new LinkedHashSet<>();
   private boolean steady;
+  private boolean even;
   private Preemption preemption; // null when every task runs to its end
   private long nanos;
   private long taskCount;
+  private long handOvers;
   private int tasksAtOnce;
   private Task running;
 
@@ -130,6 +132,23 @@ public final class World implements AutoCloseable {
     return steady;
   }
 
+  /** Gives every later task of a thread the same delay, so that the order of tasks does not depend on the seed. */
+  public void makeEven() {
+    even = true;
+  }
+
+  public boolean isEven() {
+    return even;
+  }
+
+  /**
+   * Returns how often a thread has given a task to a worker or to another event loop of a process. Timers that are due
+   * and frames that arrive do not count.
+   */
+  public long handOvers() {
+    return handOvers;
+  }
+
   /** Allows the errors in the nodes' logs that a fault of this run explains: those that begin with a pattern. */
   public void expectError(String pattern) {
     expectedErrors.add(pattern);
@@ -205,7 +224,11 @@ public final class World implements AutoCloseable {
 
   /** Notes that the running task has handed work to a loop, or to a worker if that is null. Others may run now. */
   void handedOver(VirtualLoop to) {
-    if (preemption != null && current() != null && running.loop() != null && running.loop() != to) {
+    if (current() == null || to != null && running.loop() == to) {
+      return;
+    }
+    handOvers++;
+    if (preemption != null && running.loop() != null) {
       preemption.perhaps(this::runOthers);
     }
   }

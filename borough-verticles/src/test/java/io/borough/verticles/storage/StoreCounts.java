@@ -1,0 +1,25 @@
+package io.borough.verticles.storage;
+
+import io.borough.impl.topology.ShardId;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+
+/** What the replica of a shard has asked of RocksDB so far. Only the difference between two counts has a meaning. */
+public record StoreCounts(RocksStores stores, ShardId shard) {
+  public long entries() {
+    return stores.find(shard).appliedIndex();
+  }
+
+  /** Returns the records that were put or deleted. */
+  public long writes() {
+    return stores.find(shard).onCurrent(current -> current.use("count", RocksDB::getLatestSequenceNumber));
+  }
+
+  /** Returns the gets and seeks of the calling thread since its first call, in all databases: RocksDB counts so. */
+  public long readsOfThread() {
+    return stores.find(shard).onCurrent(current -> current.use("count", db -> {
+      db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+      return db.getPerfContext().getFromMemtableCount() + db.getPerfContext().getSeekOnMemtableCount();
+    }));
+  }
+}
