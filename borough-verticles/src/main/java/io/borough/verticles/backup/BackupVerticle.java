@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.BackupMessages.AbandonUpload;
@@ -101,7 +102,7 @@ public final class BackupVerticle extends VerticleBase implements MetricSource {
         .on(CutShard.class, this::linkFiles)
         .on(UploadRequest.class, request -> uploader(request.message().ofLog()).upload(request))
         .on(AbandonUpload.class, request -> uploader(request.message().ofLog()).abandon(request))))
-        .onSuccess(served -> timer = vertx.setPeriodic(POLL_MS, tick -> {
+        .onSuccess(served -> timer = Ticks.every(vertx, messenger.ticker(), POLL_MS, tick -> {
           if (followLeadership()) {
             leadership.poll();
           }

@@ -1,6 +1,7 @@
 package io.borough.verticles.erasure;
 
 import io.borough.error.Failures;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.ErasureMessages.ErasureList;
@@ -50,7 +51,7 @@ public final class ErasureVerticle extends VerticleBase implements MetricSource 
   @Override
   public Future<?> start() {
     return host.messenger().handle(new MessageDispatcher(Service.ERASURE).on(ErasuresRequest.class, this::list))
-        .onSuccess(served -> timer = vertx.setPeriodic(POLL_MS, tick -> poll()));
+        .onSuccess(served -> timer = Ticks.every(vertx, host.messenger().ticker(), POLL_MS, tick -> poll()));
   }
 
   private void poll() {

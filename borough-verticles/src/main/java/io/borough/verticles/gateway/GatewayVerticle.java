@@ -3,6 +3,9 @@ package io.borough.verticles.gateway;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.SweepTimer;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.http.FeedResponse;
 import io.borough.impl.memory.ByteBudget;
@@ -141,15 +144,24 @@ public final class GatewayVerticle extends VerticleBase {
     metrics.publish("borough.http.connections", "Connections of clients", connections, ConnectionTracker::size);
     metrics.publish("borough.http.held.bytes", "Bytes of bodies and values held in memory", bodies,
         held -> held.reserved() + responses.reserved());
+    GatewayHandler handler = gatewayHandler(connections, bodies, responses, access, audit);
+    SweepTimer deadlines = new SweepTimer((ms, task) -> Contexts.setTimer(context, ms, timer -> task.run()),
+        OpenExchanges.SWEEP_MS, () -> exchanges.size() == 0, exchanges::sweep);
     server = vertx.createHttpServer(ServerSettings.of(address, options.getHttpPort(), certificates))
         .connectionHandler(connections::opened)
         .invalidRequestHandler(GatewayHandler::refuse)
-        .requestHandler(gatewayHandler(connections, bodies, responses, access, audit));
-    vertx.setPeriodic(AccessControl.RELOAD_MS, tick -> reload(access));
-    vertx.setPeriodic(0, AccessControl.RELOAD_MS, tick -> access.refreshKeys());
-    vertx.setPeriodic(OpenExchanges.SWEEP_MS, tick -> exchanges.sweep());
-    vertx.setPeriodic(ConnectionTracker.SWEEP_MS, tick -> connections.sweep(node.ticker().nanos()));
-    vertx.setPeriodic(FeedResponse.TICK_MS, tick -> {
+        .requestHandler(request -> {
+          try {
+            handler.handle(request);
+          } finally {
+            deadlines.watch();
+          }
+        });
+    access.refreshKeys();
+    Ticks.every(vertx, node.ticker(), AccessControl.RELOAD_MS, tick -> reload(access));
+    Ticks.every(vertx, node.ticker(), AccessControl.RELOAD_MS, tick -> access.refreshKeys());
+    Ticks.every(vertx, node.ticker(), ConnectionTracker.SWEEP_MS, tick -> connections.sweep(node.ticker().nanos()));
+    Ticks.every(vertx, node.ticker(), FeedResponse.TICK_MS, tick -> {
       feeds.tick();
       status.tick();
     });

@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -112,7 +113,7 @@ public final class PlacementVerticle extends VerticleBase {
           loop.runOnContext(news -> reconcile());
         }
       });
-      timer = vertx.setPeriodic(options.getTickMs(), tick -> reconcile());
+      timer = Ticks.every(vertx, ticker, options.getTickMs(), tick -> reconcile());
       reconcile();
     });
   }

@@ -2,6 +2,7 @@ package io.borough.verticles.raft;
 
 import io.borough.error.Failures;
 import io.borough.error.StorageException;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.RaftMessages.PreVoteRequest;
 import io.borough.impl.message.RaftMessages.SnapshotPartsReply;
@@ -118,7 +119,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
           routes.onRing(ring -> started.expectReplicas(options, setup.expectedReplicas(ring)));
           running = new Running();
           running.shards.start();
-          watch = vertx.setPeriodic(DueAlarm.pollMs(options), timer -> running.pollGroups());
+          watch = Ticks.every(vertx, setup.ticker(), DueAlarm.pollMs(options), timer -> running.pollGroups());
           return messenger.handle(running.shards.dispatcher()
               .on(PreVoteRequest.class, running.deadLeaders::preVote)
               .on(SnapshotPartsRequest.class, running::prepareSnapshotParts));

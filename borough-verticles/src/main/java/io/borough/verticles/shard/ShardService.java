@@ -1,8 +1,10 @@
 package io.borough.verticles.shard;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.async.Environment;
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.async.SweepTimer;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.HoldMessages;
@@ -103,9 +105,10 @@ import java.util.function.Predicate;
  */
 public final class ShardService implements MetricSource {
   private static final long SPACE_MS = 1_000;
+  private static final long SWEEP_MS = 25;
 
   private final Context context;
-  private final Environment environment;
+  private final Ticker ticker;
   private final Vertx vertx;
   private final RaftOptions options;
   private final RoutingTable routes;
@@ -118,7 +121,7 @@ public final class ShardService implements MetricSource {
   private final Replicas replicas;
   private final WriteHandler writes;
   private final ReadHandler reads;
-  private final DeadlineSweep deadlines;
+  private final SweepTimer deadlines; // of writes and reads
   private final MembershipChanges changes;
   private final ReplicaHandler replicaHandler;
   private final CheckpointHandler checkpoints;
@@ -150,7 +153,7 @@ public final class ShardService implements MetricSource {
   public ShardService(Context context, RaftConfig setup, Messenger messenger, PeerDirectory peers, RoutingTable routes,
       Courier courier, TaskFunctions functions, ShardLogs logs, ShardResources resources) {
     this.context = context;
-    this.environment = setup.ticker().environment();
+    this.ticker = setup.ticker();
     this.vertx = context.owner();
     this.options = setup.options();
     this.routes = routes;
@@ -169,7 +172,11 @@ public final class ShardService implements MetricSource {
     writes = new WriteHandler(setup, replicas, space, fullDisks, metrics);
     reads = new ReadHandler(messenger, peers, replicas, setup.clock(), metrics, options.getMaxQueuedCommands(),
         Math.max(200, electionTimeoutMs));
-    deadlines = new DeadlineSweep(vertx, writes, reads.barrier());
+    deadlines = new SweepTimer(scheduler, SWEEP_MS, () -> stopped || reads.barrier().isIdle() && writes.isIdle(),
+        () -> {
+          reads.barrier().expire();
+          writes.expire();
+        });
     changes = new MembershipChanges(replicas, transfers);
     replicaHandler = new ReplicaHandler(replicas, new ReplicaStatusQuery(messenger, peers));
     checkpoints = new CheckpointHandler(vertx, replicas, setup.features(), resources.workers());
@@ -196,10 +203,15 @@ public final class ShardService implements MetricSource {
 
   /** Begins the polls. */
   public void start() {
+    pollSpace();
     polls = List.of(
-        vertx.setPeriodic(DueAlarm.pollMs(options), timer -> poll(replicas.all())),
-        vertx.setPeriodic(0, SPACE_MS, timer -> space.poll(context, () -> fullDisks.tell(space, replicas.all()))),
+        Ticks.every(vertx, ticker, DueAlarm.pollMs(options), timer -> poll(replicas.all())),
+        Ticks.every(vertx, ticker, SPACE_MS, timer -> pollSpace()),
         vertx.setPeriodic(options.getAuditMs(), timer -> audit.poll(replicas.all())));
+  }
+
+  private void pollSpace() {
+    space.poll(context, () -> fullDisks.tell(space, replicas.all()));
   }
 
   /** Returns the table of messages, to which the host may add those of its logs. */
@@ -381,14 +393,13 @@ public final class ShardService implements MetricSource {
       replicaHandler.retire();
       stepDown.of(replicas.all(), patienceMs).onComplete(retired);
     });
-    return environment.timeout(retired.future(), patienceMs).otherwiseEmpty();
+    return ticker.environment().timeout(retired.future(), patienceMs).otherwiseEmpty();
   }
 
   /** Ends the polls and fails what waits. The host closes the logs afterwards. */
   public void stop() {
     stopped = true;
     polls.forEach(vertx::cancelTimer);
-    deadlines.stop();
     outboxes.stop();
     tasks.stop();
     writes.stop();

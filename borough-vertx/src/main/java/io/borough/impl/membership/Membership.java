@@ -4,6 +4,7 @@ import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.ContextListeners;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.message.MembershipMessages.PatternVersion;
 import io.borough.impl.message.Service;
@@ -92,7 +93,7 @@ public final class Membership implements LiveNodes {
     messenger.onNodeJoined(node -> publishOften());
     messenger.onPeerConnected(this::askUnknown);
     messenger.memberCheck(this::isOurs);
-    checkTimer = vertx.setPeriodic(CHECK_MS, tick -> {
+    checkTimer = Ticks.every(vertx, messenger.ticker(), CHECK_MS, tick -> {
       foreign.check().onSuccess(this::changed);
       pingUnmet();
     });

@@ -33,7 +33,6 @@ import java.util.function.Predicate;
  */
 final class ConnectionTable {
   private static final int MAX_PEERS = 4_096;
-  private static final long POLL_MS = 500;
   private static final long MIN_POLL_MS = 50;
   private static final long STALL_MS = 500;
   private static final long GRACE_MS = 5_000;
@@ -74,7 +73,7 @@ final class ConnectionTable {
     idleTimeoutMs = options.getIdleTimeoutMs();
   }
 
-  /** Starts the periodic check of the peers. */
+  /** Reads which processes the carrier reaches at first. */
   void open() {
     nodes = carrier.instances();
     pollNanos = ticker.nanos();
@@ -221,8 +220,14 @@ final class ConnectionTable {
     }
   }
 
+  /** Returns whether no stream waits for a node, and no frame for a socket. */
+  boolean isIdle() {
+    return watched.isEmpty() && abandoned.isEmpty()
+        && links.values().stream().noneMatch(PeerConnection::hasUnwrittenFrames);
+  }
+
   /**
-   * Drops the nodes that have left, are silent, or do not read.
+   * Drops the nodes that are silent, or do not read.
    *
    * @param lateNanos how long this process was paused before this check, or 0
    * @param ping sends a ping to a node that has been silent
@@ -230,9 +235,6 @@ final class ConnectionTable {
   void sweep(long nowNanos, long lateNanos, Consumer<PeerConnection> ping) {
     disconnectAbandoned();
     boundAnswers();
-    if (nowNanos - pollNanos >= POLL_MS * 1_000_000) {
-      poll();
-    }
     for (PeerConnection link : all()) {
       if (lateNanos > STALL_MS * 1_000_000) {
         link.forgive(lateNanos); // this process was paused, not the peer
@@ -272,7 +274,7 @@ final class ConnectionTable {
     }
   }
 
-  /** Compares the processes that the carrier reaches with those before. */
+  /** Compares the processes that the carrier reaches with those before, and drops the nodes that have left. */
   void poll() {
     pollNanos = ticker.nanos();
     Set<String> before = nodes;

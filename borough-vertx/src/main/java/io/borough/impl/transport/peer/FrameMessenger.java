@@ -193,6 +193,7 @@ public final class FrameMessenger implements Messenger {
           ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply"));
     }
     if (to.equals(busId)) {
+      connections.watchOwnCall(timeoutMs);
       deliver(call.carry(message));
     } else {
       connections.request(call, message);

@@ -222,6 +222,11 @@ final class FrameSender {
     }
   }
 
+  /** Returns whether a client waits for {@link #resume}. */
+  boolean hasCutOff() {
+    return !cutOff.isEmpty();
+  }
+
   private String processOf(PeerLane lane) {
     return backlog.processOf(lane.link().busId(), table.nodes());
   }

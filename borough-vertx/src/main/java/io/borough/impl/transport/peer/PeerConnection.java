@@ -181,6 +181,12 @@ final class PeerConnection {
     return true;
   }
 
+  /** Counts the peer's silence, and the stall of its frames, from a time before which nothing waited for it. */
+  void beginWaits(long nanos) {
+    interestNanos = nanos;
+    lanes.forEach(lane -> lane.beginWait(nanos));
+  }
+
   /** Ignores a time during which this process was paused. */
   void forgive(long nanos) {
     receivedNanos += nanos;

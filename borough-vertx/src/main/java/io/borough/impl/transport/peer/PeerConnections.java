@@ -3,7 +3,9 @@ package io.borough.impl.transport.peer;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.EventLoopMailbox;
+import io.borough.impl.async.SweepTimer;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.topology.BusId;
@@ -34,7 +36,8 @@ import java.util.function.Predicate;
  */
 final class PeerConnections {
   private static final int MIN_ONE_WAY = 65_536;
-  private static final long SWEEP_MS = 50;
+  private static final long SWEEP_MS = 50; // while something waits
+  private static final long POLL_MS = 500; // of the carrier's processes, with a sweep
   private static final long GOODBYE_MS = 1_000;
 
   private final Vertx vertx;
@@ -52,12 +55,14 @@ final class PeerConnections {
   private final FrameReceiver receiver;
   private final Carrier carrier;
   private final EventLoopMailbox tasks;
+  private final SweepTimer sweeps;
   private final int maxOneWay;
   private final AtomicInteger oneWay = new AtomicInteger(); // one-way messages among the tasks
   private final Set<BusId> overrun = ConcurrentHashMap.newKeySet(); // peers for which a one-way message was dropped
 
   private long lastLinkId;
   private long sweepNanos;
+  private boolean wasIdle; // at the end of the last sweep
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
   PeerConnections(Vertx vertx, Carrier carrier, BusId busId, ClusterIdentity cluster, PendingCalls pending,
@@ -74,7 +79,11 @@ final class PeerConnections {
     backlog = new ClientBacklog(carrier, budget);
     table = new ConnectionTable(context, carrier, backlog, pending, events, options, this::newLink);
     sender = new FrameSender(context, table, backlog, pending, events, options);
-    tasks = new EventLoopMailbox(context, sender::flushAll);
+    sweeps = new SweepTimer((ms, task) -> vertx.setTimer(ms, due -> task.run()), SWEEP_MS, this::isIdle, this::sweep);
+    tasks = new EventLoopMailbox(context, () -> {
+      sender.flushAll();
+      sweeps.watch();
+    });
     receiver = new FrameReceiver(tasks, table, sender, pending, events, cluster, refusals, inboxes);
     maxOneWay = (int) Math.max(MIN_ONE_WAY, 16L * options.getMaxStreams());
   }
@@ -126,7 +135,11 @@ final class PeerConnections {
     context.runOnContext(start -> {
       table.open();
       sweepNanos = ticker.nanos();
-      timer = vertx.setPeriodic(SWEEP_MS, tick -> sweep());
+      timer = Ticks.every(vertx, ticker, POLL_MS, tick -> {
+        table.poll();
+        sweep();
+        sweeps.watch();
+      });
       carrier.open(context, busId, new Arrivals())
           .onFailure(failed -> vertx.cancelTimer(timer))
           .onComplete(opened);
@@ -157,6 +170,13 @@ final class PeerConnections {
 
   void request(PendingCalls.Call call, WireMessage message) {
     tasks.add(() -> sender.request(call, message));
+  }
+
+  /** Makes a call within this node time out in time. The next poll finds a call that has longer. */
+  void watchOwnCall(long timeoutMs) {
+    if (timeoutMs < POLL_MS) {
+      tasks.add(sweeps::watch);
+    }
   }
 
   void send(BusId to, WireMessage message) {
@@ -206,13 +226,25 @@ final class PeerConnections {
     });
   }
 
+  private boolean isIdle() {
+    return tasks.isClosed() || pending.size() == 0 && table.isIdle() && !sender.hasCutOff();
+  }
+
   private void sweep() {
+    if (tasks.isClosed()) {
+      return;
+    }
     long now = ticker.nanos();
+    if (wasIdle) { // the time without sweeps does not count against a peer
+      sweepNanos = now - SWEEP_MS * 1_000_000;
+      table.all().forEach(link -> link.beginWaits(sweepNanos));
+    }
     long lateNanos = now - sweepNanos - SWEEP_MS * 1_000_000;
     sweepNanos = now;
     pending.expire(now);
     table.sweep(now, lateNanos, link -> tasks.add(() -> sender.write(link.lanes().get(0), FrameWriter::ping)));
     sender.resume();
+    wasIdle = isIdle();
   }
 
   /** Receives what the carrier brings. */

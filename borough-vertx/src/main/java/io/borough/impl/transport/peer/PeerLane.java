@@ -122,6 +122,10 @@ final class PeerLane {
     return (nowNanos - movedNanos) / 1_000_000;
   }
 
+  void beginWait(long nanos) {
+    movedNanos = nanos;
+  }
+
   /** Ignores a time during which this process was paused. */
   void forgive(long nanos) {
     movedNanos += nanos;

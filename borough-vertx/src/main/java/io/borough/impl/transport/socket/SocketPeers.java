@@ -3,6 +3,7 @@ package io.borough.impl.transport.socket;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.async.Ticks;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;
@@ -98,7 +99,7 @@ final class SocketPeers {
    */
   void open(String ownAddress) {
     ownAddresses.add(ownAddress);
-    timer = vertx.setPeriodic(TICK_MS, tick -> tick());
+    timer = Ticks.every(vertx, ticker, TICK_MS, tick -> tick());
     lookUp();
   }
 
