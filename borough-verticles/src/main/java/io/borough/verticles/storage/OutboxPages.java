@@ -8,6 +8,7 @@ import io.borough.impl.message.OutboxListMessages.OutboxPage;
 import io.borough.impl.message.OutboxListMessages.OutboxPlace;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
@@ -41,6 +42,7 @@ final class OutboxPages {
   }
 
   static OutboxPage messages(RocksStore store, OutboxRequest request) {
+    store.settle(JournalLayout.OUTBOXES);
     byte[] prefix = KeyLayout.prefix(request.partition());
     OutboxPage page = store.onCurrent(current -> current.use("list messages",
         db -> new OutboxPages(db, prefix, request.limit()).messages(request.after())));

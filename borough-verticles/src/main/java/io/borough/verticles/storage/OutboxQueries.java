@@ -18,6 +18,7 @@ import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.ReceiverCursors;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;
@@ -58,6 +59,7 @@ final class OutboxQueries {
   }
 
   static Batches batches(RocksStore store, BatchesRequest request) {
+    store.settle(JournalLayout.OUTBOXES);
     return store.onCurrent(current -> current.use("read messages", db -> {
       List<Batch> batches = new ArrayList<>();
       long bytes = 0;
@@ -72,6 +74,7 @@ final class OutboxQueries {
   }
 
   static Queues queues(RocksStore store, QueuesRequest request) {
+    store.settle(JournalLayout.OUTBOXES);
     QueueName after = request.after();
     byte[] first = after == null ? KeySpace.QUEUE.prefix()
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));

@@ -14,6 +14,7 @@ import io.borough.impl.message.OutboxMessages.DeliveryFailure;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
@@ -69,6 +70,7 @@ final class OutboxSummaries {
 
   /** Returns the ages of the next queues of the shard's partitions. */
   static QueueAges ages(RocksStore store, QueueAgesRequest request) {
+    store.settle(JournalLayout.OUTBOXES);
     QueueName after = request.after();
     Arc arc = store.arc();
     byte[] first = after == null ? startOf(KeySpace.QUEUE, arc)
@@ -113,6 +115,7 @@ final class OutboxSummaries {
 
   /** Returns the next outboxes; perhaps none, although there are more. */
   static OutboxesPage list(RocksStore store, OutboxesRequest request, Ticker ticker) {
+    store.settle(JournalLayout.OUTBOXES);
     long untilNanos = ticker.nanos() + MAX_NANOS;
     return PartitionQueries.withinArc(store, request.shard(), request.point(), arc -> store.onCurrent(current ->
         current.use("list outboxes", db -> list(db, arc, request, () -> ticker.nanos() - untilNanos >= 0))));

@@ -7,6 +7,7 @@ import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
@@ -34,6 +35,7 @@ final class PartitionQueries {
 
   /** Returns the next names, at least one that was examined, and as many as can be found by a time. */
   static PartitionsPage list(RocksStore store, PartitionsRequest request, long untilNanos, Ticker ticker) {
+    store.settle(JournalLayout.TASKS);
     return withinArc(store, request.shard(), request.point(), arc ->
         store.onCurrent(current -> current.use("list partitions", db -> list(db, arc, request, untilNanos, ticker))));
   }

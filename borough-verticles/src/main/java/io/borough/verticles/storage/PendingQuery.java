@@ -22,6 +22,7 @@ import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.PendingWork.Kind;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
@@ -60,6 +61,7 @@ final class PendingQuery {
 
   /** Returns the counts of the next records, of which it reads at least one. */
   static PendingPage page(RocksStore store, PendingRequest request, Ticker ticker) {
+    store.settle(JournalLayout.values());
     Buffer from = request.from();
     if (from != null && (from.length() == 0 || SPACES.stream().noneMatch(space -> space.id() == from.getByte(0)))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("no page of pending work begins at this key");

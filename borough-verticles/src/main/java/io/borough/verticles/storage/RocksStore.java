@@ -38,6 +38,7 @@ import io.borough.verticles.storage.compaction.TablePurge;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.feed.FeedWindows;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
@@ -59,6 +60,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -153,8 +155,8 @@ final class RocksStore implements ShardStore {
       }
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
       Arc before = arc();
-      List<CommandResult> outcomes = database.use("apply entry " + index,
-          db -> entries.apply(db, entry, decoded, term, index, history, this::messagesAdded, this::tasksAdded));
+      List<CommandResult> outcomes = database.use("apply entry " + index, db -> entries.apply(db, entry, decoded, term,
+          index, history, this::messagesAdded, this::tasksAdded, onTasks != null));
       done = true;
       if (!Objects.equals(before, arc())) {
         history.arcChanged();
@@ -178,6 +180,23 @@ final class RocksStore implements ShardStore {
   public synchronized void passOver(long term, long index) {
     if (!entries.applied().covers(shard, term, index)) {
       entries.passOver(term, index);
+    }
+  }
+
+  /**
+   * Lets reads of the database find what the applied entries have done to outboxes or tasks. Not to be called within
+   * {@link #onCurrent}: a close holds this store's monitor while it waits for that read.
+   */
+  void settle(JournalLayout... journals) {
+    if (!Stream.of(journals).allMatch(entries::isSettled)) {
+      synchronized (this) {
+        if (failure == null && !closed) { // otherwise the read fails, and memory may have a part of an entry
+          database.use("write the journals of shard " + shard, db -> {
+            entries.settle(db, journals);
+            return null;
+          });
+        }
+      }
     }
   }
 
@@ -398,6 +417,7 @@ final class RocksStore implements ShardStore {
   private void writeCheckpoint(Path target) {
     checkUsable();
     database.use("make a checkpoint of shard " + shard, db -> {
+      entries.settle(db, JournalLayout.values());
       entries.writePassedOver(db);
       try (FlushOptions flush = new FlushOptions().setWaitForFlush(true); Checkpoint copy = Checkpoint.create(db)) {
         db.flush(flush); // without RocksDB's own log, a checkpoint has only what is in files
@@ -451,6 +471,7 @@ final class RocksStore implements ShardStore {
     Arc kept;
     synchronized (this) {
       checkUsable();
+      settle(JournalLayout.values()); // a journal also has the messages and tasks that were removed
       folder.clean(); // what a failed installation has left
       history.deleteSaved(folder.root());
       kept = partitions.contains(OpenErasure.FOREIGN) ? storedArc() : null;
@@ -540,6 +561,11 @@ final class RocksStore implements ShardStore {
   @Override
   public synchronized void close() {
     if (!closed) {
+      try {
+        settle(JournalLayout.values()); // so that `borough verify` checks all messages and tasks
+      } catch (StorageException e) { // the journals stay, and are read at the next start
+        LOG.debug("The journals are not written: {}", e.getMessage());
+      }
       closed = true;
       try {
         if (failure == null) {
@@ -639,7 +665,8 @@ final class RocksStore implements ShardStore {
   }
 
   /** Opens an export of the current state. */
-  ExportCursor export(ExportOpen request, int pageBytes, BusId owner) {
+  synchronized ExportCursor export(ExportOpen request, int pageBytes, BusId owner) {
+    settle(JournalLayout.values()); // no entry is applied from here to the snapshot, so the counts belong to it
     return onCurrent(current -> new ExportCursor(current, request, pageBytes, owner, e -> failed(current, e)));
   }
 

@@ -13,6 +13,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.topology.Feature;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
@@ -102,6 +103,7 @@ public final class SeedEraser {
   }
 
   private <T> T read(GuardedRocksDb.Access<T> access) {
+    store.settle(JournalLayout.values());
     return store.onCurrent(current -> current.use("find erased data", access));
   }
 

@@ -9,8 +9,10 @@ import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ErasureTable;
+import io.borough.verticles.storage.apply.Journal;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
@@ -121,6 +123,9 @@ public final class StoreVerifier {
           entries += space == KeySpace.ENTRY ? records : 0;
         }
         ErasureTable.load(db, ReplyTable.load(db));
+        for (JournalLayout journal : JournalLayout.values()) { // without it, the records are those of an earlier entry
+          Journal.load(db, journal);
+        }
         new OutboxVerifier(db, revision, arc.whole()).verify();
         new TaskVerifier(db).verify();
       } catch (RocksDBException | BoroughException e) {

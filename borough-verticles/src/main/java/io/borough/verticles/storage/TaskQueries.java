@@ -10,6 +10,7 @@ import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.StoredTasks;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.TaskLayout;
 import io.borough.verticles.storage.rocks.RangeIterator;
@@ -25,6 +26,7 @@ final class TaskQueries {
 
   /** Returns a page of a queue's due tasks. A task that changes meanwhile is left out: its new position is reported. */
   static DueTasks due(RocksStore store, DueTasksRequest request) {
+    store.settle(JournalLayout.TASKS);
     byte[] first = TaskLayout.pointer(request.queue(), request.from());
     byte[] end = KeyLayout.afterAll(TaskLayout.queue(request.queue()));
     boolean hasInputs = !request.queue().equals(TaskMessages.OUTCOMES);
@@ -54,6 +56,7 @@ final class TaskQueries {
 
   /** Returns a task for a turn, during which nobody can remove it or change its outcome. */
   static FoundTask find(RocksStore store, FindTask request) {
+    store.settle(JournalLayout.TASKS);
     byte[] key = TaskLayout.task(KeyLayout.prefix(request.partition()), request.key());
     FoundTask found = store.onCurrent(current -> current.use("read a task", db -> {
       StoredTask task = TaskLayout.taskOf(key, db.get(key));
@@ -66,6 +69,7 @@ final class TaskQueries {
 
   /** Returns the next tasks of a partition, as many as fit into a page. */
   static StoredTasks list(RocksStore store, TasksRequest request) {
+    store.settle(JournalLayout.TASKS);
     byte[] prefix = KeyLayout.prefix(request.partition());
     byte[] first = KeyLayout.after(TaskLayout.task(prefix, request.after() == null ? "" : request.after()));
     byte[] end = KeyLayout.afterAll(TaskLayout.count(prefix));

@@ -53,7 +53,7 @@ class HandOversTest {
    * @param handOvers between the threads of the nodes and of the client, without those to and within a log
    * @param frames between the processes, without the messages of logs
    * @param entries in the logs
-   * @param writes the records that one replica of each shard puts or deletes
+   * @param writes the records that a follower of each shard puts or deletes; a journal deletes its records later
    * @param reads the gets and seeks of all replicas
    */
   private record Cost(long handOvers, long frames, long entries, long writes, long reads) {}
@@ -121,13 +121,13 @@ class HandOversTest {
         .findFirst().orElseThrow();
 
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(receiver))))
-        .isEqualTo(new Cost(24, 3, 3, 18, 7));
+        .isEqualTo(new Cost(24, 3, 3, 11, 4));
   }
 
   @Test
   void aLoneTask() {
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(TASK))))
-        .isEqualTo(new Cost(29, 2, 2, 16, 22));
+        .isEqualTo(new Cost(29, 2, 2, 8, 16));
   }
 
   private static Stream<String> accounts() {
@@ -153,7 +153,9 @@ class HandOversTest {
   }
 
   private Cost totals() {
-    List<StoreCounts> stores = shards.stream().map(shard -> new StoreCounts(cluster.node(0).stores(), shard)).toList();
+    List<StoreCounts> stores = shards.stream()
+        .map(shard -> new StoreCounts(cluster.node(cluster.leaderOf(shard) == cluster.node(0) ? 1 : 0).stores(), shard))
+        .toList();
     return new Cost(cluster.world().handOvers(), cluster.network().frames(),
         stores.stream().mapToLong(StoreCounts::entries).sum(), stores.stream().mapToLong(StoreCounts::writes).sum(),
         stores.get(0).readsOfThread());

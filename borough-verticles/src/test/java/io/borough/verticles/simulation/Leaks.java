@@ -44,6 +44,7 @@ final class Leaks {
       "ReplyTable.(byId|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
       "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "AppliedDigestChain",
       "EntryApplier.format", "Feed(Log|Segment)", "BackupLister", "MomentCoordinator.rows",
+      "Journal.(unwritten|entries)",
       // Caches, and memories with a bound of their own.
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",

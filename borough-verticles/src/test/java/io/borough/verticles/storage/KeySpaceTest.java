@@ -27,6 +27,7 @@ import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.format.ErasureLayout;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;
@@ -58,6 +59,7 @@ class KeySpaceTest extends OpenStore {
 
   private Map<String, String> others; // the records before the partition GONE had any
   private Map<String, String> full;
+  private final Map<String, String> journals = new HashMap<>(); // as they were before they were settled
 
   @BeforeEach
   void fillEverySpace() {
@@ -86,6 +88,8 @@ class KeySpaceTest extends OpenStore {
         new Mutation.StoreReply(new GeneratedId(session, 1).toBuffer(), SECRET, 15_000, 1),
         new TaskChange.Start("secret", "mail", SECRET))
         .map(change -> Command.of(partition, change)).toArray(Command[]::new));
+    journals.putAll(in(KeySpace.JOURNAL, records()));
+    store.settle(JournalLayout.values());
     return records();
   }
 
@@ -125,6 +129,7 @@ class KeySpaceTest extends OpenStore {
   }
 
   private void assertEffects(Function<KeySpace, Effect> column) {
+    store.settle(JournalLayout.values());
     Map<String, String> after = records();
     store.erasures().stream().filter(OpenErasure::isOfSplit)
         .forEach(purge -> after.remove(text(ErasureLayout.open(purge.revision()))));
@@ -153,6 +158,7 @@ class KeySpaceTest extends OpenStore {
 
   @Test
   void everySpaceThatIsWrittenOrThatALayoutDescribesHasOneRow() throws IOException {
+    full.putAll(journals);
     List<Integer> rows = Stream.of(KeySpace.values()).map(space -> (int) space.id()).toList();
     assertThat(full.keySet().stream().map(key -> (int) key.charAt(0)).distinct().sorted()).isEqualTo(rows);
     List<Integer> described = new ArrayList<>();
@@ -166,6 +172,7 @@ class KeySpaceTest extends OpenStore {
   @Test
   void theRowsSayWhereKeysNameTheirPartitionAndWhereUsersContentIs() {
     String name = text(KeyLayout.prefix(GONE)).substring(1);
+    full.putAll(journals);
     for (KeySpace space : KeySpace.values()) {
       assertThat(in(space, full).keySet().stream().mapToInt(key -> key.indexOf(name)).max()).as("%s", space)
           .hasValue(space.isByPartition() ? 1 : space.keyed() == KeySpace.Keyed.BY_TIME ? 1 + Long.BYTES : -1);

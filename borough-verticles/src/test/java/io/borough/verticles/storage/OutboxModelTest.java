@@ -94,22 +94,37 @@ class OutboxModelTest extends OpenStore {
         open();
         store.apply(1, index, bytes); // the log is replayed after a start
       }
-      compare();
+      if (entry % 150 == 37) {
+        Path crashed = StoreFixture.crashed(store, root.resolve("crashed" + entry));
+        assertThat(OutboxStoreTest.problemsOf(crashed)).as("seed " + seed).isEmpty();
+        store.install(crashed);
+      }
+      compareTotals();
+      if (!isPlain()) { // a listing settles the journal
+        compareRecords();
+      }
     }
+  }
+
+  /** Returns whether the next entries only send and remove queued messages, so that the journal grows. */
+  private boolean isPlain() {
+    return index % 50 > 20 && index % 50 < 45;
   }
 
   private <T> T any(List<T> items) {
     return items.get(random.nextInt(items.size()));
   }
 
-  private Command next(List<Held> stored) {
+  private Command next(List<Held> all) {
     String partition = any(NAMES);
     String peer = any(NAMES);
     int choice = random.nextInt(20);
-    if (choice < 6 || stored.isEmpty()) {
+    List<Held> stored = all.stream().filter(each -> !isPlain() || each.kind() == Kind.QUEUED).toList();
+    if (choice < 6 || choice == 7 && isPlain() || stored.isEmpty()) {
       List<Command.Mutation> sends = new ArrayList<>();
       for (int count = 1 + random.nextInt(3); count > 0; count--) {
-        sends.add(new OutboxChange.Send(any(NAMES), message(), random.nextInt(4) == 0 ? 1 + random.nextInt(50) : 0));
+        long delayMs = !isPlain() && random.nextInt(4) == 0 ? 1 + random.nextInt(50) : 0;
+        sends.add(new OutboxChange.Send(any(NAMES), message(), delayMs));
       }
       return new Command(partition, 0, List.of(new HoldsAtMost(CAPACITY - sends.size()).toCondition()), sends);
     } else if (choice == 6) {
@@ -208,10 +223,13 @@ class OutboxModelTest extends OpenStore {
     return held.stream().filter(each -> each.kind() == kind).count();
   }
 
-  private void compare() {
-    String where = "seed " + seed + ", entry " + index;
-    assertThat(NAMES.stream().flatMap(partition -> listed(partition).stream())).as(where)
+  private void compareRecords() {
+    assertThat(NAMES.stream().flatMap(partition -> listed(partition).stream())).as("seed %d, entry %d", seed, index)
         .containsExactlyInAnyOrderElementsOf(held);
+  }
+
+  private void compareTotals() {
+    String where = "seed " + seed + ", entry " + index;
     assertThat(store.outboxTotals()).as(where)
         .isEqualTo(new OutboxTotals(count(Kind.QUEUED), count(Kind.DELAYED), count(Kind.DEAD)));
     assertThat(store.nextMessageMs()).as(where).isEqualTo(held.stream().filter(each -> each.kind() == Kind.DELAYED)

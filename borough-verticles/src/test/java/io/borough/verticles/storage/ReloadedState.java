@@ -15,10 +15,10 @@ import java.util.Set;
 public final class ReloadedState {
   /** The fields that a database does not determine, or that only serve one entry. */
   private static final Set<String> UNSTORED = Set.of("EntryApplier.writes", "EntryApplier.digests",
-      "EntryApplier.indexes", "EntryApplier.outboxRecords", "EntryApplier.rangeDeletions", "EntryApplier.heldAt",
-      "EntryApplier.changedIndex", "SessionTable.index", "SessionTable.timeMs", "ReplyTable.index",
-      "ReplyTable.nextExpiryMs", "ReplySession.mostReplies", "ErasureTable.replies", "ErasureTable.bounded",
-      "ErasureTable.index", "ErasureTable.timersMs");
+      "EntryApplier.indexes", "EntryApplier.outboxRecords", "EntryApplier.taskRecords", "EntryApplier.rangeDeletions",
+      "EntryApplier.heldAt", "EntryApplier.changedIndex", "SessionTable.index", "SessionTable.timeMs",
+      "ReplyTable.index", "ReplyTable.nextExpiryMs", "ReplySession.mostReplies", "ErasureTable.replies",
+      "ErasureTable.bounded", "ErasureTable.index", "ErasureTable.timersMs");
 
   private ReloadedState() {}
 

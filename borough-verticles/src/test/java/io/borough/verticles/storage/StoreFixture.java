@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -120,5 +121,16 @@ final class StoreFixture {
       entries.status();
     }
     return contents;
+  }
+
+  /** Writes the folder that a crash would leave right after RocksDB has flushed by itself. */
+  static Path crashed(RocksStore store, Path folder) {
+    return store.onCurrent(current -> current.use("copy", db -> {
+      current.flush();
+      try (Checkpoint copy = Checkpoint.create(db)) {
+        copy.createCheckpoint(folder.toString());
+      }
+      return folder;
+    }));
   }
 }

@@ -26,6 +26,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.kit.RandomMarkers;
 import io.borough.verticles.statemachine.ShardStore.Purge;
 import io.borough.verticles.storage.compaction.TablePurge;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.vertx.core.buffer.Buffer;
@@ -89,6 +90,7 @@ class TablePurgeTest extends OpenStore {
         new OutboxChange.AddDeadLetter(1, "other", marker("dead letter"), bytes("")))) {
       apply(0, Command.of("p", change));
     }
+    store.settle(JournalLayout.values());
     compactAll();
     apply(0, put("p", "k", markers.of("young value")),
         Command.of("p", new OutboxChange.RemoveArrived("other", Long.MAX_VALUE - 1)));
@@ -105,6 +107,20 @@ class TablePurgeTest extends OpenStore {
     open();
     assertThat(text(store, "other", "k")).isEqualTo("stays");
     assertThat(text(store, "p", "k")).isEqualTo("new");
+  }
+
+  @Test
+  void noJournalKeepsTheMessagesAndTasksThatNeverLeftIt() throws IOException {
+    apply(0, Command.of("p", new OutboxChange.Send("other", marker("message"), 0)),
+        Command.of("p", new TaskChange.Start("k", "task", marker("task's input"))));
+    apply(0, Command.of("p", new OutboxChange.RemoveArrived("other", Long.MAX_VALUE - 1)));
+    database().flush();
+    assertThat(markers.in(root, TABLES)).containsOnlyKeys(markers.names());
+
+    erase("p");
+    finish(store.purge(List.of("p")));
+
+    assertThat(markers.in(root)).isEmpty();
   }
 
   /** The rows of a view go in this way. A deletion has the key too. */

@@ -19,6 +19,7 @@ import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.vertx.core.buffer.Buffer;
@@ -49,6 +50,7 @@ class TaskStoreTest extends OpenStore {
   /** Returns the records of tasks as key=value, with # for the hash of the partition p. */
   private List<String> records() {
     String hash = HEX.formatHex(KeyLayout.prefix("p"), 1, 9);
+    store.settle(JournalLayout.TASKS);
     return store.onCurrent(current -> current.use("read", db -> {
       List<String> found = new ArrayList<>();
       try (RocksIterator each = db.newIterator()) {
@@ -61,6 +63,7 @@ class TaskStoreTest extends OpenStore {
   }
 
   private String problem() {
+    store.settle(JournalLayout.TASKS);
     return store.onCurrent(current -> current.use("verify", TaskStoreTest::problemOf));
   }
 

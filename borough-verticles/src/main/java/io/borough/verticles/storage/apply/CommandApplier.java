@@ -57,6 +57,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final ExpiryIndex timers;
   private final ExpiryIndex delayedMessages;
   private final OutboxRecords outboxRecords;
+  private final Journal taskRecords;
   private final Map<String, TaskTotals> taskTotals;
   private final Arc arc;
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
@@ -77,7 +78,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
       ReplyTable sessionReplies, ErasureTable erasures, ExpiryIndex.All indexes, OutboxRecords outboxRecords,
-      Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
+      Journal taskRecords, Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
     this.db = db;
     this.term = term;
     this.timeMs = timeMs;
@@ -90,6 +91,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     this.timers = indexes.timers();
     this.delayedMessages = indexes.messages();
     this.outboxRecords = outboxRecords;
+    this.taskRecords = taskRecords;
     this.taskTotals = taskTotals;
     this.arc = arc;
     this.revision = revision;
@@ -114,10 +116,10 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    */
   static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
       long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ErasureTable erasures,
-      ExpiryIndex.All indexes, OutboxRecords outboxRecords, Map<String, TaskTotals> taskTotals, Arc arc)
-      throws RocksDBException {
+      ExpiryIndex.All indexes, OutboxRecords outboxRecords, Journal taskRecords, Map<String, TaskTotals> taskTotals,
+      Arc arc) throws RocksDBException {
     CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, erasures,
-        indexes, outboxRecords, taskTotals, arc, entry.length + METADATA_BYTES);
+        indexes, outboxRecords, taskRecords, taskTotals, arc, entry.length + METADATA_BYTES);
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
@@ -292,15 +294,15 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     return batch;
   }
 
-  /** Adds the changed sessions, outboxes and tasks to the {@link #batch}. */
-  void finish() {
+  /** Adds the changed sessions, outboxes and tasks to the {@link #batch}; the latter two perhaps in their journals. */
+  void finish(boolean mayDeferOutboxes, boolean mayDeferTasks) {
     sessions.finish(batch);
     sessionReplies.finish(batch);
     if (outboxes != null) {
-      outboxes.finish();
+      outboxes.finish(mayDeferOutboxes);
     }
     if (tasks != null) {
-      tasks.finish();
+      tasks.finish(mayDeferTasks);
     }
   }
 
@@ -328,7 +330,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
 
   TaskApplier tasks() {
     if (tasks == null) {
-      tasks = new TaskApplier(db, batch, taskTotals, timersMs);
+      tasks = new TaskApplier(db, batch, taskRecords, taskTotals, timersMs);
     }
     return tasks;
   }

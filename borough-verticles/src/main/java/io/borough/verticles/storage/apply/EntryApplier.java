@@ -26,6 +26,7 @@ import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.feed.FeedWindow;
 import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 
@@ -58,7 +58,8 @@ public final class EntryApplier {
   private final ErasureTable erasures;
   private final AppliedDigestChain digests = new AppliedDigestChain();
   private final ExpiryIndex.All indexes;
-  private final OutboxRecords outboxRecords = new OutboxRecords();
+  private final OutboxRecords outboxRecords;
+  private final Journal taskRecords;
   private final ArcApplier arcs;
   private int format; // of the database
   private volatile AppliedState applied;
@@ -74,7 +75,7 @@ public final class EntryApplier {
 
   private EntryApplier(WriteOptions writes, int format, AppliedState applied, ArcApplier arcs, long clockLagMs,
       SessionTable sessions, ReplyTable replies, ErasureTable erasures, ExpiryIndex.All indexes,
-      OutboxTotals outboxTotals, Map<String, TaskTotals> taskTotals) {
+      OutboxRecords outboxRecords, Journal taskRecords) {
     this.writes = writes;
     this.format = format;
     this.applied = applied;
@@ -85,8 +86,8 @@ public final class EntryApplier {
     this.replies = replies;
     this.erasures = erasures;
     this.indexes = indexes;
-    this.outboxTotals = outboxTotals;
-    this.taskTotals = taskTotals;
+    this.outboxRecords = outboxRecords;
+    this.taskRecords = taskRecords;
   }
 
   /** Reads what a database says of itself. */
@@ -99,8 +100,11 @@ public final class EntryApplier {
         database.use("read the sessions", db -> SessionTable.load(db, bounds)),
         replies, database.use("read the erasures", db -> ErasureTable.load(db, replies)),
         database.use("read what expires", db -> ExpiryIndex.All.load(db, settings.uncached())),
-        database.use("count messages", db -> OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY))),
-        database.use("count tasks", TaskApplier::readTotals));
+        new OutboxRecords(database.use("read a journal", db -> Journal.load(db, JournalLayout.OUTBOXES))),
+        database.use("read a journal", db -> Journal.load(db, JournalLayout.TASKS)));
+    loaded.outboxTotals = OutboxLayout.totalsOf(
+        database.use("count messages", db -> loaded.outboxRecords.get(db, OutboxLayout.TOTALS_KEY)));
+    loaded.taskTotals = database.use("count tasks", db -> TaskApplier.readTotals(db, loaded.taskRecords));
     loaded.hold = holdOf(database.use("read the hold of messages", db -> db.get(KeyLayout.HOLD_KEY)));
     byte[] unchanged = database.use("read the last change", db -> db.get(KeyLayout.UNCHANGED_KEY));
     long revision = loaded.applied.revision();
@@ -227,6 +231,26 @@ public final class EntryApplier {
     return taskTotals;
   }
 
+  /** See {@link Journal#isSettled}. Any thread. */
+  public boolean isSettled(JournalLayout journal) {
+    return journal(journal).isSettled();
+  }
+
+  /** Writes the changes of some journals to their own records. Changes nothing if that fails. */
+  public void settle(RocksDB db, JournalLayout... journals) throws RocksDBException {
+    for (JournalLayout each : journals) {
+      if (!isSettled(each)) {
+        RawWriteBatch changes = new RawWriteBatch(0);
+        journal(each).settle(changes);
+        changes.writeTo(db, writes);
+      }
+    }
+  }
+
+  private Journal journal(JournalLayout journal) {
+    return journal == JournalLayout.OUTBOXES ? outboxRecords.journal() : taskRecords;
+  }
+
   /**
    * Applies the entry after the last one: writes its changes, its results that are kept, and its index in one batch.
    *
@@ -234,10 +258,14 @@ public final class EntryApplier {
    * @param history gets the entry's record after the write, if the entry has taken a revision
    * @param onMessages called after the write, if the entry has added messages, with those that it has queued
    * @param onTasks called after the write, if the entry has queued tasks, with the first new position of each queue
+   * @param runsTasks whether this replica reads each task soon, so that a journal of tasks would only add writes
    */
   public List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index,
-      FeedWindow history, Consumer<List<NewMessage>> onMessages, Consumer<Map<String, TaskPosition>> onTasks)
-      throws RocksDBException {
+      FeedWindow history, Consumer<List<NewMessage>> onMessages, Consumer<Map<String, TaskPosition>> onTasks,
+      boolean runsTasks) throws RocksDBException {
+    if (decoded instanceof LogEntry.Trim) { // it walks over the records in the database
+      settle(db, JournalLayout.values());
+    }
     long timeMs = Math.max(applied.timeMs(), decoded.timeMs()); // the log's clock never goes back
     sessions.begin(index, timeMs);
     replies.begin(index, timeMs);
@@ -246,7 +274,7 @@ public final class EntryApplier {
     List<CommandView> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
         LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, erasures, indexes,
-        outboxRecords, taskTotals, arcs.arc());
+        outboxRecords, taskRecords, taskTotals, arcs.arc());
     long before = applied.revision();
     FeedRecord.Builder recorded = history.isRecording() ? new FeedRecord.Builder(before, commands.size()) : null;
     applier.recordIn(recorded);
@@ -288,7 +316,8 @@ public final class EntryApplier {
     };
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
     AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
-    applier.finish();
+    boolean mayDefer = decoded.level() >= FeatureLevel.LEVEL_12 && !(decoded instanceof LogEntry.Trim);
+    applier.finish(mayDefer, mayDefer && !runsTasks);
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
     if (next.revision() > before) {
       noteRevision(applier, decoded.level());
@@ -297,9 +326,7 @@ public final class EntryApplier {
       changes.put(KeyLayout.FORMAT_KEY, KeyLayout.format(KeyLayout.FORMAT));
       format = KeyLayout.FORMAT;
     }
-    try (WriteBatch batch = changes.toBatch()) {
-      db.write(writes, batch);
-    }
+    changes.writeTo(db, writes);
     rangeDeletions += changes.rangeDeletions();
     timers().written(db);
     if (decoded instanceof LogEntry.Trim) { // it removes pointers and records that are also kept in memory
@@ -421,9 +448,7 @@ public final class EntryApplier {
     RawWriteBatch changes = new RawWriteBatch(0);
     erasures.begin(applied.index(), LogEntry.timersMs(applied.timeMs(), clockLagMs));
     erasures.trimmed(changes, arcs.arc());
-    try (WriteBatch batch = changes.toBatch()) {
-      db.write(writes, batch);
-    }
+    changes.writeTo(db, writes);
     erasures.written();
   }
 

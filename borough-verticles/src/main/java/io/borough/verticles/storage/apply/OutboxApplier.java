@@ -11,14 +11,14 @@ import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
-import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -35,6 +35,8 @@ final class OutboxApplier {
   private final long timersMs;
   private final OutboxRecords records;
   private final List<NewMessage> added = new ArrayList<>();
+  private final Map<byte[], byte[]> marks = new TreeMap<>(Arrays::compareUnsigned); // that the entry has set
+  private final byte[] formerTotals; // null when the shard has none
   private long queued;
   private long delayed;
   private long dead;
@@ -49,7 +51,8 @@ final class OutboxApplier {
    */
   OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex, long timersMs)
       throws RocksDBException {
-    OutboxTotals before = OutboxLayout.totalsOf(records.get(db, OutboxLayout.TOTALS_KEY));
+    this.formerTotals = records.get(db, OutboxLayout.TOTALS_KEY);
+    OutboxTotals before = OutboxLayout.totalsOf(formerTotals);
     this.records = records;
     this.db = db;
     this.batch = batch;
@@ -63,8 +66,9 @@ final class OutboxApplier {
   /** Returns the status of a command of a partition whose condition does not hold, or null when it holds. */
   Status refusal(byte[] partition, OutboxCondition condition) throws RocksDBException {
     if (condition instanceof OutboxCondition.MarkIs mark) {
-      return OutboxLayout.numberOf(get(OutboxLayout.mark(partition, mark.sender()))) == mark.number()
-          ? null : Status.REFUSED;
+      byte[] key = OutboxLayout.mark(partition, mark.sender());
+      byte[] ofEntry = marks.get(key);
+      return OutboxLayout.numberOf(ofEntry != null ? ofEntry : db.get(key)) == mark.number() ? null : Status.REFUSED;
     } else if (condition instanceof OutboxCondition.HoldsAtMost most) {
       return OutboxLayout.numberOf(get(OutboxLayout.count(partition))) <= most.messages() ? null : Status.OUTBOX_FULL;
     }
@@ -80,7 +84,7 @@ final class OutboxApplier {
     if (change instanceof OutboxChange.Send send) {
       send(send);
     } else if (change instanceof OutboxChange.SetMark mark) {
-      set(OutboxLayout.mark(prefix, mark.sender()), OutboxLayout.numberValue(revision, mark.number()));
+      setMark(mark.sender(), mark.number());
     } else if (change instanceof OutboxChange.RemoveArrived arrived) {
       removeArrived(arrived);
     } else if (change instanceof OutboxChange.NoteFailure failure) {
@@ -94,10 +98,14 @@ final class OutboxApplier {
     }
   }
 
+  private void setMark(String sender, long number) {
+    marks.put(OutboxLayout.mark(prefix, sender), OutboxLayout.numberValue(revision, number));
+  }
+
   private void send(OutboxChange.Send send) throws RocksDBException {
-    count(1);
+    boolean wasEmpty = count(1) == 1;
     if (send.delayMs() == 0) {
-      enqueue(send.receiver(), send.message());
+      enqueue(send.receiver(), send.message(), wasEmpty);
       return;
     }
     long dueMs = after(send.delayMs());
@@ -107,14 +115,21 @@ final class OutboxApplier {
     delayed++;
   }
 
-  private void enqueue(String receiver, Buffer message) throws RocksDBException {
+  /**
+   * Appends a message to its queue.
+   *
+   * @param wasEmpty whether the outbox is known to have had no message, and so no queue
+   */
+  private void enqueue(String receiver, Buffer message, boolean wasEmpty) throws RocksDBException {
     long number = nextNumber();
     byte[] key = OutboxLayout.queue(prefix, receiver);
-    batch.put(OutboxLayout.message(KeySpace.MESSAGE, key, number), OutboxLayout.value(revision, timersMs, message));
-    Queue former = queue(key);
-    Queue longer = former == null ? new Queue(number, number, 0, NO_FAILURE)
-        : new Queue(former.first(), number, former.pausedUntilMs(), former.failure());
-    set(key, longer.toValue(revision));
+    records.add(OutboxLayout.message(KeySpace.MESSAGE, key, number), OutboxLayout.value(revision, timersMs, message));
+    Queue former = wasEmpty ? null : queue(key);
+    if (former == null) {
+      records.add(key, new Queue(number, number, 0, NO_FAILURE).toValue(revision));
+    } else {
+      set(key, new Queue(former.first(), number, former.pausedUntilMs(), former.failure()).toValue(revision));
+    }
     queued++;
     added.add(new NewMessage(receiver, new QueuedMessage(KeyLayout.partition(prefix), number, message, null),
         former == null ? 0 : former.last()));
@@ -137,11 +152,14 @@ final class OutboxApplier {
   private int removeMessages(byte[] queue, long first, long last) throws RocksDBException {
     byte[] from = OutboxLayout.message(KeySpace.MESSAGE, queue, first);
     if (first == last) {
-      batch.delete(from);
+      set(from, null);
       return 1;
     }
     byte[] end = OutboxLayout.message(KeySpace.MESSAGE, queue, last + 1);
-    return (int) RangeIterator.forEach(db, from, end, message -> batch.delete(message.key()));
+    Journal journal = records.journal();
+    Collection<byte[]> keys = journal.isNew(queue) ? journal.newKeys(from, end) : journal.keys(db, from, end);
+    keys.forEach(key -> set(key, null));
+    return keys.size();
   }
 
   private void noteFailure(OutboxChange.NoteFailure failure) throws RocksDBException {
@@ -160,7 +178,7 @@ final class OutboxApplier {
     if (stored != null) {
       set(key, null);
       delayed--;
-      enqueue(release.receiver(), KeyLayout.userValue(stored));
+      enqueue(release.receiver(), KeyLayout.userValue(stored), false);
     }
   }
 
@@ -183,7 +201,7 @@ final class OutboxApplier {
     dead--;
     if (end.retry()) {
       Letter letter = Letter.of(stored);
-      enqueue(letter.receiver(), letter.message());
+      enqueue(letter.receiver(), letter.message(), false);
     } else {
       count(-1);
     }
@@ -193,7 +211,7 @@ final class OutboxApplier {
   void erase(byte[] partition, long ofCommand) throws RocksDBException {
     prefix = partition;
     revision = ofCommand;
-    List<byte[]> letters = keysOf(KeySpace.DEAD_LETTER.key(prefix));
+    Set<byte[]> letters = keysOf(KeySpace.DEAD_LETTER.key(prefix));
     if (!letters.isEmpty()) {
       letters.forEach(key -> set(key, null));
       dead -= letters.size();
@@ -208,7 +226,7 @@ final class OutboxApplier {
   void eraseOwnMessages() throws RocksDBException {
     String name = KeyLayout.partition(prefix);
     byte[] key = OutboxLayout.queue(prefix, name);
-    List<byte[]> waiting = keysOf(KeySpace.DELAYED.key(key));
+    Set<byte[]> waiting = keysOf(KeySpace.DELAYED.key(key));
     for (byte[] each : waiting) {
       delayedIndex.removePointer(batch, each, KeyLayout.expiresMs(get(each)));
       set(each, null);
@@ -217,32 +235,18 @@ final class OutboxApplier {
     int removed = 0;
     Queue queue = queue(key);
     if (queue != null) {
-      List<NewMessage> unwritten =
-          added.stream().filter(each -> each.receiver().equals(name) && each.message().sender().equals(name)).toList();
-      added.removeAll(new HashSet<>(unwritten));
-      unwritten.forEach(each -> batch.delete(OutboxLayout.message(KeySpace.MESSAGE, key, each.message().number())));
-      removed = unwritten.size() + (int) RangeIterator.forEach(db,
-          OutboxLayout.message(KeySpace.MESSAGE, key, queue.first()),
-          OutboxLayout.message(KeySpace.MESSAGE, key, queue.last() + 1), message -> batch.delete(message.key()));
+      added.removeIf(each -> each.receiver().equals(name) && each.message().sender().equals(name));
+      removed = removeMessages(key, queue.first(), queue.last());
       queued -= removed;
       set(key, null);
-      set(OutboxLayout.mark(prefix, name), OutboxLayout.numberValue(revision, queue.last()));
+      setMark(name, queue.last());
     }
     count(-removed - waiting.size());
   }
 
   /** Returns the keys of the dead letters or delayed messages that begin with some bytes, with this entry's changes. */
-  private List<byte[]> keysOf(byte[] first) throws RocksDBException {
-    Set<ByteBuffer> keys = new HashSet<>();
-    RangeIterator.forEach(db, first, each -> keys.add(ByteBuffer.wrap(each.key())));
-    records.forEachChange((key, value) -> {
-      if (value == null) {
-        keys.remove(ByteBuffer.wrap(key));
-      } else if (Arrays.mismatch(first, key) == first.length) {
-        keys.add(ByteBuffer.wrap(key));
-      }
-    });
-    return keys.stream().map(ByteBuffer::array).toList();
+  private Set<byte[]> keysOf(byte[] first) throws RocksDBException {
+    return records.journal().keys(db, first, KeyLayout.afterAll(first));
   }
 
   /** Removes a message or a dead letter of a partition that has left the shard. Its other records stay. */
@@ -269,10 +273,18 @@ final class OutboxApplier {
     return stored == null ? null : Queue.of(stored);
   }
 
-  private void count(int change) throws RocksDBException {
+  /** Changes the number of the partition's messages, and returns the new one. */
+  private long count(int change) throws RocksDBException {
     byte[] key = OutboxLayout.count(prefix);
-    long count = OutboxLayout.numberOf(get(key)) + change;
-    set(key, count == 0 ? null : OutboxLayout.numberValue(revision, count));
+    byte[] former = get(key);
+    long count = OutboxLayout.numberOf(former) + change;
+    byte[] value = count == 0 ? null : OutboxLayout.numberValue(revision, count);
+    if (former == null) {
+      records.add(key, value);
+    } else {
+      set(key, value);
+    }
+    return count;
   }
 
   private byte[] get(byte[] key) throws RocksDBException {
@@ -283,10 +295,14 @@ final class OutboxApplier {
     records.set(key, value);
   }
 
-  /** Adds the changed records and the shard's totals to the batch. */
-  void finish() {
-    set(OutboxLayout.TOTALS_KEY, OutboxLayout.totalsValue(totals()));
-    records.finish(batch);
+  /** Adds the marks, the changed records and the shard's totals to the batch. See {@link Journal#finish}. */
+  void finish(boolean mayDefer) {
+    marks.forEach(batch::put);
+    byte[] totals = OutboxLayout.totalsValue(totals());
+    if (!Arrays.equals(totals, formerTotals)) {
+      set(OutboxLayout.TOTALS_KEY, totals);
+    }
+    records.finish(batch, mayDefer);
   }
 
   OutboxTotals totals() {

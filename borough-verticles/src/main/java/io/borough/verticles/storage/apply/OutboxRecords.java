@@ -6,27 +6,27 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The records of one database's outboxes, with the changes of the entry that is being applied. A record that the entry
- * changes often, such as a busy queue's, is written once.
+ * The records of one database's outboxes, apart from marks, with the changes of the entry that is being applied. The
+ * changes go to a {@link Journal}, in which a message that arrives soon costs no write of its own.
  *
  * <p>The queues, counts and totals that were used last stay in memory, since a message's removal reads what its turn
  * has just written. Whoever changes these records in another way calls {@link #clear}.
  *
- * <p>Thread: the one that applies. Bounds: the changes of one entry, and {@value #MAX_BYTES} bytes.
+ * <p>Thread: the one that applies. Bounds: those of the journal, and {@value #MAX_BYTES} bytes.
  */
 final class OutboxRecords {
   private static final int MAX_BYTES = 256 << 10;
   private static final int RECORD_BYTES = 120; // of the objects, besides the key and the value
   private static final byte[] ABSENT = {};
 
-  private final Map<Key, byte[]> changed = new LinkedHashMap<>();
-  private final Map<Key, byte[]> cached = new LinkedHashMap<>(16, 0.75f, true); // as the database has them
+  private final Journal journal;
+  private final Map<Key, byte[]> cached = new LinkedHashMap<>(16, 0.75f, true);
   private int bytes;
+  private boolean mustSettle; // at the end of the entry
 
   /** Comparable, so that names with equal hashes do not make a map slow. */
   private record Key(byte[] bytes, int hash) implements Comparable<Key> {
@@ -50,46 +50,44 @@ final class OutboxRecords {
     }
   }
 
+  OutboxRecords(Journal journal) {
+    this.journal = journal;
+  }
+
+  Journal journal() {
+    return journal;
+  }
+
   /** Returns a record's value, which the caller does not change, or null. */
   byte[] get(RocksDB db, byte[] stored) throws RocksDBException {
-    Key key = new Key(stored);
-    byte[] value = changed.get(key);
-    value = value != null ? value : cached.get(key);
+    byte[] value = isCached(stored) ? cached.get(new Key(stored)) : null;
     if (value == null) {
-      byte[] read = db.get(stored);
-      value = read == null ? ABSENT : read;
-      if (isWorthCaching(key, value)) {
-        cache(key, value);
-      }
+      value = journal.get(db, stored);
+      cache(stored, value);
     }
     return value == ABSENT ? null : value;
   }
 
-  /** Changes a record, or removes it when the value is null. */
+  /** Adds a message, a queue or a count for which {@link #get} would return null. */
+  void add(byte[] stored, byte[] value) {
+    journal.add(stored, value);
+    cache(stored, value);
+  }
+
+  /**
+   * Changes a record, or removes it when the value is null. A delayed message or a dead letter is written at once: the
+   * former must agree with its pointer, and either may move into a queue between two reads.
+   */
   void set(byte[] stored, byte[] value) {
-    changed.put(new Key(stored), value == null ? ABSENT : value);
+    journal.set(stored, value);
+    cache(stored, value);
+    mustSettle |= stored[0] == KeySpace.DELAYED.id() || stored[0] == KeySpace.DEAD_LETTER.id();
   }
 
-  /** Passes on the entry's changes, with null for a removed record. */
-  void forEachChange(BiConsumer<byte[], byte[]> consumer) {
-    changed.forEach((key, value) -> consumer.accept(key.bytes(), value == ABSENT ? null : value));
-  }
-
-  /** Ends an entry, and adds its changes to its batch. A store whose batch is not written applies no further entry. */
-  void finish(RawWriteBatch batch) {
-    changed.forEach((key, value) -> {
-      if (value == ABSENT) {
-        batch.delete(key.bytes());
-      } else {
-        batch.put(key.bytes(), value);
-      }
-      if (isWorthCaching(key, value)) {
-        cache(key, value);
-      } else {
-        bytes -= bytesOf(key, cached.remove(key));
-      }
-    });
-    changed.clear();
+  /** See {@link Journal#finish}. */
+  void finish(RawWriteBatch batch, boolean mayDefer) {
+    journal.finish(batch, mayDefer && !mustSettle);
+    mustSettle = false;
   }
 
   /** Forgets what the database had. */
@@ -98,14 +96,21 @@ final class OutboxRecords {
     bytes = 0;
   }
 
-  /** Marks and absent queues are as many as the pairs of partitions, and would evict the others. */
-  private static boolean isWorthCaching(Key key, byte[] value) {
-    byte space = key.bytes()[0];
-    return space == KeySpace.OUTBOX_COUNT.id() || space == KeySpace.METADATA.id()
-        || space == KeySpace.QUEUE.id() && value != ABSENT;
+  private static boolean isCached(byte[] stored) {
+    byte space = stored[0];
+    return space == KeySpace.OUTBOX_COUNT.id() || space == KeySpace.METADATA.id() || space == KeySpace.QUEUE.id();
   }
 
-  private void cache(Key key, byte[] value) {
+  private void cache(byte[] stored, byte[] read) {
+    if (!isCached(stored)) {
+      return;
+    }
+    Key key = new Key(stored);
+    if (read == null && stored[0] == KeySpace.QUEUE.id()) { // as many as the pairs, so they would evict the others
+      bytes -= bytesOf(key, cached.remove(key));
+      return;
+    }
+    byte[] value = read == null ? ABSENT : read;
     bytes += bytesOf(key, value) - bytesOf(key, cached.put(key, value));
     while (bytes > Probes.limit("the cached bytes of outboxes", MAX_BYTES, 200)) {
       Iterator<Map.Entry<Key, byte[]>> oldestFirst = cached.entrySet().iterator();

@@ -1,7 +1,12 @@
 package io.borough.verticles.storage.apply;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /**
  * Builds a RocksDB write batch as bytes, which are passed to native code once, not change by change.
@@ -20,6 +25,7 @@ final class RawWriteBatch {
   private static final byte PUT = 1;
   private static final byte DELETE_RANGE = 0xF;
 
+  private final List<Runnable> whenWritten = new ArrayList<>();
   private byte[] bytes;
   private int length = HEADER_BYTES;
   private int count;
@@ -99,6 +105,18 @@ final class RawWriteBatch {
     if (length + more > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
     }
+  }
+
+  /** Runs an action after the write, if that succeeds. */
+  void whenWritten(Runnable action) {
+    whenWritten.add(action);
+  }
+
+  void writeTo(RocksDB db, WriteOptions options) throws RocksDBException {
+    try (WriteBatch batch = toBatch()) {
+      db.write(options, batch);
+    }
+    whenWritten.forEach(Runnable::run);
   }
 
   /** Returns the batch, which the caller closes. */

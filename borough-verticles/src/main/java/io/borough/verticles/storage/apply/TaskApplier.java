@@ -10,17 +10,11 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.TaskLayout;
-import io.borough.verticles.storage.rocks.RangeIterator;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -32,7 +26,7 @@ final class TaskApplier {
   private final RocksDB db;
   private final RawWriteBatch batch;
   private final long timersMs;
-  private final NavigableMap<byte[], byte[]> changed = new TreeMap<>(Arrays::compareUnsigned); // null for removed
+  private final Journal records;
   private final Map<String, TaskTotals> totals;
   private final Set<String> counted = new HashSet<>(); // the queues whose totals have changed
   private final Map<String, TaskPosition> added = new HashMap<>();
@@ -46,18 +40,21 @@ final class TaskApplier {
    * @param totals by queue, before the entry
    * @param timersMs the time by which timers run
    */
-  TaskApplier(RocksDB db, RawWriteBatch batch, Map<String, TaskTotals> totals, long timersMs) {
+  TaskApplier(RocksDB db, RawWriteBatch batch, Journal records, Map<String, TaskTotals> totals, long timersMs) {
     this.db = db;
     this.batch = batch;
+    this.records = records;
     this.totals = new HashMap<>(totals);
     this.timersMs = timersMs;
   }
 
   /** Reads the totals of the queues that have tasks. */
-  static Map<String, TaskTotals> readTotals(RocksDB db) throws RocksDBException {
+  static Map<String, TaskTotals> readTotals(RocksDB db, Journal records) throws RocksDBException {
     Map<String, TaskTotals> read = new HashMap<>();
-    RangeIterator.forEach(db, KeySpace.TASK_TOTALS.prefix(),
-        each -> read.put(TaskLayout.queueOf(each.key()), TaskLayout.totalsOf(each.value())));
+    byte[] first = KeySpace.TASK_TOTALS.prefix();
+    for (byte[] key : records.keys(db, first, KeyLayout.afterAll(first))) {
+      read.put(TaskLayout.queueOf(key), TaskLayout.totalsOf(records.get(db, key)));
+    }
     return Collections.unmodifiableMap(read);
   }
 
@@ -84,7 +81,7 @@ final class TaskApplier {
       TaskPosition position = nextPosition(0);
       replace(key, task, new StoredTask(KeyLayout.partition(prefix), start.key(), start.name(), position.number(),
           timersMs, false, 0, null, position, start.cause()));
-      batch.put(TaskLayout.content(key), TaskLayout.contentValue(revision, start.input()));
+      write(TaskLayout.content(key), TaskLayout.contentValue(revision, start.input()), task == null);
     } else if (task != null) {
       change(key, task, change);
     }
@@ -96,7 +93,7 @@ final class TaskApplier {
     } else if (change instanceof TaskChange.StoreOutcome stored && stored.started() == task.started()
         && !task.ended()) {
       replace(key, task, moved(task, true, 0, null, 0));
-      batch.put(TaskLayout.content(key), TaskLayout.contentValue(revision, stored.outcome()));
+      records.set(TaskLayout.content(key), TaskLayout.contentValue(revision, stored.outcome()));
     } else if (change instanceof TaskChange.NoteFailure failure && failure.started() == task.started()
         && failure.ended() == task.ended() && failure.failures() > task.failures()) {
       replace(key, task, moved(task, task.ended(), failure.failures(), failure.text(), failure.pauseMs()));
@@ -110,15 +107,8 @@ final class TaskApplier {
     if (get(count) == null) {
       return;
     }
-    byte[] first = KeyLayout.after(count);
-    byte[] end = KeyLayout.afterAll(count);
-    List<byte[]> keys = new ArrayList<>(changed.subMap(first, end).keySet());
-    RangeIterator.forEach(db, first, end, each -> keys.add(each.key()));
-    for (byte[] key : keys) {
-      StoredTask task = find(key);
-      if (task != null) {
-        replace(key, task, null);
-      }
+    for (byte[] key : records.keys(db, KeyLayout.after(count), KeyLayout.afterAll(count))) {
+      replace(key, find(key), null);
     }
   }
 
@@ -141,21 +131,30 @@ final class TaskApplier {
   /** Replaces a task with its pointer, and counts the change. Either task may be null. */
   private void replace(byte[] key, StoredTask former, StoredTask next) throws RocksDBException {
     if (former != null) {
-      batch.delete(TaskLayout.pointer(former.queue(), former.position()));
+      records.set(TaskLayout.pointer(former.queue(), former.position()), null);
       addToTotals(former, -1);
     }
     if (next != null) {
-      batch.put(TaskLayout.pointer(next.queue(), next.position()), key);
+      records.add(TaskLayout.pointer(next.queue(), next.position()), key);
       addToTotals(next, 1);
       added.merge(next.queue(), next.position(), TaskPosition::min);
     } else {
-      batch.delete(TaskLayout.content(key));
+      records.set(TaskLayout.content(key), null);
     }
-    changed.put(key, next == null ? null : TaskLayout.taskValue(revision, next));
+    write(key, next == null ? null : TaskLayout.taskValue(revision, next), former == null);
     if (former == null || next == null) {
       byte[] ofCount = TaskLayout.count(prefix);
-      long count = OutboxLayout.numberOf(get(ofCount)) + (next == null ? -1 : 1);
-      changed.put(ofCount, count == 0 ? null : OutboxLayout.numberValue(revision, count));
+      byte[] before = get(ofCount);
+      long count = OutboxLayout.numberOf(before) + (next == null ? -1 : 1);
+      write(ofCount, count == 0 ? null : OutboxLayout.numberValue(revision, count), before == null);
+    }
+  }
+
+  private void write(byte[] key, byte[] value, boolean wasAbsent) {
+    if (wasAbsent) {
+      records.add(key, value);
+    } else {
+      records.set(key, value);
     }
   }
 
@@ -169,23 +168,17 @@ final class TaskApplier {
   }
 
   private byte[] get(byte[] key) throws RocksDBException {
-    return changed.containsKey(key) ? changed.get(key) : db.get(key);
+    return records.get(db, key);
   }
 
-  /** Adds the changed records and totals to the batch. */
-  void finish() {
+  /** Adds the changed records and totals to the batch. See {@link Journal#finish}. */
+  void finish(boolean mayDefer) {
     totals.values().removeIf(each -> each.tasks() == 0);
     for (String queue : counted) {
-      changed.put(TaskLayout.totals(queue),
+      records.set(TaskLayout.totals(queue),
           totals.containsKey(queue) ? TaskLayout.totalsValue(totals.get(queue)) : null);
     }
-    changed.forEach((key, value) -> {
-      if (value == null) {
-        batch.delete(key);
-      } else {
-        batch.put(key, value);
-      }
-    });
+    records.finish(batch, mayDefer);
   }
 
   /** Returns the totals by queue, after {@link #finish}. */

@@ -35,13 +35,14 @@ import java.util.concurrent.TimeUnit;
  * 0B, 0C, 16 and 17                   durable tasks: see {@link TaskLayout}
  * 0D | 16 bytes of a session's id | int64 index -> {@link ReplyRecord}; since feature level 10
  * 0E and 0F                           erasures: see {@link ErasureLayout}
+ * 10                                  changes of outboxes and tasks: see {@link JournalLayout}
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
  *                                     or 01 when the entry is a lease; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>
  *
- * <p>{@link KeySpace} says what becomes of the records of each space. Spaces 01 to 0F hold the truth. Spaces 12 to 15
+ * <p>{@link KeySpace} says what becomes of the records of each space. Spaces 01 to 10 hold the truth. Spaces 12 to 15
  * hold only pointers into these, which may be stale and are checked when their time has come.
  *
  * <p>A database is written in format {@value #FORMER_FORMAT} until it applies an entry of feature level {@link

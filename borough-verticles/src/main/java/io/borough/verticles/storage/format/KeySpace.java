@@ -10,6 +10,7 @@ import static io.borough.verticles.storage.format.KeySpace.Effect.STALE;
 import static io.borough.verticles.storage.format.KeySpace.Effect.SWEPT;
 import static io.borough.verticles.storage.format.KeySpace.Keyed.BY_NAME;
 import static io.borough.verticles.storage.format.KeySpace.Keyed.BY_PARTITION;
+import static io.borough.verticles.storage.format.KeySpace.Keyed.BY_POSITION;
 import static io.borough.verticles.storage.format.KeySpace.Keyed.BY_REVISION;
 import static io.borough.verticles.storage.format.KeySpace.Keyed.BY_SESSION;
 import static io.borough.verticles.storage.format.KeySpace.Keyed.BY_TIME;
@@ -50,6 +51,8 @@ public enum KeySpace {
   OPEN_ERASURE(0x0E, BY_REVISION, KEPT, KEPT, REMOVED),
   /** A list leaves out those of foreign partitions. */
   COMPLETE_ERASURE(0x0F, BY_REVISION, KEPT, KEPT, KEPT),
+  /** Has changes of outboxes and tasks. A trim and a purge first write them to their own spaces. */
+  JOURNAL(0x10, BY_POSITION, KEPT, REMOVED, REMOVED, CONTENT),
   /** Has the entry's key, which a later erasure would not reach in the other half of a split. */
   ENTRY_POINTER(0x12, BY_TIME, STALE, SWEPT, REMOVED, CONTENT),
   TIMER_POINTER(0x13, BY_TIME, STALE, SWEPT, REMOVED, CONTENT),
@@ -73,6 +76,7 @@ public enum KeySpace {
     BY_TIME,
     BY_SESSION,
     BY_REVISION,
+    BY_POSITION,
     /** The name of an item of metadata, or of a task's function. */
     BY_NAME
   }
