@@ -1,6 +1,7 @@
 package io.borough.verticles.handler;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.routing.RoutingTable;
@@ -74,6 +75,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final int maxOpen;
   private final Supplier<Context> functionContext;
   private final HandlerFailureLog failureLog = new HandlerFailureLog();
+  private final TaskBatch turns = new TaskBatch(); // of the current batch of messages
   private RequestGate gate; // set by start
   private HandlerRunner handlerRunner; // set by start
   private int early; // requests that wait for the handlers of a node that starts
@@ -125,7 +127,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
         .on(WaitProbe.class, this::probe)
         .on(WithdrawCalls.class, this::withdraw)
         .on(Deliver.class, this::deliver)
-        .on(PauseRequests.class, gate::pause));
+        .on(PauseRequests.class, gate::pause)
+        .onBatchEnd(turns::flush));
   }
 
   /**
@@ -245,6 +248,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     vertx.setTimer(DEPLOYING_MS, timer -> {
       early--;
       handleRequest(inbound);
+      turns.flush();
     });
   }
 
@@ -341,7 +345,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (runner == null) {
       request.inbound().fail(ErrorCode.NO_HANDLER.failure("the actors of node " + nodeId + " are being deployed"));
     } else {
-      runner.take(request);
+      runner.take(request, turns);
     }
   }
 
@@ -353,6 +357,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (runner == null) {
       inbound.reply(WaitReport.NONE);
     } else {
+      turns.flush(); // the call that it asks about may be among them
       runner.report(inbound);
     }
   }
@@ -362,6 +367,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (runner == null) {
       inbound.reply(new Ack());
     } else {
+      turns.flush();
       runner.withdraw(inbound);
     }
   }

@@ -112,7 +112,7 @@ class HandOversTest {
 
     assertThat(cost(0, borough -> Future.all(
         partitions.stream().map(each -> borough.request(each, Payload.of(null))).toList())))
-        .isEqualTo(new Cost(417, 6, 2, 106, 0));
+        .isEqualTo(new Cost(123, 3, 2, 106, 0));
   }
 
   @Test

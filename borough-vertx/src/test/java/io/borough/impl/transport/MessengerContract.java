@@ -8,13 +8,19 @@ import static org.awaitility.Awaitility.await;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.RaftMessages.InfoRequest;
+import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.SizeReply;
 import io.borough.impl.topology.BusId;
@@ -31,6 +37,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +46,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,6 +165,33 @@ abstract class MessengerContract {
     for (int i = 0; i < 1_000; i++) {
       assertThat(batches.get(0).get(i)).isEqualTo(new ScanClose(i));
     }
+  }
+
+  /** Small replies reach the caller's loop in a batch, and failures and large replies by themselves. */
+  @Test
+  void theAnswersOfOneFrameKeepTheirOrder() {
+    List<Inbound<?>> calls = new CopyOnWriteArrayList<>();
+    serve(vertxB, b, Service.RAFT, calls::add);
+    ReadRequest read = ReadRequest.confirmLeadership(SHARD, "p"); // on the lane of the replies
+    List<Integer> answered = new CopyOnWriteArrayList<>();
+    Context caller = Stream.generate(() -> CallerContext.ofNode(vertxA)).limit(100)
+        .filter(each -> Contexts.eventLoop(each) != Contexts.eventLoop(a.context())).findFirst().orElseThrow();
+    await(Future.<Void>future(sent -> caller.runOnContext(now -> {
+      IntStream.range(0, 5).forEach(i -> a.request(b.busId(), read, LONG_MS).onComplete(done -> answered.add(i)));
+      sent.complete();
+    })));
+    await().until(() -> calls.size() == 5);
+
+    b.context().runOnContext(tick -> {
+      calls.get(0).reply(new WriteReply(1));
+      calls.get(1).fail(ErrorCode.OVERLOADED.failure("refused"));
+      calls.get(2).reply(new WriteReply(1));
+      calls.get(3).reply(new ReadReply(List.of(new ReadResult(Buffer.buffer(new byte[ByteBudget.COUNTED_BYTES]), 1))));
+      calls.get(4).reply(new WriteReply(1));
+    });
+
+    await().until(() -> answered.size() == 5);
+    assertThat(answered).containsExactly(0, 1, 2, 3, 4);
   }
 
   /** Streams and hints count on the order; frames that are split or batches that are cut must not lose it. */

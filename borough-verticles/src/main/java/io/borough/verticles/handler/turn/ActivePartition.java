@@ -243,7 +243,11 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     if (former != null) {
       former.turnEnded();
     }
-    CallerContext.runLater(shared.context(), this::next); // not at once: a long queue must not fill the stack
+    if (queue.peek() == null && !turns.isApplied()) {
+      next(); // it calls no actor, and the partition rests only when its write has ended
+    } else {
+      CallerContext.runLater(shared.context(), this::next); // not at once: a long queue must not fill the stack
+    }
   }
 
   private boolean mayShare(TurnRequest request) {

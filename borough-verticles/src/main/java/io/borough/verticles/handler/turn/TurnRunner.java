@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.TaskBatch;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.Ack;
@@ -21,7 +22,6 @@ import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,19 +68,25 @@ public final class TurnRunner {
     this.keepsIdle = keepsIdle;
   }
 
-  /** Queues a request, or fails it with an error that says that nothing happened. Any thread. */
-  public void take(TurnRequest request) {
+  /**
+   * Queues a request, or fails it with an error that says that nothing happened. Any thread.
+   *
+   * @param batch brings the request to the context, at the latest when the caller flushes it
+   */
+  public void take(TurnRequest request, TaskBatch batch) {
     if (shared.slots().tryTake(request)) {
-      try {
-        shared.context().runOnContext(now -> enqueue(request));
-      } catch (RejectedExecutionException e) { // its verticle is being undeployed
+      if (!post(batch, () -> enqueue(request))) { // its verticle is being undeployed
         shared.requests().fail(request, TakenRequests.undeployed());
       }
     } else if (!shared.slots().mayContend()) {
       request.inbound().fail(RequestSlots.exhausted());
-    } else if (!CallerContext.runLater(shared.context(), () -> contend(request))) {
+    } else if (!post(batch, () -> contend(request))) {
       request.inbound().fail(TakenRequests.undeployed());
     }
+  }
+
+  private boolean post(TaskBatch batch, Runnable task) {
+    return batch.offer(shared.context(), task) || CallerContext.runLater(shared.context(), task);
   }
 
   private void contend(TurnRequest request) {

@@ -2,9 +2,11 @@ package io.borough.verticles.shard.write;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.TaskBatch;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.WriteId;
@@ -176,19 +178,28 @@ public final class InFlightEntry {
     end();
     List<CommandResult> outcomes = results.getNow(List.of());
     if (!writes.isEmpty() && outcomes.size() != writes.size()) {
-      boolean refusedAsAWhole = outcomes.size() == 1 && outcomes.get(0).status() == CommandResult.Status.MALFORMED;
+      boolean refusedAsAWhole = outcomes.size() == 1 && outcomes.get(0).status() == Status.MALFORMED;
       fail(refusedAsAWhole ? malformed()
           : ErrorCode.LEADERSHIP_LOST.failure("the entry was applied, but not while this replica led"));
       return;
     }
+    TaskBatch replies = new TaskBatch();
     for (int i = 0; i < writes.size(); i++) {
-      reply(writes.get(i), outcomes.get(i));
+      CommandResult outcome = outcomes.get(i);
+      if (outcome.status() != Status.APPLIED && outcome.status() != Status.REPEATED) {
+        replies.flush(); // a failure must not overtake the replies before it
+        refuse(writes.get(i), outcome);
+      } else if (writes.size() == 1) {
+        writes.get(i).reply(new WriteReply(outcome.revision()));
+      } else {
+        writes.get(i).reply(new WriteReply(outcome.revision()), replies);
+      }
     }
+    replies.flush();
   }
 
-  private static void reply(Inbound<WriteRequest> write, CommandResult outcome) {
+  private static void refuse(Inbound<WriteRequest> write, CommandResult outcome) {
     switch (outcome.status()) {
-      case APPLIED, REPEATED -> write.reply(new WriteReply(outcome.revision()));
       case REFUSED -> write.fail(ErrorCode.mismatch(
           outcome.revision(), "the key is at revision " + outcome.revision() + ", not as expected"));
       case FENCED -> write.fail(ErrorCode.LEADERSHIP_LOST.failure("the term in which the write was begun has passed"));

@@ -2,6 +2,8 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.TaskBatch;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.CallBytes;
@@ -14,6 +16,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.wire.WireMessage;
+import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -210,6 +213,31 @@ public final class PendingCalls {
 
     @Override
     public void reply(WireMessage reply) {
+      Promise<WireMessage> promise = endWith(reply);
+      if (promise != null) {
+        complete(promise, reply);
+      }
+    }
+
+    @Override
+    public void reply(WireMessage reply, TaskBatch batch) {
+      if (ByteBudget.costOf(reply) > 0) { // it must count in the budget at once
+        batch.flush();
+        reply(reply);
+        return;
+      }
+      Promise<WireMessage> promise = endWith(reply);
+      if (promise == null) {
+        return;
+      }
+      Context caller = Contexts.of(promise);
+      if (caller == null || Contexts.inThread(caller) || !batch.offer(caller, () -> promise.complete(reply))) {
+        complete(promise, reply);
+      }
+    }
+
+    /** Ends the call, and returns the promise that takes the reply; null when the reply is late or dropped. */
+    private Promise<WireMessage> endWith(WireMessage reply) {
       bytes.end(); // a reply that has waited does not count against itself
       int size = ByteBudget.costOf(reply);
       Predicate<WireMessage> lost = lostReplies;
@@ -225,8 +253,12 @@ public final class PendingCalls {
       Promise<WireMessage> promise = end();
       if (promise == null) {
         lateReply(busId, reply);
-        return;
       }
+      return promise;
+    }
+
+    private void complete(Promise<WireMessage> promise, WireMessage reply) {
+      int size = ByteBudget.costOf(reply);
       if (size > 0) { // the caller's thread may be behind
         account.reserve(size);
       }

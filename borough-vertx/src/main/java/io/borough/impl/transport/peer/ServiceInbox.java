@@ -3,6 +3,7 @@ package io.borough.impl.transport.peer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.TaskBatch;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.Inbound;
@@ -47,6 +48,7 @@ final class ServiceInbox {
   private final AtomicInteger size = new AtomicInteger(); // of waiting
   private final AtomicBoolean announced = new AtomicBoolean();
   private final AtomicReference<Serving> serving = new AtomicReference<>();
+  private final Runnable wakeUp = this::announceNow;
 
   ServiceInbox(Vertx vertx, String address) {
     this.vertx = vertx;
@@ -90,6 +92,10 @@ final class ServiceInbox {
 
   /** Announces the added messages, unless an announcement is pending. */
   void announce() {
+    TaskBatch.wake(wakeUp);
+  }
+
+  private void announceNow() {
     if (!waiting.isEmpty() && announced.compareAndSet(false, true)) {
       producer.write(null).onFailure(cause -> refuseAll());
     }
@@ -109,7 +115,7 @@ final class ServiceInbox {
     }
     size.addAndGet(-batch.size());
     if (!waiting.isEmpty()) {
-      announce();
+      announceNow();
     }
     if (batch.isEmpty()) {
       return;
