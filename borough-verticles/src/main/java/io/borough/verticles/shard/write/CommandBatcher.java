@@ -161,6 +161,8 @@ public final class CommandBatcher {
     count(waiting, 1);
     if (gathering.isOpen() && waiting.isUrgent()) {
       gathering.end();
+    } else if (gathering.isOpen()) {
+      gathering.arrived();
     }
   }
 

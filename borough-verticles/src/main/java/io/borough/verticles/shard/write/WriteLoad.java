@@ -14,6 +14,9 @@ import java.util.function.DoubleSupplier;
  * <p>Neither sign is enough alone. A slow disk keeps many writes in flight while the processors idle, and a moderate
  * rate keeps the processors busy with small entries, because an entry leaves as soon as the last one is applied.
  *
+ * <p>A busy node stays busy with a quarter of those writes. Fuller entries leave the processors more time, so they are
+ * in flight for a smaller part of a call, and the load would otherwise seem to have ended.
+ *
  * <p>Thread: the event loop. The processors' load is read on a worker, and only while many writes are in flight.
  */
 public final class WriteLoad {
@@ -21,6 +24,7 @@ public final class WriteLoad {
   /** The writes in the entries of all shards that the node leads, as the mean of a period. */
   static final int BUSY_WRITES = 32;
   static final double BUSY_PROCESSORS = 0.8;
+  static final double SATURATED_PROCESSORS = 0.95;
 
   private final DoubleSupplier processors;
   private final Executor workers;
@@ -28,7 +32,7 @@ public final class WriteLoad {
   private long periodStartNanos;
   private long writeNanos; // the sum of the times for which the period's writes were in flight
   private boolean manyWrites; // in the last period
-  private volatile boolean busyProcessors;
+  private volatile double usedProcessors; // 0 without many writes
 
   /**
    * Creates the load of an idle node.
@@ -53,23 +57,33 @@ public final class WriteLoad {
     writeNanos += writes * tookNanos;
     long elapsedNanos = ticker.nanos() - periodStartNanos;
     if (elapsedNanos >= PERIOD_NANOS) {
-      manyWrites = writeNanos / elapsedNanos >= Probes.limit("the writes of a busy node", BUSY_WRITES, 0);
+      int many = Probes.limit("the writes of a busy node", BUSY_WRITES, 0);
+      manyWrites = writeNanos / elapsedNanos >= (isBusy() ? many / 4 : many);
       periodStartNanos += elapsedNanos;
       writeNanos = 0;
       if (manyWrites) {
         readProcessors();
       } else {
-        busyProcessors = false;
+        usedProcessors = 0;
       }
     }
-    return manyWrites && busyProcessors;
+    return isBusy();
+  }
+
+  private boolean isBusy() {
+    return manyWrites && usedProcessors >= BUSY_PROCESSORS;
+  }
+
+  /** Returns whether the processors have hardly any idle time. It is known only while many writes are in flight. */
+  boolean isSaturated() {
+    return usedProcessors >= SATURATED_PROCESSORS;
   }
 
   private void readProcessors() {
     try {
-      workers.execute(() -> busyProcessors = processors.getAsDouble() >= BUSY_PROCESSORS);
+      workers.execute(() -> usedProcessors = processors.getAsDouble());
     } catch (RejectedExecutionException e) { // the node is stopping
-      busyProcessors = false;
+      usedProcessors = 0;
     }
   }
 }

@@ -131,6 +131,53 @@ class EntryGatheringTest {
     assertThat(apply()).isEqualTo(20);
   }
 
+  /** Lets a write come in each millisecond of a wait, and returns the number of the next entry's writes. */
+  private int applyAfterTrickle() {
+    while (proposed.isEmpty()) {
+      add(1);
+      pass(1);
+    }
+    return apply();
+  }
+
+  @Test
+  void writesThatKeepComingTripleTheWaitOfASaturatedNode() {
+    beginWait();
+
+    assertThat(applyAfterTrickle()).isEqualTo(20 + 3 * ENTRY_MS);
+  }
+
+  @Test
+  void writesDoNotProlongTheWaitWhileProcessorsHaveIdleTime() {
+    processors = 0.9;
+    beginWait();
+
+    assertThat(applyAfterTrickle()).isEqualTo(20 + ENTRY_MS);
+  }
+
+  /** The other callers may all wait for the entries of other shards. */
+  @Test
+  void aProlongedWaitEndsWhenNoWriteHasComeForAsLongAsTheLastEntryTook() {
+    beginWait();
+    pass(2);
+    add(1);
+
+    pass(ENTRY_MS - 1);
+    assertThat(proposed).isEmpty();
+    pass(1);
+    assertThat(apply()).isEqualTo(21);
+  }
+
+  @Test
+  void aBusyNodeGoesOnWaitingWhenItsEntriesGetQuickerAndStopsWhenFewWritesAreLeft() {
+    becomeBusy();
+    idleMsAt(4, ENTRY_MS);
+    assertThat(idleMsAt(4, ENTRY_MS)).isPositive();
+
+    idleMsAt(1, ENTRY_MS);
+    assertThat(idleMsAt(4, ENTRY_MS)).isZero();
+  }
+
   @Test
   void theTimerEndsTheWaitAlthoughTheTickerStands() {
     beginWait();

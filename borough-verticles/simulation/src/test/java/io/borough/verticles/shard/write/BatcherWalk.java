@@ -72,11 +72,13 @@ public final class BatcherWalk {
   private long lastMessageWrite;
   private int riderSweeps;
   private boolean hurried;
-  private boolean busy;
+  private double usedProcessors; // 0 without many writes
   private long periodMs; // when the period of the load began
   private long writeMs; // for how long the writes of that period were in flight
   private int wanted; // by a gathering entry
+  private long patienceMs;
   private long gathersUntilMs;
+  private long gathersAtMostUntilMs;
 
   private static final class Write {
     private TestInbound<WriteRequest> call;
@@ -140,7 +142,7 @@ public final class BatcherWalk {
   }
 
   private double processors() {
-    return nowMs() % 4 == 0 ? 0.7 : 0.9;
+    return nowMs() % 4 == 0 ? 0.7 : nowMs() % 4 == 1 ? 0.9 : 1;
   }
 
   private <M extends WireMessage> TestInbound<M> call(M message, long timeoutMs) {
@@ -173,8 +175,9 @@ public final class BatcherWalk {
       case 12 -> disturb();
       default -> {
         ticker.advanceMs(oneOf(1, 1, 5, 5, 20, 100));
-        timers.headMap(nowMs(), true).values().forEach(Runnable::run);
-        timers.headMap(nowMs(), true).clear();
+        while (timers.floorKey(nowMs()) != null) {
+          timers.pollFirstEntry().getValue().run();
+        }
         flush();
         return;
       }
@@ -237,6 +240,9 @@ public final class BatcherWalk {
       write.number = ++queued;
       riderSweeps = request.isRider() && riders() == 0 ? 0 : riderSweeps;
       wanted = write.isUrgent() ? 0 : wanted;
+      if (nowMs() < gathersUntilMs) {
+        gathersUntilMs = Math.min(nowMs() + patienceMs, gathersAtMostUntilMs);
+      }
       queue.add(write);
       lastMessageWrite = write.setsMark ? queued : lastMessageWrite;
       if (request.turn() >= 0) {
@@ -408,14 +414,19 @@ public final class BatcherWalk {
     }
     writeMs += answered * tookMs;
     if ((nowMs() - periodMs) * MS >= WriteLoad.PERIOD_NANOS) {
-      busy = writeMs / (nowMs() - periodMs) >= WriteLoad.BUSY_WRITES && processors() >= WriteLoad.BUSY_PROCESSORS;
+      int many = WriteLoad.BUSY_WRITES / (usedProcessors >= WriteLoad.BUSY_PROCESSORS ? 4 : 1);
+      usedProcessors = writeMs / (nowMs() - periodMs) >= many ? processors() : 0;
       periodMs = nowMs();
       writeMs = 0;
     }
+    boolean busy = usedProcessors >= WriteLoad.BUSY_PROCESSORS;
     boolean pays = busy && answered >= EntryGathering.MIN_WRITES && queue.stream().noneMatch(Write::isUrgent);
     wanted = (answered + queue.size()) * 9 / 10;
     wanted = pays && queue.size() < wanted ? wanted : 0;
-    gathersUntilMs = nowMs() + Math.min(EntryGathering.MAX_WAIT_MS, tookMs);
+    patienceMs = Math.min(EntryGathering.MAX_WAIT_MS, tookMs);
+    gathersUntilMs = nowMs() + patienceMs;
+    gathersAtMostUntilMs =
+        nowMs() + patienceMs * (usedProcessors >= WriteLoad.SATURATED_PROCESSORS ? EntryGathering.SATURATED_FACTOR : 1);
   }
 
   private boolean mayPropose() {
