@@ -34,6 +34,8 @@ import picocli.CommandLine.Option;
       "SIGTERM and SIGINT stop it with exit code 0. Exit code 1 when it cannot start."
     })
 public final class NodeCommand implements Callable<Integer> {
+  private static final int MAX_INSTANCES = 1_024;
+
   private final Console console;
   private final Function<BoroughOptions, Borough> factory;
 
@@ -55,6 +57,11 @@ public final class NodeCommand implements Callable<Integer> {
     "The version of the state that an --actor stores, to which it migrates partitions: 'cart/*=2'. May be repeated."
   })
   private Map<String, Integer> versions = Map.of();
+
+  @Option(names = "--actor-instances", paramLabel = "NUMBER", description = {
+    "Among how many threads each --actor divides its partitions. Default: 1."
+  })
+  private int instances = 1;
 
   @Option(names = "--task", paramLabel = "NAME=CLASS", description = {
     "A TaskFunction for the durable tasks of a name: 'charge=com.shop.Charge'. May be repeated."
@@ -79,6 +86,10 @@ public final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandException {
     BoroughOptions options = flags.toOptions(console);
+    if (instances < 1 || instances > MAX_INSTANCES) {
+      throw new CommandException(ExitCodes.NODE_REFUSED,
+          "--actor-instances must be 1 to " + MAX_INSTANCES + ", not " + instances);
+    }
     ClassLoader loader = HandlerClass.loaderOf(classPath); // before a port is opened
     List<Deployment> deployments = new ArrayList<>();
     for (Map.Entry<String, String> each : tasks.entrySet()) { // before the actors that start them
@@ -107,7 +118,7 @@ public final class NodeCommand implements Callable<Integer> {
       String flag = "--actor " + each.getKey() + "=" + each.getValue();
       HandlerClass<PartitionActor> actor =
           HandlerClass.loadActor(flag, each.getValue(), loader, classPath);
-      ActorOptions versioned = withVersion(each.getKey(), new ActorOptions(actor.options()));
+      ActorOptions versioned = withVersion(each.getKey(), new ActorOptions(actor.options().setInstances(instances)));
       versioned.setClassLoader(actor.options().getClassLoader()); // Vert.x does not copy it
       deployments.add(new Deployment(flag, node -> node.deployActor(each.getKey(), actor, versioned)));
     }

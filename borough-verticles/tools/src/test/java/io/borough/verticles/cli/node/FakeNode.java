@@ -10,6 +10,7 @@ import io.borough.RequestVerticle;
 import io.borough.Subscription;
 import io.borough.Task;
 import io.borough.Turn;
+import io.borough.error.ErrorCode;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -68,7 +69,8 @@ final class FakeNode implements Borough {
   @Override
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions options) {
-    throw new UnsupportedOperationException();
+    done.add(options.getInstances() + " instances for " + partitions);
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this node runs no actors"));
   }
 
   @Override

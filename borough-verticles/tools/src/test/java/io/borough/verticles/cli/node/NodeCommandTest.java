@@ -254,6 +254,18 @@ class NodeCommandTest {
     assertThat(node.done).isEmpty();
   }
 
+  @Test
+  void actorsGetTheNumberOfInstancesThatTheFlagGives() {
+    String actor = "room/*=" + CounterActor.class.getName();
+    node.started = Future.succeededFuture();
+
+    assertThat(run("--actor", actor, "--actor-instances", "0").err()).contains("--actor-instances", "1 to 1024");
+    run("--actor", actor);
+    run("--actor", actor, "--actor-instances", "4");
+
+    assertThat(node.done).containsSubsequence("1 instances for room/*", "4 instances for room/*");
+  }
+
   /** Is described by the gateway. */
   public interface Counter {
     Future<Long> add(long amount);
