@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -18,18 +19,23 @@ import java.util.function.Supplier;
  * no part of the node. Vert.x asks for a loop whenever it creates a context.
  *
  * <p>Contexts that {@link #forHandlers} creates get a loop of the handlers. So does every context that is created on
- * such a context, as when a handler deploys verticles. All others get a loop of the node: its own parts, the event bus,
- * and callers on threads without a context.
+ * such a context, as when a handler deploys verticles. A part of the node gets the node's loop for its {@link Work}.
+ * The event bus, and callers on threads without a context, get the node's loops in turn.
  *
  * <p>Thread: any.
  */
 public final class SeparateEventLoops extends MultiThreadIoEventLoopGroup {
-  private static final ThreadLocal<Boolean> FOR_HANDLERS = new ThreadLocal<>();
+  private static final ThreadLocal<Function<SeparateEventLoops, IoEventLoop>> CHOICE = new ThreadLocal<>();
 
   private final List<IoEventLoop> ofNode = new ArrayList<>();
   private final List<IoEventLoop> ofHandlers = new ArrayList<>();
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger nextOfHandlers = new AtomicInteger();
+
+  /** What a part does. The kinds take the node's loops in this order, and begin again when the loops are too few. */
+  public enum Work {
+    MESSAGES, SHARDS, HTTP, READS, REQUESTS, OTHER
+  }
 
   SeparateEventLoops(int ofNode, int ofHandlers, ThreadFactory threads, IoHandlerFactory io) {
     super(ofNode + ofHandlers, threads, io);
@@ -43,19 +49,32 @@ public final class SeparateEventLoops extends MultiThreadIoEventLoopGroup {
    * this thread get a loop of the handlers. On a Vert.x of the application's own this changes nothing.
    */
   public static <T> T forHandlers(Supplier<T> creation) {
-    FOR_HANDLERS.set(true);
+    return place(loops -> next(loops.ofHandlers, loops.nextOfHandlers), creation);
+  }
+
+  /** Creates contexts for a part of the node, as {@link #forHandlers} does for handlers. */
+  public static <T> T forWork(Work work, Supplier<T> creation) {
+    return place(loops -> loops.ofNode.get(work.ordinal() % loops.ofNode.size()), creation);
+  }
+
+  private static <T> T place(Function<SeparateEventLoops, IoEventLoop> choice, Supplier<T> creation) {
+    Function<SeparateEventLoops, IoEventLoop> outer = CHOICE.get();
+    CHOICE.set(choice);
     try {
       return creation.get();
     } finally {
-      FOR_HANDLERS.remove();
+      CHOICE.set(outer);
     }
   }
 
   @Override
   public IoEventLoop next() {
+    Function<SeparateEventLoops, IoEventLoop> choice = CHOICE.get();
+    if (choice != null) {
+      return choice.apply(this);
+    }
     Context creator = Vertx.currentContext();
-    boolean forHandlers = FOR_HANDLERS.get() != null
-        || creator != null && ofHandlers.contains(Contexts.eventLoop(creator));
+    boolean forHandlers = creator != null && ofHandlers.contains(Contexts.eventLoop(creator));
     return forHandlers ? next(ofHandlers, nextOfHandlers) : next(ofNode, next);
   }
 

@@ -24,6 +24,7 @@ import io.borough.verticles.access.PortGuards;
 import io.borough.verticles.backup.BackupVerticle;
 import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.SeparateEventLoops;
+import io.borough.verticles.bus.SeparateEventLoops.Work;
 import io.borough.verticles.erasure.ErasureHost;
 import io.borough.verticles.erasure.ErasureVerticle;
 import io.borough.verticles.figures.StatusVerticle;
@@ -227,8 +228,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   }
 
   private Future<Machine.Connected> openNetwork(NodeHome home) {
-    BiFunction<Vertx, Carrier, Future<Void>> openMessenger =
-        (vertx, carrier) -> client.open(vertx, carrier, home.folder().node().clusterId());
+    BiFunction<Vertx, Carrier, Future<Void>> openMessenger = (vertx, carrier) ->
+        SeparateEventLoops.forWork(Work.MESSAGES, () -> client.open(vertx, carrier, home.folder().node().clusterId()));
     return machine.connect(home, guards, resources, openMessenger, client::ringAddresses).map(opened -> {
       resources.add(client::close);
       String port = opened.ports().busPort() > 0 ? "busPort" : "port";
@@ -250,12 +251,12 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     ReadBounds reads =
         ReadBounds.of(options.getMaxBatchBytes(), options.getMaxValueBytes(), client.budget().maxBytes());
     FreePorts free = new FreePorts(home.host().bound());
-    return parts.deploy(new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
+    return parts.deploy(Work.READS, new StorageVerticle(client.messenger(), stores, options.getStorage(), reads))
         .compose(deployed -> free.bind(options.getRaftPort(), network.ports().raftPort(), port -> {
           ShardHost raft = shards.create(raftConfig(home, port), client.messenger(), stores, peers,
               client.routes(), Courier.of(client.router()), taskFunctions(network.vertx()));
           leading = raft;
-          return parts.deploy(raft).map(raft);
+          return parts.deploy(Work.SHARDS, raft).map(raft);
         }))
         .compose(raft -> {
           BackupVerticle backups = new BackupVerticle(new BackupVerticle.Setup(home.nodeId(), options.getBackup(),
@@ -305,7 +306,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,
         data.stores()::isSweepDue, data.stores()::searchArc),
         new ErasureLedger(data.network().vertx(), client.ticker(), nodeId, data.home().backups()));
-    return data.parts().deploy(dispatcher)
+    return data.parts().deploy(Work.REQUESTS, dispatcher)
         .compose(deployed -> data.parts().deploy(erasures))
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
             client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
@@ -350,7 +351,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
       GatewayVerticle gateway = new GatewayVerticle(
           view, new BoroughOptions(options).setHttpPort(port), home.host().boundText(), home.certificates());
-      return data.parts().deploy(gateway).map(deployed -> {
+      return data.parts().deploy(Work.HTTP, gateway).map(deployed -> {
         guards.bind(gateway.port(), guards.gateway());
         return gateway;
       });

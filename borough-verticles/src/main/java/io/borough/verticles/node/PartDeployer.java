@@ -2,6 +2,8 @@ package io.borough.verticles.node;
 
 import io.borough.impl.node.NodeVerticle;
 import io.borough.impl.node.ResourceStack;
+import io.borough.verticles.bus.SeparateEventLoops;
+import io.borough.verticles.bus.SeparateEventLoops.Work;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -32,7 +34,12 @@ final class PartDeployer {
     watchdog.add().accept(messenger);
   }
 
+  /** Deploys a part that has no work for each call. */
   Future<Void> deploy(Deployable part) {
+    return deploy(Work.OTHER, part);
+  }
+
+  Future<Void> deploy(Work work, Deployable part) {
     Deployable watched = new Deployable() {
       @Override
       public Future<?> deploy(Context context) throws Exception {
@@ -46,7 +53,7 @@ final class PartDeployer {
       }
     };
     DeploymentOptions options = new DeploymentOptions().setWorkerPoolName(WORKERS);
-    return vertx.deployVerticle(new NodeVerticle(watched), options).map(id -> {
+    return SeparateEventLoops.forWork(work, () -> vertx.deployVerticle(new NodeVerticle(watched), options)).map(id -> {
       resources.addDeployed(vertx, id);
       return null;
     });

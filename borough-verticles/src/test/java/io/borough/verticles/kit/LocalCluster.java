@@ -153,7 +153,12 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
 
   /** Starts one more node. */
   public Borough add(BoroughOptions options) {
-    Borough node = create(null, options, clock);
+    return add(null, options);
+  }
+
+  /** Starts one more node on a Vert.x, which the caller closes after the cluster; null for one of the node's own. */
+  public Borough add(Vertx vertx, BoroughOptions options) {
+    Borough node = create(vertx, options, clock);
     await(node.start());
     nodes.add(node);
     return node;
