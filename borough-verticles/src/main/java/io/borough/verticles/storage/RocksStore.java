@@ -165,6 +165,7 @@ final class RocksStore implements ShardStore {
         holdEnd = Deadline.after(settings.ticker(), Math.max(0, hold().untilMs() - timeMs()));
       }
       buffers.applied(entry.length);
+      settings.applied().addEntry(decoded.commands().size(), database.countNewRecords());
       return outcomes;
     } catch (BoroughException e) {
       failure = RocksFailures.ofApply(e);

@@ -180,6 +180,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
         tables()::bytes);
     metrics.register("borough.storage.damaged.total", "Times that a file of a store was found damaged or unreadable",
         tables()::damaged);
+    settings.applied().registerMetrics(metrics);
     feeds.registerMetrics(metrics);
   }
 

@@ -51,10 +51,12 @@ public final class GuardedRocksDb {
   private final Set<CompactRangeOptions> compactions = new HashSet<>(); // guarded by itself
   private volatile boolean paused; // whether RocksDB begins no compaction by itself
   private volatile boolean closed;
+  private long countedSequence;
 
   private GuardedRocksDb(Path folder, RocksDB db) {
     this.folder = folder;
     this.db = db;
+    this.countedSequence = db.getLatestSequenceNumber();
   }
 
   /**
@@ -92,6 +94,13 @@ public final class GuardedRocksDb {
       opened.close();
       throw e;
     }
+  }
+
+  /** Returns how many records were put or deleted since the last call. Only one thread at a time may call it. */
+  public long countNewRecords() {
+    long before = countedSequence;
+    countedSequence = use("count the records", RocksDB::getLatestSequenceNumber);
+    return countedSequence - before;
   }
 
   /** Creates an empty database in a folder that does not exist. */

@@ -74,6 +74,7 @@ public final class RocksSettings implements AutoCloseable {
   private final WriteOptions writes;
   private final ReadOptions uncached;
   private final TableVerifier tables;
+  private final AppliedCounts applied = new AppliedCounts();
   private final CompactionRoom room;
   private final Ticker ticker;
   private final long emptyBufferBytes;
@@ -186,6 +187,11 @@ public final class RocksSettings implements AutoCloseable {
   /** Returns the verifier of every database's tables. */
   public TableVerifier tables() {
     return tables;
+  }
+
+  /** Returns the counts of what all stores have applied. */
+  public AppliedCounts applied() {
+    return applied;
   }
 
   CompactionRoom room() {

@@ -10,7 +10,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -47,7 +49,7 @@ public final class Bench implements AutoCloseable {
   public static Bench ofNodes(int nodes, Path parent, List<String> flags, BoroughOptions common, Settings settings,
       Consumer<String> progress) throws IOException {
     progress.accept("starting " + nodes + " nodes");
-    BenchCluster cluster = new BenchCluster(nodes, parent, flags);
+    BenchCluster cluster = new BenchCluster(nodes, parent, flags, settings.counts());
     return new Bench(new EmbeddedTarget(cluster, settings.workload(), common), settings, progress);
   }
 
@@ -71,7 +73,7 @@ public final class Bench implements AutoCloseable {
     }
     JsonArray results = new JsonArray();
     for (Operation operation : settings.operations()) {
-      for (int inFlight : settings.inFlight()) {
+      for (int inFlight : operation == Operation.IDLE ? List.<Integer>of() : settings.inFlight()) {
         results.add(operation == Operation.VIEWTURN ? target.withView(() -> measure(operation, inFlight))
             : measure(operation, inFlight));
       }
@@ -101,10 +103,10 @@ public final class Bench implements AutoCloseable {
     ProcessUsage[] usage = new ProcessUsage[2]; // at the begin and at the end
     JsonObject details = new JsonObject();
     Measurement seen = switch (operation) {
-      case LOCALGET -> measureLocal(inFlight, usage);
-      case CATCHUP -> measureHere(operation, writeBacklog(), inFlight, usage);
+      case LOCALGET -> measureLocal(inFlight, usage, details);
+      case CATCHUP -> measureHere(operation, writeBacklog(), inFlight, usage, details);
       case WATCH -> measureWatchers(inFlight, usage, details);
-      default -> measureHere(operation, target.step(operation), inFlight, usage);
+      default -> measureHere(operation, target.step(operation), inFlight, usage, details);
     };
     JsonObject result = new JsonObject()
         .put("operation", operation.name().toLowerCase(Locale.ROOT))
@@ -121,12 +123,37 @@ public final class Bench implements AutoCloseable {
     return result;
   }
 
-  private Measurement measureHere(Operation operation, LoadGenerator.Step step, int inFlight, ProcessUsage[] usage) {
-    LoadGenerator loop = new LoadGenerator(target.context(), step, inFlight).atLeast(settings.minOperations())
-        .around(() -> usage[0] = target.usage(), () -> usage[1] = target.usage());
+  /** Counting begins and ends with no operation in flight, so that each counted operation is counted whole. */
+  private Measurement measureHere(Operation operation, LoadGenerator.Step step, int inFlight, ProcessUsage[] usage,
+      JsonObject details) {
     String what = operation.name().toLowerCase(Locale.ROOT) + ", " + inFlight + " in flight";
-    return onDriver(() -> loop.run(settings.warmUpSeconds(), settings.seconds(), seen -> progress.accept(
-        String.format(Locale.ROOT, "%s: %,d %s, %,d errors", what, seen.units(), operation.unit(), seen.errors()))));
+    Consumer<Measurement> show = seen -> progress.accept(
+        String.format(Locale.ROOT, "%s: %,d %s, %,d errors", what, seen.units(), operation.unit(), seen.errors()));
+    double ownWarmUpSeconds = settings.counts() ? settings.warmUpSeconds() : 0;
+    if (ownWarmUpSeconds > 0) {
+      onDriver(() -> loop(step, inFlight).run(0, ownWarmUpSeconds, show));
+    }
+    LongAdder done = new LongAdder();
+    LoadGenerator loop = loop(settings.counts() ? units -> step.run(units).onSuccess(any -> done.increment()) : step,
+        inFlight).atLeast(settings.minOperations())
+        .around(() -> usage[0] = target.usage(), () -> usage[1] = target.usage());
+    DoubleConsumer endCounts = beginCounts(details);
+    Measurement seen = onDriver(() -> loop.run(settings.warmUpSeconds() - ownWarmUpSeconds, settings.seconds(), show));
+    endCounts.accept(done.sum());
+    return seen;
+  }
+
+  private LoadGenerator loop(LoadGenerator.Step step, int inFlight) {
+    return new LoadGenerator(target.context(), step, inFlight).paced(settings.arrivalsPerSecond());
+  }
+
+  /** Begins to count if that is wanted. Returns what takes the number of operations, and adds their counts. */
+  private DoubleConsumer beginCounts(JsonObject result) {
+    if (!settings.counts()) {
+      return operations -> { };
+    }
+    Supplier<Counts> end = target.beginCounts();
+    return operations -> result.put("counts", operations == 0 ? null : end.get().per(operations));
   }
 
   /** Runs work on the driver's event loop, and waits for its result. */
@@ -147,6 +174,7 @@ public final class Bench implements AutoCloseable {
     onDriver(() -> watchers.start(readers, settings.putsPerSecond()));
     pause(settings.warmUpSeconds());
     details.put("heapBytesAtBegin", new JsonArray(target.survivingHeapBytes()));
+    DoubleConsumer endCounts = beginCounts(details);
     usage[0] = target.usage();
     target.context().runOnContext(now -> watchers.begin());
     pause(settings.seconds());
@@ -155,27 +183,34 @@ public final class Bench implements AutoCloseable {
     }
     FeedWatchers.Result result = onDriver(watchers::end);
     usage[1] = target.usage();
+    endCounts.accept(result.changes().operations());
     details.put("heapBytesAtEnd", new JsonArray(target.survivingHeapBytes())).put("puts", result.puts().toJson());
     return result.changes();
   }
 
-  private Measurement measureLocal(int inFlight, ProcessUsage[] usage) {
+  private Measurement measureLocal(int inFlight, ProcessUsage[] usage, JsonObject details) {
     progress.accept("localget, " + inFlight + " in flight");
     target.localGets(inFlight, settings.warmUpSeconds(), 0).await();
+    DoubleConsumer endCounts = beginCounts(details);
     usage[0] = target.usage();
     Measurement seen = target.localGets(inFlight, settings.seconds(), settings.minOperations()).await();
     usage[1] = target.usage();
+    endCounts.accept(seen.operations());
     return seen;
   }
 
   private JsonObject idle() {
     progress.accept("measuring the idle nodes");
-    double seconds = Math.min(MAX_IDLE_SECONDS, settings.seconds());
-    pause(IDLE_SETTLE_SECONDS);
+    boolean isWanted = settings.operations().contains(Operation.IDLE);
+    double seconds = isWanted ? settings.seconds() : Math.min(MAX_IDLE_SECONDS, settings.seconds());
+    pause(isWanted ? settings.warmUpSeconds() : IDLE_SETTLE_SECONDS);
+    JsonObject result = new JsonObject();
+    DoubleConsumer endCounts = beginCounts(result);
     ProcessUsage before = target.usage();
     pause(seconds);
     ProcessUsage after = target.usage();
-    return new JsonObject()
+    endCounts.accept(seconds);
+    return result
         .put("cpuPercentPerNode", after.cpuSecondsSince(before) / seconds / target.nodes() * 100)
         .put("rssBytesPerNode", after.rssBytes() / target.nodes());
   }
@@ -199,9 +234,12 @@ public final class Bench implements AutoCloseable {
    * @param seconds the length of each measurement
    * @param minOperations a measurement goes on until so many operations have ended in it
    * @param putsPerSecond the rate of the puts of {@link Operation#WATCH}
+   * @param arrivalsPerSecond the rate at which the driver starts operations; 0 for as fast as they end
+   * @param counts whether the report has what the nodes use for an operation; only for nodes that the bench starts
    */
   public record Settings(List<Operation> operations, List<Integer> inFlight, Workload workload,
-      double warmUpSeconds, double seconds, int minOperations, int putsPerSecond) {
+      double warmUpSeconds, double seconds, int minOperations, int putsPerSecond, int arrivalsPerSecond,
+      boolean counts) {
     /** Copies the lists. */
     public Settings {
       operations = List.copyOf(operations);

@@ -1,13 +1,17 @@
 package io.borough.verticles.bench;
 
+import io.borough.verticles.bench.ThreadCounter.Use;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.net.FreePorts;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -29,8 +33,9 @@ final class BenchCluster implements AutoCloseable {
    *
    * @param parent the parent of the folder, on the disk to measure
    * @param flags the flags of each node
+   * @param counted whether {@link #beginCounts} may be called
    */
-  BenchCluster(int count, Path parent, List<String> flags) throws IOException {
+  BenchCluster(int count, Path parent, List<String> flags, boolean counted) throws IOException {
     folder = Files.createTempDirectory(Files.createDirectories(parent.toAbsolutePath()), "borough-bench-");
     Runtime.getRuntime().addShutdownHook(hook);
     try {
@@ -44,7 +49,7 @@ final class BenchCluster implements AutoCloseable {
         if (count > 1) {
           own.addAll(List.of("--base", base));
         }
-        nodes.add(new BenchNode(folder.resolve("node-" + i), own));
+        nodes.add(new BenchNode(folder.resolve("node-" + i), own, counted));
       }
       nodes.forEach(BenchNode::awaitReady);
       startSeconds = (System.nanoTime() - began) / 1e9;
@@ -76,6 +81,31 @@ final class BenchCluster implements AutoCloseable {
 
   List<Long> survivingHeapBytes() {
     return nodes.stream().map(BenchNode::survivingHeapBytes).toList();
+  }
+
+  /**
+   * Begins to count, and returns what ends it. Both block. The metrics are read before and after the threads' period,
+   * so that the work for them is not counted.
+   */
+  Supplier<Counts> beginCounts() {
+    List<String> before = metrics();
+    askCounters(ThreadCounter.BEGIN);
+    return () -> {
+      List<Use> threads = askCounters(ThreadCounter.END).stream().map(Use::decode).flatMap(List::stream).toList();
+      List<String> after = metrics();
+      ToLongFunction<String> rise = name -> BenchNode.sum(after, name) - BenchNode.sum(before, name);
+      return new Counts(threads, rise.applyAsLong("borough_storage_entries_total"),
+          rise.applyAsLong("borough_storage_commands_total"), rise.applyAsLong("borough_storage_records_total"));
+    };
+  }
+
+  private List<String> metrics() {
+    return nodes.stream().flatMap(BenchNode::metrics).toList();
+  }
+
+  private List<JsonObject> askCounters(String request) {
+    nodes.forEach(node -> node.askCounter(request));
+    return nodes.stream().map(node -> node.awaitAnswer("had counted")).toList();
   }
 
   int size() {

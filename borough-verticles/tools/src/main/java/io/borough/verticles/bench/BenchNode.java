@@ -3,7 +3,7 @@ package io.borough.verticles.bench;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -19,24 +19,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** A {@code borough node} process with this process's Java, class path and JVM flags. Thread: one at a time. */
 final class BenchNode {
-  private static final long READY_SECONDS = 60;
+  private static final long ANSWER_SECONDS = 180; // a dozen nodes may share two cores
   private static final long STOP_SECONDS = 20;
   private static final int LOG_LINES = 10;
 
   private final Path folder;
   private final Process process;
+  private final BufferedReader out;
   private JsonObject ready;
 
-  /** Starts the process. */
-  BenchNode(Path folder, List<String> flags) throws IOException {
+  /** Starts the process, with a {@link ThreadCounter} if it is to be counted. */
+  BenchNode(Path folder, List<String> flags, boolean counted) throws IOException {
     this.folder = Files.createDirectories(folder);
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    words.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.borough.verticles.cli.BoroughCommand"));
+    words.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    words.add(counted ? "io.borough.verticles.cli.CountedNode" : "io.borough.verticles.cli.BoroughCommand");
     words.addAll(List.of("node", "--data", folder.resolve("data").toString()));
     words.addAll(List.of("--handler", BenchVerticle.class.getName()));
     words.addAll(List.of("--actor", BenchCounter.PATTERN + "=" + BenchCounter.class.getName()));
@@ -50,15 +53,24 @@ final class BenchNode {
     builder.environment().remove("JDK_JAVA_OPTIONS"); // already among the JVM flags
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     process = builder.start();
+    out = process.inputReader(StandardCharsets.UTF_8);
   }
 
   /** Waits until the node is ready. */
   void awaitReady() {
+    ready = awaitAnswer("was ready");
+  }
+
+  /** Sends a request to the node's {@link ThreadCounter}, and does not wait for the answer. */
+  void askCounter(String request) {
+    new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8).println(request);
+  }
+
+  /** Returns the node's next line of JSON, which it prints when an event has happened. */
+  JsonObject awaitAnswer(String event) {
     CompletableFuture<String> line = new CompletableFuture<>();
     Thread reader = new Thread(() -> {
       try {
-        BufferedReader out = new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         String text = out.readLine();
         while (text != null && !text.startsWith("{")) { // JVM flags may print lines first
           text = out.readLine();
@@ -71,13 +83,13 @@ final class BenchNode {
     reader.setDaemon(true);
     reader.start();
     try {
-      String text = line.get(READY_SECONDS, TimeUnit.SECONDS);
+      String text = line.get(ANSWER_SECONDS, TimeUnit.SECONDS);
       if (text == null) {
-        throw new IllegalStateException("a node exited before it was ready:\n" + lastLines());
+        throw new IllegalStateException("a node exited before it " + event + ":\n" + lastLines());
       }
-      ready = new JsonObject(text);
+      return new JsonObject(text);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("a node was not ready after " + READY_SECONDS + " s:\n" + lastLines(), e);
+      throw new IllegalStateException(ANSWER_SECONDS + " s passed before a node " + event + ":\n" + lastLines(), e);
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
     }
@@ -116,9 +128,18 @@ final class BenchNode {
 
   /** Returns the bytes on the node's heap that have survived a collection, as its metrics say. */
   long survivingHeapBytes() {
+    return sum(metrics().filter(line -> !line.contains("Eden")).toList(), "jvm_memory_used_bytes{area=\"heap\"");
+  }
+
+  /** Returns the lines of the node's metrics. */
+  Stream<String> metrics() {
     HttpRequest request = HttpRequest.newBuilder(gateway("/metrics")).build();
-    return HttpClient.newHttpClient().sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body().lines()
-        .filter(line -> line.startsWith("jvm_memory_used_bytes{area=\"heap\"") && !line.contains("Eden"))
+    return HttpClient.newHttpClient().sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body().lines();
+  }
+
+  /** Returns the sum of the metrics whose lines have a beginning. */
+  static long sum(List<String> metrics, String beginning) {
+    return metrics.stream().filter(line -> line.startsWith(beginning))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
   }
 

@@ -37,6 +37,11 @@ interface BenchTarget extends AutoCloseable {
     return List.of();
   }
 
+  /** Begins to count what the nodes use, and returns what ends it. Both block. */
+  default Supplier<Counts> beginCounts() {
+    throw new UnsupportedOperationException("threads cannot be counted over HTTP");
+  }
+
   /** Returns the event loop of the driver. */
   Context context();
 

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /** Node processes on this machine, used by a CLIENT node in this process. */
 final class EmbeddedTarget implements BenchTarget {
-  private static final long SETTLE_SECONDS = 60;
+  private static final long SETTLE_SECONDS = 180;
   private static final long SETTLE_PAUSE_MS = 100;
   private static final long SPARE_MS = 30_000; // for the reply to a loop of gets
 
@@ -109,6 +109,11 @@ final class EmbeddedTarget implements BenchTarget {
   @Override
   public List<Long> survivingHeapBytes() {
     return cluster.survivingHeapBytes();
+  }
+
+  @Override
+  public Supplier<Counts> beginCounts() {
+    return cluster.beginCounts();
   }
 
   @Override

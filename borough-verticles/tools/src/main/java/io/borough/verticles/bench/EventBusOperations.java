@@ -57,7 +57,8 @@ final class EventBusOperations {
           .onSuccess(credited -> units.accept(1));
       case STREAM -> this::stream;
       case SCAN -> this::scan;
-      case LOCALGET, CATCHUP, WATCH -> throw new IllegalArgumentException(operation + " is measured in its own way");
+      case LOCALGET, CATCHUP, WATCH, IDLE ->
+          throw new IllegalArgumentException(operation + " is measured in its own way");
     };
   }
 

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 /**
  * A closed-loop load generator: it keeps a fixed number of operations in flight and starts the next when one ends. Only
  * operations that end, and units that are completed, within the measured period count. {@link #atLeast} extends that
- * period.
+ * period, and {@link #paced} limits the rate.
  *
  * <p>Thread: the context that it runs on.
  */
@@ -27,6 +27,8 @@ final class LoadGenerator {
   private Measurement measurement = new Measurement(); // of the warm-up until the measured period begins
   private long begins; // of the measured period, by the ticker
   private long ends;
+  private long intervalNanos; // between two starts; 0 without a pace
+  private long nextStart;
   private int open;
   private int minOperations;
   private boolean measuring; // the measured period has begun
@@ -51,6 +53,12 @@ final class LoadGenerator {
     return this;
   }
 
+  /** Starts so many operations a second, as far as those in flight allow it; 0 starts each at once. */
+  LoadGenerator paced(int perSecond) {
+    intervalNanos = perSecond == 0 ? 0 : nanos(1) / perSecond;
+    return this;
+  }
+
   /** Sets callbacks for the begin and the end of the measured period. */
   LoadGenerator around(Runnable begin, Runnable end) {
     onBegin = begin;
@@ -65,7 +73,8 @@ final class LoadGenerator {
    * @return completes when the last operation has ended
    */
   Future<Measurement> run(double warmUpSeconds, double seconds, Consumer<Measurement> progress) {
-    begins = ticker.nanos() + nanos(warmUpSeconds);
+    nextStart = ticker.nanos();
+    begins = nextStart + nanos(warmUpSeconds);
     ends = begins + nanos(seconds);
     long ticking = context.owner().setPeriodic(1_000, tick -> progress.accept(measurement));
     ended.future().onComplete(done -> context.owner().cancelTimer(ticking));
@@ -80,8 +89,18 @@ final class LoadGenerator {
     return (long) (seconds * TimeUnit.SECONDS.toNanos(1));
   }
 
-  /** Starts the next operation; operations that end immediately do not recurse. */
   private void next() {
+    long due = nextStart - ends > 0 && minOperations == 0 ? ends : nextStart;
+    nextStart += intervalNanos;
+    if (intervalNanos == 0 || due - ticker.nanos() <= 0) {
+      start();
+    } else {
+      context.owner().setTimer(TimeUnit.NANOSECONDS.toMillis(due - ticker.nanos()) + 1, waited -> start());
+    }
+  }
+
+  /** Starts an operation. Those that end immediately do not recurse, and are not paced. */
+  private void start() {
     while (true) {
       long now = ticker.nanos();
       if (isOver(now)) {

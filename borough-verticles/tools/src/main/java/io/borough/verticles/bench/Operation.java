@@ -39,7 +39,9 @@ public enum Operation {
   /** Reads a put of every entry from a feed, after a cursor from before these puts. */
   CATCHUP("changes"),
   /** Delivers puts of a steady rate to feeds, each of which counts as one operation in flight. */
-  WATCH("changes");
+  WATCH("changes"),
+  /** Does nothing. The idle nodes, which every benchmark measures last, get the whole warm-up and length. */
+  IDLE("seconds");
 
   private final String unit;
 

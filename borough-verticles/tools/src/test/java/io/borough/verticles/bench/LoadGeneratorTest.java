@@ -14,6 +14,7 @@ import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,6 +65,18 @@ class LoadGeneratorTest {
     assertThat(seen.operations()).as("one in each millisecond before the end").isEqualTo(199);
     assertThat(seen.units()).isEqualTo(3 * 199);
     assertThat(seen.seconds()).isEqualTo(SECONDS);
+  }
+
+  /** On the real clock, since the pace waits by timers. A stall only lowers the count. */
+  @Test
+  void aPaceAllowsOneStartInEachInterval() {
+    AtomicInteger starts = new AtomicInteger();
+    LoadGenerator loop = new LoadGenerator(context, units -> after(0).andThen(done -> starts.incrementAndGet()), 3);
+
+    await(Future.<Measurement>future(ended -> context.runOnContext(now ->
+        loop.paced(500).run(0, 0.01, seen -> { }).onComplete(ended))));
+
+    assertThat(starts.get()).isLessThanOrEqualTo(5);
   }
 
   /** A loop that calls itself from what is done already would end in a StackOverflowError. */

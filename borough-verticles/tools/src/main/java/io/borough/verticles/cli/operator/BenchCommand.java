@@ -62,8 +62,9 @@ public final class BenchCommand implements Callable<Integer> {
         + "viewturn (a turn while a view follows the counters), "
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
         + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan, "
-        + "localget (in the handler), catchup (a feed reads a put of each entry) or watch (feeds of one partition "
-        + "each, as many as --inflight, and puts at --rate); a list is separated by commas. put by default."
+        + "localget (in the handler), catchup (a feed reads a put of each entry), watch (feeds of one partition "
+        + "each, as many as --inflight, and puts at --rate) or idle (nothing, measured last); a list is separated "
+        + "by commas. put by default."
   })
   private List<Operation> operations = List.of(Operation.PUT);
 
@@ -92,6 +93,14 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(names = "--rate", paramLabel = "COUNT", description = "The puts a second of watch; 2000 by default.")
   private int rate = 2_000;
+
+  @Option(names = "--arrivals", paramLabel = "COUNT", description = "Starts so many operations a second, as far as "
+      + "--inflight allows, except for localget and watch; 0, the default, starts each at once.")
+  private int arrivals;
+
+  @Option(names = "--counts", description = "Also reports what the nodes of --embedded use for an operation and for "
+      + "an idle second: processor time, wake-ups and allocated bytes by kind of thread, log entries and records.")
+  private boolean counts;
 
   @Option(names = "--seconds", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
       description = "The length of a measurement; 10 by default.")
@@ -144,7 +153,7 @@ public final class BenchCommand implements Callable<Integer> {
     check();
     Bench.Settings settings = new Bench.Settings(operations, inFlight,
         new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, minOperations,
-        rate);
+        rate, arrivals, counts);
     JsonObject report;
     try (Bench bench = open(settings, this::progress)) {
       report = bench.run();
@@ -166,14 +175,15 @@ public final class BenchCommand implements Callable<Integer> {
     within("--batch", batch, 1, MAX_BATCH);
     within("--stream-bytes", streamBytes, 1, Integer.MAX_VALUE);
     within("--rate", rate, 1, MAX_RATE);
+    within("--arrivals", arrivals, 0, MAX_RATE);
     within("--seconds", seconds, 0.1, MAX_SECONDS);
     within("--min-operations", minOperations, 0, Integer.MAX_VALUE);
     within("--warmup", warmUp, 0, MAX_SECONDS);
     if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
       return;
-    } else if (versioned) {
-      throw failed("--versioned needs --embedded");
+    } else if (versioned || counts) {
+      throw failed((versioned ? "--versioned" : "--counts") + " needs --embedded");
     }
     for (Operation operation : operations) {
       if (!operation.overHttp()) {

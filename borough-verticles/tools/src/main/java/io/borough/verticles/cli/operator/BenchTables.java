@@ -3,15 +3,18 @@ package io.borough.verticles.cli.operator;
 import io.borough.verticles.cli.shell.TextTable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Formats the report of a benchmark as text. */
 final class BenchTables {
   private static final double MIB = 1024 * 1024;
+  private static final double LEAST_SHARE = 0.002;
 
   private BenchTables() {}
 
@@ -24,18 +27,23 @@ final class BenchTables {
         : String.format(Locale.ROOT, "%d nodes, %d shards; ready after %.1f s, first put acknowledged after %.1f s",
             target.getInteger("nodes"), target.getInteger("shards"), target.getDouble("startSeconds"),
             target.getDouble("firstPutSeconds")));
-    text.append(String.format(Locale.ROOT, "%n%,d entries in %,d partitions, values of %,d bytes%n%n",
+    text.append(String.format(Locale.ROOT, "%n%,d entries in %,d partitions, values of %,d bytes",
         workload.getInteger("keys"), workload.getInteger("partitions"), workload.getInteger("valueBytes")));
-    text.append(results(report));
+    if (!report.getJsonArray("results").isEmpty()) {
+      text.append(String.format("%n%n%s", results(report)));
+    }
     TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("maxViewLagMs"))
         .forEach(result -> text.append(String.format(Locale.ROOT, "%nthe view lagged by at most %,d ms, %d in flight",
             result.getLong("maxViewLagMs"), result.getInteger("inFlight"))));
     TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("puts"))
         .forEach(result -> text.append(besideFeeds(result)));
+    TextTable.objects(report.getJsonArray("results")).forEach(result -> text.append(counts(
+        "one " + result.getString("operation") + " of " + result.getInteger("inFlight") + " in flight", result)));
     JsonObject idle = report.getJsonObject("idle");
     if (idle != null) {
       text.append(String.format(Locale.ROOT, "%n%nidle: %.1f%% of a core and %.0f MiB a node",
           idle.getDouble("cpuPercentPerNode"), idle.getLong("rssBytesPerNode") / MIB));
+      text.append(counts("one idle second", idle));
     }
     return text.toString();
   }
@@ -56,6 +64,32 @@ final class BenchTables {
           errors(result.getJsonObject("errors")));
     }
     return table;
+  }
+
+  /** Returns the counts of a result, if it has any, without the kinds of threads that have done next to nothing. */
+  private static String counts(String what, JsonObject result) {
+    JsonObject counts = result.getJsonObject("counts");
+    if (counts == null) {
+      return "";
+    }
+    JsonObject busiest = counts.getJsonObject("busiestThread");
+    String order = busiest == null ? "allocatedBytes" : "cpuMicros";
+    TextTable table = new TextTable("threads", "CPU us", "wake-ups", "allocated bytes");
+    Stream.concat(Stream.of(counts), TextTable.objects(counts.getJsonArray("kinds")).stream()
+            .filter(kind -> kind.getDouble(order) > counts.getDouble(order) * LEAST_SHARE)
+            .sorted(Comparator.comparingDouble(kind -> -kind.getDouble(order))))
+        .forEach(row -> table.row(row.getString("kind", "all but compilers"), number(row, "cpuMicros", 1),
+            number(row, "wakeUps", 2), number(row, "allocatedBytes", 0)));
+    return String.format("%n%n%s, on all nodes: %s applied entries with %s commands each, %s written records%n%s%n%s",
+        what, number(counts, "appliedEntries", 3), number(counts, "commandsPerEntry", 1),
+        number(counts, "writtenRecords", 2), busiest == null ? counts.getString("missing")
+            : "the busiest thread: " + busiest.getString("kind") + ", " + number(busiest, "cpuMicros", 1) + " us",
+        table);
+  }
+
+  private static String number(JsonObject figures, String field, int decimals) {
+    Double value = figures.getDouble(field);
+    return value == null ? "-" : String.format(Locale.ROOT, "%,." + decimals + "f", value);
   }
 
   private static String besideFeeds(JsonObject result) {

@@ -14,6 +14,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @ProcessTest
@@ -25,7 +26,7 @@ class BenchCommandTest {
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
         "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
-            + "catchup,watch,viewturn", "--rate", "200",
+            + "catchup,watch,viewturn,idle", "--rate", "200",
         "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2",
         "--min-operations", "1");
@@ -33,7 +34,7 @@ class BenchCommandTest {
     assertThat(run.exitCode()).as(run.err()).isZero();
     JsonObject report = new JsonObject(run.out());
     List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
-    assertThat(results).hasSize(Operation.values().length).allSatisfy(result -> {
+    assertThat(results).hasSize(Operation.values().length - 1).allSatisfy(result -> {
       assertThat(result.getInteger("operations")).as(result.encode()).isPositive();
       assertThat(result.getJsonObject("errors")).as(result.encode()).isEmpty();
       assertThat(result.getDouble("serverCpuSeconds")).isNotNegative();
@@ -44,6 +45,23 @@ class BenchCommandTest {
     assertThat(folder).isEmptyDirectory();
     assertThat(BenchTables.of(report)).contains("1 nodes, 3 shards").contains("localget").contains("idle:")
         .contains("the view lagged by at most").containsPattern("beside 4 feeds: .* heaps from \\[[1-9]");
+  }
+
+  @Test
+  void countsTellWhatAnOperationAndAnIdleSecondCostTheNodes() {
+    Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json", "--counts",
+        "--op", "turn,localget,watch,idle", "--arrivals", "50", "--rate", "50", "--inflight", "1", "--keys", "1",
+        "--seconds", "0.5", "--warmup", "0.2", "--min-operations", "5");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    JsonObject report = new JsonObject(run.out());
+    List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
+    assertThat(results).hasSize(3).allMatch(result -> result.getJsonObject("counts").getDouble("allocatedBytes") > 0);
+    assertThat(results.get(0).getJsonObject("counts").getDouble("appliedEntries")).isGreaterThanOrEqualTo(1);
+    assertThat(results.get(0).getJsonObject("counts").getDouble("commandsPerEntry")).isPositive();
+    assertThat(results.get(0).getJsonObject("counts").getDouble("writtenRecords")).isGreaterThanOrEqualTo(2);
+    assertThat(BenchTables.of(report)).contains("one turn of 1 in flight", "one idle second").containsPattern(
+        OS.LINUX.isCurrentOs() ? "(?s)the busiest thread: .*\napplier +[1-9]" : "need /proc");
   }
 
   @Test
@@ -94,6 +112,8 @@ class BenchCommandTest {
     assertRefused("--seconds: 0.01 is not within 0.1 to 3600", "--embedded", "1", "--seconds", "0.01");
     assertRefused("--min-operations: -1 is not within 0 to", "--embedded", "1", "--min-operations=-1");
     assertRefused("--rate: 0 is not within 1 to 1000000", "--embedded", "1", "--rate", "0");
+    assertRefused("--arrivals: -1 is not within 0 to", "--embedded", "1", "--arrivals=-1");
+    assertRefused("--counts needs --embedded", "--url", "http://127.0.0.1:1", "--counts");
     assertRefused("--url", "--op", "put");
     assertRefused("mutually exclusive", "--embedded", "1", "--url", "http://127.0.0.1:1");
     assertRefused("--op", "--embedded", "1", "--op", "increment");
