@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -55,6 +56,13 @@ final class ServiceInterface {
     }
   };
 
+  /** An actor that is deployed by its class alone looks for its interface at each activation. */
+  private static final ClassValue<ServiceInterface> OF_ACTORS = new ClassValue<>() {
+    @Override
+    protected ServiceInterface computeValue(Class<?> actor) {
+      return onlyServiceOf(actor);
+    }
+  };
   private static final ClassValue<List<String>> MARKED_IN_CLASS = new ClassValue<>() {
     @Override
     protected List<String> computeValue(Class<?> actor) {
@@ -287,6 +295,10 @@ final class ServiceInterface {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when there is none, or more than one
    */
   static ServiceInterface ofActor(Class<? extends ServiceActor> actor) {
+    return OF_ACTORS.get(actor);
+  }
+
+  private static ServiceInterface onlyServiceOf(Class<?> actor) {
     Set<Class<?>> found = new LinkedHashSet<>();
     for (Class<?> each = actor; each != ServiceActor.class; each = each.getSuperclass()) {
       found.addAll(List.of(each.getInterfaces()));
@@ -486,7 +498,7 @@ final class ServiceInterface {
   /** Returns an object whose methods send requests to a partition. */
   Object proxy(Sender sender, String partition, RequestOptions options) {
     RequestOptions copy = new RequestOptions(options);
-    return proxy(type.getSimpleName() + " of partition " + partition,
+    return proxy(() -> type.getSimpleName() + " of partition " + partition,
         (operation, arguments) -> !operation.awaited() ? send(sender, partition, copy, operation, arguments)
             : AwaitedCalls.await(type.getSimpleName() + "." + operation.method().getName(),
                 () -> send(sender, partition, copy, operation, arguments).map(Object.class::cast)));
@@ -494,7 +506,7 @@ final class ServiceInterface {
 
   /** Returns an object whose methods pass their arguments to a function, and return its result. */
   Object recorder(BiFunction<Method, Object[], Object> record) {
-    return proxy("a call of " + type.getSimpleName() + " for later",
+    return proxy(() -> "a call of " + type.getSimpleName() + " for later",
         (operation, arguments) -> record.apply(operation.method(), arguments));
   }
 
@@ -510,13 +522,13 @@ final class ServiceInterface {
     return request(byMethod.get(method), arguments, skipped);
   }
 
-  private Object proxy(String description, BiFunction<Operation, Object[], Object> call) {
+  private Object proxy(Supplier<String> description, BiFunction<Operation, Object[], Object> call) {
     InvocationHandler handler = (proxy, method, arguments) -> {
       if (method.getDeclaringClass() == Object.class) {
         return switch (method.getName()) {
           case "equals" -> proxy == arguments[0];
           case "hashCode" -> System.identityHashCode(proxy);
-          default -> description;
+          default -> description.get();
         };
       }
       return method.isDefault() ? callDefault(proxy, method, arguments)

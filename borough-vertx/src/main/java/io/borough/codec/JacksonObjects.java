@@ -50,6 +50,40 @@ final class JacksonObjects {
   /** Jackson keeps no serializers of a class under another declared type, and finding one takes reflection. */
   private static final LRUMap<Usage, JsonSerializer<Object>> SERIALIZERS = new LRUMap<>(64, 2_000);
 
+  private static final LRUMap<Type, Readers> READERS = new LRUMap<>(64, 2_000);
+  private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
+
+  /** The readers of a type. They are kept, because making one copies the mapper's settings several times. */
+  private record Readers(ObjectMapper mapper, ObjectReader sent, ObjectReader stored) {
+    static Readers of(Type type) {
+      ObjectMapper mapper = JsonMappers.current();
+      Readers known = READERS.get(type);
+      if (known == null || known.mapper != mapper) {
+        ObjectReader sent = mapper.reader().forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        known = new Readers(mapper, sent, StrictScalars.forStored(sent));
+        READERS.put(type, known);
+      }
+      return known;
+    }
+  }
+
+  /** The writers of what is sent as a declared type, which are kept as the readers are. */
+  private record Writers(ObjectMapper mapper, JavaType declared, ObjectWriter plain, ObjectWriter sorting) {
+    static Writers of(Type type) {
+      ObjectMapper mapper = JsonMappers.current();
+      Writers known = WRITERS.get(type);
+      if (known == null || known.mapper != mapper) {
+        JavaType declared = mapper.constructType(type);
+        ObjectWriter plain =
+            DecimalsAsText.enable(mapper.writer(), declared).without(SerializationFeature.INDENT_OUTPUT);
+        known = new Writers(mapper, declared, plain,
+            plain.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS));
+        WRITERS.put(type, known);
+      }
+      return known;
+    }
+  }
+
   /** A class whose objects are written where a type is declared. */
   private record Usage(ObjectMapper mapper, JavaType declared, Class<?> actual) {
     JsonSerializer<Object> serializer(SerializerProvider provider) throws IOException {
@@ -95,13 +129,11 @@ final class JacksonObjects {
    * @param sorted whether the entries of maps are sorted by their keys, as far as these have an order
    */
   static byte[] toSent(Object value, Type type, boolean sorted) {
-    ObjectMapper mapper = JsonMappers.current();
-    Declared declared = new Declared(value, new Usage(mapper, mapper.constructType(type), value.getClass()));
-    ObjectWriter writer = DecimalsAsText.enable(mapper.writer(), declared.usage().declared())
-        .without(SerializationFeature.INDENT_OUTPUT);
+    Writers writers = Writers.of(type);
+    Declared declared = new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass()));
     try {
-      byte[] text = sorted ? sorted(writer, declared) : null;
-      return text != null ? text : writer.writeValueAsBytes(declared);
+      byte[] text = sorted ? sorted(writers.sorting, declared) : null;
+      return text != null ? text : writers.plain.writeValueAsBytes(declared);
     } catch (IOException e) {
       throw refused(e);
     }
@@ -111,8 +143,7 @@ final class JacksonObjects {
   private static byte[] sorted(ObjectWriter writer, Declared value) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try (JsonGenerator json = new WholeMaps(writer.createGenerator(text))) {
-      writer.with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).withoutFeatures(FAIL_ON_INCOMPARABLE_KEYS)
-          .writeValue(json, value);
+      writer.writeValue(json, value);
     } catch (IOException e) {
       return null;
     }
@@ -121,17 +152,17 @@ final class JacksonObjects {
 
   /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
   static <T> T fromStored(Buffer text, Type type) {
-    return decode(StrictScalars.forStored(JsonMappers.current().reader()), text, type);
+    return decode(Readers.of(type).stored, text);
   }
 
   /** Reads the text of one JSON value. */
   static <T> T decode(Buffer text, Type type) {
-    return decode(JsonMappers.current().reader(), text, type);
+    return decode(Readers.of(type).sent, text);
   }
 
-  private static <T> T decode(ObjectReader reader, Buffer text, Type type) {
+  private static <T> T decode(ObjectReader reader, Buffer text) {
     try {
-      return reader.forType(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readValue(text.getBytes());
+      return reader.readValue(text.getBytes());
     } catch (IOException e) {
       throw refused(e);
     }
@@ -148,7 +179,7 @@ final class JacksonObjects {
       for (int i = 0; i < types.length; i++) {
         parser.nextToken();
         try {
-          values[i] = read(mapper, parser, mapper.constructType(types[i]));
+          values[i] = read(mapper, parser, Readers.of(types[i]).sent.getValueType());
         } catch (JsonMappingException e) {
           throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
         }

@@ -69,7 +69,11 @@ public final class JsonValues {
     if (values.size() == 1 && values.get(0)[0] == '{') {
       return JsonText.of(Buffer.buffer(values.get(0)));
     }
-    Buffer array = Buffer.buffer(values.stream().mapToInt(value -> value.length + 1).sum() + 1);
+    int length = 1;
+    for (byte[] value : values) {
+      length += value.length + 1;
+    }
+    Buffer array = Buffer.buffer(length);
     values.forEach(value -> array.appendByte((byte) (array.length() == 0 ? '[' : ',')).appendBytes(value));
     return JsonText.of(array.appendByte((byte) ']'));
   }
