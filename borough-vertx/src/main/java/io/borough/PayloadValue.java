@@ -22,7 +22,7 @@ final class PayloadValue implements Payload {
 
   private final Object body;
   private final MultiMap headers;
-  private final Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>(2); // at most MAX_STREAMS
+  private Map<String, ReadStream<Buffer>> streams = Collections.emptyMap(); // most payloads never need a map
   private Object tree; // of a body that is JSON text, once it was asked for; its holder may have changed it
 
   PayloadValue(Object body) {
@@ -37,7 +37,9 @@ final class PayloadValue implements Payload {
   PayloadValue(Object body, MultiMap headers, Map<String, ? extends ReadStream<Buffer>> streams) {
     this.body = body;
     this.headers = headers;
-    this.streams.putAll(streams);
+    if (!streams.isEmpty()) {
+      this.streams = new LinkedHashMap<>(streams);
+    }
   }
 
   @Override
@@ -81,6 +83,7 @@ final class PayloadValue implements Payload {
     if (streams.size() == MAX_STREAMS) {
       throw new IllegalArgumentException("a payload has at most " + MAX_STREAMS + " streams: " + name);
     }
+    streams = streams.isEmpty() ? new LinkedHashMap<>(2) : streams;
     streams.put(name, stream.pause()); // nothing may flow before the reader asks for it
     return this;
   }
@@ -92,6 +95,6 @@ final class PayloadValue implements Payload {
 
   @Override
   public Set<String> streamNames() {
-    return Collections.unmodifiableSet(streams.keySet());
+    return streams.isEmpty() ? Collections.emptySet() : Collections.unmodifiableSet(streams.keySet());
   }
 }

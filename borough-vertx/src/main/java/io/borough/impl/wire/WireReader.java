@@ -6,6 +6,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
@@ -131,7 +132,7 @@ public final class WireReader {
     return absent() ? null : text();
   }
 
-  /** Reads a list, whose count is at most {@value #MAX_ITEMS}, and at most the number of remaining bytes. */
+  /** Reads a list that must not be changed. Its count exceeds neither {@value #MAX_ITEMS} nor the bytes left. */
   public <T> List<T> list(Function<WireReader, T> item) {
     return list(MAX_ITEMS, item);
   }
@@ -141,6 +142,8 @@ public final class WireReader {
     int count = int32();
     if (count < 0 || count > Math.min(maxItems, remaining())) {
       throw new WireFormatException("a list of " + count + " items in " + remaining() + " bytes");
+    } else if (count == 0) {
+      return Collections.emptyList();
     }
     List<T> items = new ArrayList<>(Math.min(count, MAX_FIRST_ROOM)); // grows as items are read
     for (int i = 0; i < count; i++) {

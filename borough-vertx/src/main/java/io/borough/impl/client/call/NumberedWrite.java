@@ -70,16 +70,18 @@ public final class NumberedWrite {
     }
     long remainingMs = Math.max(1, deadline.remainingMs());
     return router.<WriteReply>write(partition, write, (shard, busId) -> attempt(write, shard), remainingMs)
-        .map(answer -> answer.reply().revision())
-        .onComplete(done -> write.end())
-        .recover(cause -> {
-          ErrorCode code = Failures.of(cause).code();
+        .transform(answer -> {
+          write.end();
+          if (answer.succeeded()) {
+            return Future.succeededFuture(answer.result().reply().revision());
+          }
+          ErrorCode code = Failures.of(answer.cause()).code();
           if (code == ErrorCode.INVALID_ARGUMENT && node.parts().routes().featureLevel() == FeatureLevel.BASE) {
             // A leader that knows no feature levels takes a newer kind of change for a malformed one.
             Feature.requireForWrite(CommandView.checked(command).level(), FeatureLevel.BASE);
           }
           if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
-            return Future.failedFuture(cause);
+            return Future.failedFuture(answer.cause());
           }
           write.forgetSession();
           return send(session + 1);

@@ -35,6 +35,8 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.Feature;
 import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
@@ -100,7 +102,9 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> put(Buffer key, Buffer value) {
-    return new BatchClient(calls).put(key, value).write();
+    BoroughException bad = calls.limits().ofKey(key);
+    bad = bad != null ? bad : calls.limits().ofValue(value);
+    return bad != null ? calls.failed(bad) : calls.write(Command.of(calls.name(), new Mutation.Put(key, value)));
   }
 
   @Override

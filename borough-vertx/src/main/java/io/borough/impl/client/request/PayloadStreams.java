@@ -105,6 +105,9 @@ public final class PayloadStreams {
     Object body = BodyCodec.decodeKeepingText((byte) parts.kind(), parts.typeName(), parts.body());
     MultiMap headers = MultiMap.caseInsensitiveMultiMap();
     parts.headers().forEach(header -> headers.add(header.name(), header.value()));
+    if (parts.streams().isEmpty()) {
+      return Payload.received(body, headers, Map.of());
+    }
     Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
     for (StreamRef ref : parts.streams()) {
       InboundStream stream = transport.receive(peerBusId, ref.streamId());

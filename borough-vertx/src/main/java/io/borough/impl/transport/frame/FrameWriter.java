@@ -46,11 +46,19 @@ public final class FrameWriter {
 
   private static final int CLUSTER_AT = 1;
   private static final int MAX_TEXT = 4_096;
+  private static final int MAX_FIRST_BYTES = 32 << 10;
+  private static final int SPARE_BYTES = 512;
 
   private final WireWriter wire;
 
   public FrameWriter(BusId busId, long linkId, long seq) {
-    wire = new WireWriter(512).int8(VERSION).int64(0).int64(0).message(busId).int64(linkId).int64(seq);
+    this(busId, linkId, seq, 0);
+  }
+
+  /** Makes a writer for a frame that probably has so many bytes. */
+  public FrameWriter(BusId busId, long linkId, long seq, int expectedBytes) {
+    wire = new WireWriter(Math.min(MAX_FIRST_BYTES, expectedBytes) + SPARE_BYTES);
+    wire.int8(VERSION).int64(0).int64(0).message(busId).int64(linkId).int64(seq);
   }
 
   public void call(long callId, long remainingMs, WireMessage message) {

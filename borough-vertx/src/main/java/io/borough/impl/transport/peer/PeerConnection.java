@@ -119,8 +119,8 @@ final class PeerConnection {
   }
 
   /** Returns a new frame of a lane. */
-  FrameWriter newFrame(long linkId, long seq) {
-    return new FrameWriter(ownBusId, linkId, seq);
+  FrameWriter newFrame(long linkId, long seq, int expectedBytes) {
+    return new FrameWriter(ownBusId, linkId, seq, expectedBytes);
   }
 
   /** Returns the frame that is ready to be sent, with the cluster that this node belongs to now. */

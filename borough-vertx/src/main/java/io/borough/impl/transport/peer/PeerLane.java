@@ -22,6 +22,7 @@ final class PeerLane {
   private long linkId;
   private long nextSeq;
   private FrameWriter frame;
+  private int lastFrameBytes;
   private long unflushedBytes;
   private int frameAnswerBytes; // of the frame that is being filled
   private boolean written; // a frame, since the last call of stalledMs
@@ -67,7 +68,7 @@ final class PeerLane {
   /** Returns the frame to write into. {@link #hasFrame} is true from then on until {@link #flush}. */
   FrameWriter frame() {
     if (frame == null) {
-      frame = link.newFrame(linkId, nextSeq);
+      frame = link.newFrame(linkId, nextSeq, lastFrameBytes);
     }
     return frame;
   }
@@ -82,6 +83,7 @@ final class PeerLane {
     frame = null;
     nextSeq++;
     int length = next.length(); // the handler below must not keep the frame: the carrier has a copy
+    lastFrameBytes = length;
     int answerBytes = frameAnswerBytes;
     frameAnswerBytes = 0;
     unflushedBytes += length;
