@@ -196,7 +196,7 @@ final class ActorCall {
     if (!mayBlock && !result.isComplete()) {
       setDeadline(ended);
     }
-    return result.recover(cause -> Future.failedFuture(failure(cause)));
+    return result.succeeded() ? result : result.recover(cause -> Future.failedFuture(failure(cause)));
   }
 
   private <T> void call(Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
@@ -208,7 +208,7 @@ final class ActorCall {
       if (done == null) {
         ended.tryFail("the actor returned a null future");
       } else {
-        done.onFailure(ended::tryFail).onSuccess(reply -> {
+        done.onComplete(reply -> {
           // a turn that blocks its context holds up the timer too
           if (turn && shared.ticker().nanos() - untilNanos > 0) {
             ended.tryFail(new CallDeadlines.Passed());
@@ -216,7 +216,7 @@ final class ActorCall {
           if (!ended.tryComplete(reply) && reply instanceof Payload late) {
             CallerContext.run(context, () -> streams.discard(late));
           }
-        });
+        }, ended::tryFail);
       }
     } catch (Throwable thrown) { // user code; the caller must see any failure
       ended.tryFail(thrown);
@@ -250,13 +250,16 @@ final class ActorCall {
     TurnMetrics.Open turn = metrics.begun(request.message().partition(), queue);
     inTurn = true;
     turnBegunNanos = shared.ticker().nanos();
-    return run(observed(actor, view, call), true).onComplete(done -> {
+    return run(observed(actor, view, call), true).transform(done -> {
       inTurn = false;
       metrics.ended(turn);
-      if (done.failed() && !(done.cause() instanceof HandlerException)) {
-        metrics.failed();
+      if (done.failed()) {
+        if (!(done.cause() instanceof HandlerException)) {
+          metrics.failed();
+        }
+        return Future.failedFuture(done.cause());
       }
-    }).compose(result -> {
+      T result = done.result();
       if (!view.hasMessagesOrTasks()) {
         return Future.succeededFuture(result);
       }
@@ -317,6 +320,9 @@ final class ActorCall {
     replyParts = payload.rawBody() instanceof Buffer field // the only body that is its own encoding
         ? new PayloadParts(parts.kind(), parts.typeName(), field.copy(), parts.headers(), List.of()) : parts;
     hold(bytes);
+    if (payload.streamNames().isEmpty()) {
+      return Payload.received(null, payload.headers(), Map.of());
+    }
     Map<String, ReadStream<Buffer>> ofReply = new LinkedHashMap<>();
     payload.streamNames().forEach(name -> ofReply.put(name, payload.stream(name)));
     return Payload.received(null, payload.headers(), ofReply);

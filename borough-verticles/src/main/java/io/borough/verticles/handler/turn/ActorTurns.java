@@ -143,13 +143,16 @@ final class ActorTurns {
       endChain(); // the next one begins when these writes are applied
     }
     return begun(request)
-        .compose(ready -> request.mayBeKnown() ? chain.storedReply(request) : Future.succeededFuture())
-        .compose(known -> known != null ? replay(call, known)
-            : withActor(call, () -> request.read() ? readAlone(call) : turn(call)))
+        .compose(ready -> request.mayBeKnown() ? chain.storedReply(request)
+            .compose(known -> known != null ? replay(call, known) : askActor(call)) : askActor(call))
         .recover(cause -> { // the turn has written nothing
           call.fail(Failures.of(cause));
           return Future.succeededFuture();
         });
+  }
+
+  private Future<Void> askActor(ActorCall call) {
+    return withActor(call, () -> call.request().read() ? readAlone(call) : turn(call));
   }
 
   /** Begins a chain of turns when none is open, with an actor of the current term. */

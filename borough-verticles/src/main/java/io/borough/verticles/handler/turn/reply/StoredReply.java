@@ -34,6 +34,7 @@ public final class StoredReply {
   static final long KEEP_LATER_MS = 10_000;
 
   private static final int VERSION = 1;
+  private static final int USUAL_FIELDS_BYTES = 80; // beside the body, with a content type as the only header
   private static final String REPLAYED = "borough-replayed";
   private static final String KEPT_UNTIL = "borough-kept-until";
 
@@ -53,7 +54,8 @@ public final class StoredReply {
    * @throws io.borough.error.RejectedException {@code PAYLOAD_TOO_LARGE}
    */
   public static StoreReply of(HandlerRequest request, List<StreamDigest> read, PayloadParts reply, long remainingMs) {
-    WireWriter bytes = new WireWriter().int8(VERSION).int64(checksum(request.payload())).message(reply);
+    WireWriter bytes = new WireWriter(USUAL_FIELDS_BYTES + reply.body().length());
+    bytes.int8(VERSION).int64(checksum(request.payload())).message(reply);
     if (bytes.length() > MAX_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("the reply of a turn that has written has " + bytes.length()
           + " bytes; at most " + MAX_BYTES + " are stored");
@@ -61,7 +63,7 @@ public final class StoredReply {
     if (request.named()) { // a node never gives two requests one id
       bytes.message(RequestFingerprint.of(request, read));
     }
-    return new StoreReply(request.requestId(), Buffer.buffer(bytes.toBytes()), keepMs(request, remainingMs));
+    return new StoreReply(request.requestId(), bytes.toBuffer(), keepMs(request, remainingMs));
   }
 
   private static long keepMs(HandlerRequest request, long remainingMs) {
@@ -134,9 +136,10 @@ public final class StoredReply {
   }
 
   private static HandlerReply withHeaders(PayloadParts reply, PayloadHeader... more) {
-    List<PayloadHeader> headers = new ArrayList<>(reply.headers());
-    headers.addAll(List.of(more));
-    return new HandlerReply(new PayloadParts(reply.kind(), reply.typeName(), reply.body(), headers, reply.streams()));
+    PayloadHeader[] all = reply.headers().toArray(new PayloadHeader[reply.headers().size() + more.length]);
+    System.arraycopy(more, 0, all, reply.headers().size(), more.length);
+    return new HandlerReply(
+        new PayloadParts(reply.kind(), reply.typeName(), reply.body(), List.of(all), reply.streams()));
   }
 
   /** Returns a request as releases without fingerprints send it: their gateway writes JSON's decimals as doubles. */
