@@ -38,7 +38,11 @@ public final class Peers {
       return;
     }
     try {
-      new Peers(Settings.parse(arguments)).run();
+      Settings settings = Settings.parse(arguments);
+      if (settings.roundTripMs() > 0 && !DelayedNetwork.isEntered()) {
+        System.exit(DelayedNetwork.run(settings.roundTripMs(), arguments));
+      }
+      new Peers(settings).run();
     } catch (IllegalArgumentException | IllegalStateException e) { // with a message to read
       System.err.println("peers: " + e.getMessage());
       System.exit(1);
@@ -48,6 +52,7 @@ public final class Peers {
   private void run() throws IOException, InterruptedException {
     settings.warnings().forEach(warning -> System.err.println("peers: warning: " + warning));
     checkPrograms();
+    report.add(Limit.measure(settings.data()));
     inRounds(settings.coldRows(), this::measureCold);
     try (Children children = new Children(settings.data())) {
       start(children);

@@ -21,6 +21,7 @@ final class Report {
   private final ColdStarts cold = new ColdStarts();
   private final Map<String, WarmUp> warmUps = new LinkedHashMap<>(); // by the name of the setup
   private final List<Idle> idle = new ArrayList<>();
+  private Limit limit = new Limit(Double.NaN, Double.NaN);
 
   Report(Settings settings) {
     this.settings = settings;
@@ -44,12 +45,16 @@ final class Report {
     warmUps.put(setup, warmUp);
   }
 
+  void add(Limit measured) {
+    limit = measured;
+  }
+
   ColdStarts cold() {
     return cold;
   }
 
   String text() {
-    return cold.text() + warmUps() + results() + sustained() + ratios("borough / ...", peerPairs())
+    return cold.text() + warmUps() + results() + lone() + sustained() + ratios("borough / ...", peerPairs())
         + ratios("over one partition", spreadPairs()) + ratios("over its turns", transferPairs()) + idle();
   }
 
@@ -73,6 +78,19 @@ final class Report {
           errors(cells.get(series)).toString());
     }
     return table.text("CPU: seconds for 100,000 operations; the servers' is of all three, and of their database");
+  }
+
+  private String lone() {
+    Table table = new Table(2, "work", "lone", "p50 ms", "limit ms", "p50 / limit");
+    for (Series series : series()) {
+      double limitMs = limit.msOf(series.row().work());
+      double p50Ms = figures(series).p50Ms();
+      if (!Double.isNaN(limitMs)) {
+        table.add(series.row().name(), series.system(), fraction(p50Ms), fraction(limitMs), fraction(p50Ms / limitMs));
+      }
+    }
+    return table.text("limit: " + Limit.RULE,
+        "measured: a round trip takes " + fraction(limit.roundTripMs()) + " ms, a sync " + fraction(limit.syncMs()));
   }
 
   private String sustained() {
@@ -116,6 +134,8 @@ final class Report {
     json.put("seconds", settings.seconds());
     json.put(settings.warmUp().fixed() ? "warmUpSeconds" : "maxWarmUpSeconds", settings.warmUp().seconds());
     json.put("cores", Runtime.getRuntime().availableProcessors());
+    json.put("roundTripMs", limit.roundTripMs());
+    json.put("syncMs", limit.syncMs());
     json.put("cold", cold.toJson());
     json.put("warmUps", warmUps.entrySet().stream().map(each -> json(each.getKey(), each.getValue())).toList());
     json.put("results", series().stream().map(this::json).toList());
@@ -129,6 +149,7 @@ final class Report {
   private Map<String, Object> json(Series series) {
     Map<String, Object> json = json(series.row(), "system", series.system(), figures(series));
     json.put("compilersPercent", median(cells.get(series), Cell::compilersPercent));
+    json.put("limitMs", limit.msOf(series.row().work()));
     json.put("errors", errors(cells.get(series)));
     json.put("perSecondOfRounds", cells.get(series).stream().map(Cell::perSecond).toList());
     if (series.row().isSustained()) {

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param seconds how long a row takes in a round unless it says otherwise
  * @param warmUp how long each set of servers works before the first round
  * @param keys how many entries there are
+ * @param roundTripMs what is added to each round trip between processes; 0 for plain loopback
  * @param data where the folder of the servers' data is made: the disk that is measured
  * @param etcd the command that runs etcd
  * @param postgres the folder of PostgreSQL's programs; null for Debian's
@@ -33,7 +34,8 @@ import java.util.stream.Stream;
  * @param warnings a sentence for each flag that has no effect
  */
 record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int rounds, double seconds,
-    WarmUp.Limit warmUp, int keys, Path data, String etcd, Path postgres, Path json, List<String> warnings) {
+    WarmUp.Limit warmUp, int keys, double roundTripMs, Path data, String etcd, Path postgres, Path json,
+    List<String> warnings) {
   static final String BOROUGH = "borough";
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
@@ -62,6 +64,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
                           a further system, made from a system or such a folder; may be repeated. Flags such as
                           --shards=16 go to Borough's nodes, and flags such as -Dname=value to each JVM
         --jvm LIST        flags for the JVMs of all systems, servers and drivers
+        --round-trip MS   added between all processes, in a network namespace; needs root, python3 and ip
         --data FOLDER     where the servers keep their data meanwhile; target by default
         --etcd PATH       the etcd to run; the one on the PATH by default
         --postgres FOLDER the folder with initdb and postgres; the newest /usr/lib/postgresql/*/bin by default
@@ -70,7 +73,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
   private static final String BEFORE = "before";
   private static final Set<String> FLAGS = Set.of("--systems", "--work", "--rounds", "--seconds", "--warmup", "--keys",
       "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--etcd", "--postgres", "--json",
-      "--max-warmup", "--cold");
+      "--max-warmup", "--cold", "--round-trip");
   private static final String SYSTEMS = "borough,etcd,rheakv,imap,pekko,pekko-async";
   private static final String WORKS = "put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,"
       + "turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60,transfer/512@1000:1x60";
@@ -125,6 +128,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
     }
     return new Settings(systems, rows, coldRows(flags, rows, systems), rounds, seconds, warmUp(flags),
         number(flags, "--keys", "100000", Integer::valueOf, 1),
+        number(flags, "--round-trip", "0", Double::valueOf, 0),
         Path.of(flags.getOrDefault("--data", "target")),
         flags.getOrDefault("--etcd", "etcd"),
         path(flags.get("--postgres")),

@@ -40,6 +40,18 @@ class ReportTest {
   }
 
   @Test
+  void loneOperationsStandBesideTheirLimits() {
+    Settings settings = Settings.parse("--systems", "borough", "--work", "turn/1,turn/1/s,turn/2,transfer/1@9,get/1");
+    Report report = new Report(settings);
+    report.add(new Limit(0.2, 0.1));
+    settings.rows().forEach(row -> report.add(row, "borough", cell(1_000, 0, 0)));
+
+    String text = report.text().replaceAll(" +", " ");
+    assertTrue(text.contains("/ limit\nturn/1 borough 1.00 0.50 2.00\ntransfer/1@9 borough 1.00 0.80 1.25\nlimit: "),
+        text);
+  }
+
+  @Test
   void aColdRunOfHalfAMinuteHasNoFirstMinute() {
     Settings settings = Settings.parse("--systems", "borough", "--work", "turn/8@9", "--cold", "turn/8@9:1x30");
     ColdStarts cold = new ColdStarts();
