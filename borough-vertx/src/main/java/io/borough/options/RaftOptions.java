@@ -139,7 +139,8 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
    * Sets the largest number of a shard's log entries that are being replicated at once.
    *
    * <p>While that many entries are in flight, writes queue up and share the next entry. The second entry and those
-   * after it are sent only when 256 KiB wait, because an entry costs more than the writes in it.
+   * after it are sent only when 256 KiB wait, or when entries spend most of their time on the network, because an entry
+   * costs more than the writes in it.
    *
    * @param maxEntriesInFlight 1 to 64; 2 by default
    * @return this

@@ -16,6 +16,7 @@ import io.borough.verticles.shard.time.LedShard;
 import io.borough.verticles.shard.time.TermClock;
 import io.borough.verticles.shard.write.CommandBatcher;
 import io.borough.verticles.shard.write.EntryGathering;
+import io.borough.verticles.shard.write.EntryOverlap;
 import io.borough.verticles.shard.write.InFlightEntry;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.List;
@@ -65,7 +66,8 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
         () -> clocks.median(peers(), self()));
     this.batcher = new CommandBatcher(setup.options(), features, this::clockAllows, this::awaitsTime,
-        entry -> log.submit(redacted(entry).dated(clock.dateMs(readyTerm())), this), gathering, ticker);
+        entry -> log.submit(redacted(entry).dated(clock.dateMs(readyTerm())), this), gathering,
+        new EntryOverlap(() -> clocks.roundTripNanos(peers())), ticker);
   }
 
   /**

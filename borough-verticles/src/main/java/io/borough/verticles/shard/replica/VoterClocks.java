@@ -33,6 +33,7 @@ public final class VoterClocks {
   private final NodeClock node;
   private final Map<String, Long> distances = new ConcurrentHashMap<>(); // in ms
   private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
+  private final Map<String, Long> roundTrips = new ConcurrentHashMap<>(); // the shortest, in nanoseconds
 
   public VoterClocks(Messenger messenger, PeerDirectory peers, NodeClock node) {
     this.messenger = messenger;
@@ -49,6 +50,7 @@ public final class VoterClocks {
     }
     distances.keySet().retainAll(wanted);
     askedNanos.keySet().retainAll(wanted);
+    roundTrips.keySet().retainAll(wanted);
     wanted.forEach(this::ask);
   }
 
@@ -67,8 +69,15 @@ public final class VoterClocks {
         askedNanos.remove(peer, nanos);
       } else if (reply.result().nowMs() > 0) { // nodes of the former version do not say it
         distances.put(peer, distanceOf(distances.get(peer), reply.result().nowMs(), sentMs, gotMs));
+        roundTrips.merge(peer, messenger.ticker().nanos() - nanos, Math::min);
       }
     });
+  }
+
+  /** Returns the shortest time in which a majority, with this node, has answered. An unknown time counts as 0. */
+  long roundTripNanos(Collection<String> voters) {
+    return voters.stream().mapToLong(voter -> roundTrips.getOrDefault(voter, 0L)).sorted().skip(voters.size() / 2)
+        .findFirst().orElse(0);
   }
 
   /** Returns a clock's distance. The known one stays if the answer fits it, because a slow answer tells less. */

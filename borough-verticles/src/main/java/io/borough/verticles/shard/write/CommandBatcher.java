@@ -34,11 +34,11 @@ import java.util.function.LongSupplier;
  * Combines one shard's writes into log entries.
  *
  * <p>A log costs time per entry. So writes that arrive while an entry is in flight wait for the next entry, unless they
- * are large together: then further entries are sent beside it, up to the allowed number. When no entry is in flight, a
- * write is sent at once, unless the node is busy and more writes are about to come: see {@link EntryGathering}. Writes
- * keep their order. Every write to a shard's log passes through here and is checked, so that only what replicas can
- * apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes, commands and bytes of an entry,
- * entries in flight.
+ * are large together or the network is slow: then further entries are sent beside it, up to the allowed number. When no
+ * entry is in flight, a write is sent at once, unless the node is busy and more writes are about to come: see {@link
+ * EntryGathering}. Writes keep their order. Every write to a shard's log passes through here and is checked, so that
+ * only what replicas can apply is proposed. Thread: the event loop. Bounds: waiting commands and bytes, commands and
+ * bytes of an entry, entries in flight.
  *
  * <p>{@linkplain WriteRequest#rider Riders} alone begin no entry until the second call of {@link #expire}.
  *
@@ -69,6 +69,7 @@ public final class CommandBatcher {
   private final BooleanSupplier awaitsTime;
   private final Consumer<InFlightEntry> proposer;
   private final EntryGathering gathering;
+  private final EntryOverlap overlap;
   private final Ticker ticker;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private final Set<InFlightEntry> openEntries = new LinkedHashSet<>();
@@ -85,7 +86,8 @@ public final class CommandBatcher {
   /** Makes a batcher without writes, whose entries never wait for more writes. */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
       Consumer<InFlightEntry> proposer, Ticker ticker) {
-    this(options, features, clockAllows, () -> false, proposer, EntryGathering.never(ticker), ticker);
+    this(options, features, clockAllows, () -> false, proposer, EntryGathering.never(ticker),
+        new EntryOverlap(() -> 0), ticker);
   }
 
   /**
@@ -99,8 +101,10 @@ public final class CommandBatcher {
    * @param proposer submits an entry and then calls {@link #applied} or {@link #failed} on the event loop, once
    */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
-      BooleanSupplier awaitsTime, Consumer<InFlightEntry> proposer, EntryGathering gathering, Ticker ticker) {
+      BooleanSupplier awaitsTime, Consumer<InFlightEntry> proposer, EntryGathering gathering, EntryOverlap overlap,
+      Ticker ticker) {
     this.gathering = gathering;
+    this.overlap = overlap;
     this.ticker = ticker;
     maxEntryBytes = options.getMaxEntryBytes();
     maxEntryCommands = options.getMaxEntryCommands();
@@ -340,15 +344,16 @@ public final class CommandBatcher {
   }
 
   /**
-   * Returns whether another entry may be sent. Beside an entry in flight, only a large one is: small writes wait and
-   * share an entry.
+   * Returns whether another entry may be sent. Beside an entry in flight, small writes wait and share an entry,
+   * except as {@link EntryOverlap} says.
    */
   private boolean mayBegin() {
     if (riders == queue.size() && riderSweeps < RIDER_SWEEPS && !hurried && !isFullEnough()) {
       return false;
     }
     return openEntries.isEmpty() ? hurried || !gathering.waits(queue.size()) || isFullEnough()
-        : openEntries.size() < maxEntriesInFlight && queuedBytes >= largeEntryBytes;
+        : openEntries.size() < maxEntriesInFlight && (queuedBytes >= largeEntryBytes
+            || overlap.isDue(ticker.nanos() - oldestFlightNanos(), openEntries.size(), maxEntriesInFlight));
   }
 
   /** Returns whether the queued writes make a large entry, or come near the bounds of an entry or of the queue. */
@@ -383,6 +388,7 @@ public final class CommandBatcher {
     flight.noteTurns(write -> write.expiresWithin(RaftReplica.REPLY_MARGIN_MS), outcomes);
     if (flight.writeCount() > 0) {
       gather(flight);
+      overlap.applied(ticker.nanos() - flight.sentNanos(), gathering.isNodeBusy());
     }
     flight.reply();
     flush();

@@ -106,6 +106,10 @@ public final class EntryGathering {
     return wanted > 0;
   }
 
+  boolean isNodeBusy() {
+    return load.isBusy();
+  }
+
   /** Ends the wait, if there is one. */
   void end() {
     wanted = 0;

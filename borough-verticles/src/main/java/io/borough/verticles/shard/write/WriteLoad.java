@@ -70,7 +70,7 @@ public final class WriteLoad {
     return isBusy();
   }
 
-  private boolean isBusy() {
+  boolean isBusy() {
     return manyWrites && usedProcessors >= BUSY_PROCESSORS;
   }
 

@@ -36,6 +36,7 @@ class EntryGatheringTest {
   private final RaftOptions options = new RaftOptions();
   private double processors = 1;
   private int processorReadings;
+  private long roundTripMs;
   private final WriteLoad load = new WriteLoad(() -> {
     processorReadings++;
     return processors;
@@ -47,7 +48,7 @@ class EntryGatheringTest {
   private CommandBatcher newBatcher() {
     Scheduler scheduler = (ms, task) -> timers.add(new Timer(ticker.nanos() + ms * 1_000_000, task));
     return new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, proposed::add,
-        new EntryGathering(load, scheduler, ticker), ticker);
+        new EntryGathering(load, scheduler, ticker), new EntryOverlap(() -> roundTripMs * 1_000_000), ticker);
   }
 
   private void add(int count) {
@@ -97,6 +98,35 @@ class EntryGatheringTest {
     add(20);
     apply();
     assertThat(proposed).isEmpty();
+  }
+
+  /** Lets 400 entries of so many writes take a time each, and returns whether a write then overlaps a further one. */
+  private boolean overlaps(int writes, long entryMs, long afterMs) {
+    for (int i = 0; i < 400; i++) {
+      add(writes);
+      pass(entryMs);
+      apply();
+    }
+    add(writes);
+    pass(afterMs);
+    add(1);
+    boolean overlaps = proposed.size() == 2;
+    proposed.clear();
+    batcher = newBatcher();
+    return overlaps;
+  }
+
+  @Test
+  void aSmallEntryOverlapsAnotherOnlyWhereEntriesMostlyWaitForTheNetwork() {
+    roundTripMs = 2;
+    assertThat(overlaps(1, 3, 1)).isTrue();
+    assertThat(overlaps(1, 3, 0)).as("in a burst").isFalse();
+    assertThat(overlaps(1, 3, 6)).as("behind an overdue entry").isFalse();
+    assertThat(overlaps(1, 5, 2)).as("with a slow disk").isFalse();
+    assertThat(overlaps(1, 1, 1)).as("on loopback, with an overestimated round trip").isFalse();
+    assertThat(overlaps(100, 3, 1)).as("on a busy node").isFalse();
+    processors = 0.5;
+    assertThat(overlaps(100, 3, 1)).isTrue();
   }
 
   /** Lets writes arrive at a fixed rate for two seconds, and returns for how many milliseconds some waited in vain. */

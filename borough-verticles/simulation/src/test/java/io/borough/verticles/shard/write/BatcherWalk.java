@@ -120,7 +120,8 @@ public final class BatcherWalk {
         .setMaxQueuedBytes(oneOf(128 << 10, 1 << 20));
     Scheduler scheduler = (ms, task) -> timers.put(nowMs() + ms, task);
     batcher = new CommandBatcher(options, () -> FeatureLevel.NEWEST, level -> true, () -> false, proposed::add,
-        new EntryGathering(new WriteLoad(this::processors, Runnable::run, ticker), scheduler, ticker), ticker);
+        new EntryGathering(new WriteLoad(this::processors, Runnable::run, ticker), scheduler, ticker),
+        new EntryOverlap(() -> 0), ticker);
   }
 
   /** Runs one walk. */
