@@ -53,7 +53,7 @@ final class WriteHandler {
     if (replica == null) {
       return;
     }
-    BoroughException refusal = refusal(replica);
+    BoroughException refusal = checkWritable(replica);
     if (refusal != null && !makesRoom(replica, refusal, message.message())) {
       message.fail(refusal);
       return;
@@ -87,7 +87,15 @@ final class WriteHandler {
             voter -> replica.isLive(voter, config.options().getElectionTimeoutMs()));
   }
 
-  /** Returns why a shard that this node leads takes no writes now, or null. */
+  /** Returns why a shard that this node leads takes no writes now, or null. Its turns then have to ask. */
+  private BoroughException checkWritable(Replica replica) {
+    BoroughException refusal = refusal(replica);
+    if (refusal != null) {
+      replica.batcher().revokeLeases();
+    }
+    return refusal;
+  }
+
   private BoroughException refusal(Replica replica) {
     ShardId shard = replica.shard();
     if (replica.isCutOff()) {
@@ -111,7 +119,7 @@ final class WriteHandler {
    * @param resting whether the cluster was restored and not resumed
    */
   void poll(Replica replica, boolean resting) {
-    replica.setWritable(!resting && refusal(replica) == null);
+    replica.setWritable(checkWritable(replica) == null && !resting);
   }
 
   /**
@@ -133,7 +141,7 @@ final class WriteHandler {
       message.fail(ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + replica.shard()));
       return;
     }
-    BoroughException refusal = message.message().reads() ? null : refusal(replica);
+    BoroughException refusal = message.message().reads() ? null : checkWritable(replica);
     if (refusal != null) {
       message.fail(refusal);
     } else {
@@ -141,6 +149,7 @@ final class WriteHandler {
     }
   }
 
+  /** Any thread. */
   private long nowMs(Replica replica) {
     long clockMs = replica.clockMs(); // 0 while a new leader does not know the time of a majority
     return clockMs == 0 ? Math.max(replica.appliedMs(), config.clock().wallMs())

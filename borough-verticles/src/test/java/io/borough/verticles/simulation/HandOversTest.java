@@ -102,7 +102,7 @@ class HandOversTest {
   @Test
   void aLoneTurn() {
     assertThat(cost(0, borough -> borough.request("account-0", Payload.of(null))))
-        .isEqualTo(new Cost(10, 2, 1, 4, 0));
+        .isEqualTo(new Cost(8, 2, 1, 4, 0));
   }
 
   @Test
@@ -112,7 +112,7 @@ class HandOversTest {
 
     assertThat(cost(0, borough -> Future.all(
         partitions.stream().map(each -> borough.request(each, Payload.of(null))).toList())))
-        .isEqualTo(new Cost(123, 3, 2, 106, 0));
+        .isEqualTo(new Cost(22, 3, 2, 106, 0));
   }
 
   @Test
@@ -121,13 +121,13 @@ class HandOversTest {
         .findFirst().orElseThrow();
 
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(receiver))))
-        .isEqualTo(new Cost(24, 3, 3, 11, 4));
+        .isEqualTo(new Cost(20, 3, 3, 11, 4));
   }
 
   @Test
   void aLoneTask() {
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(TASK))))
-        .isEqualTo(new Cost(29, 2, 2, 8, 16));
+        .isEqualTo(new Cost(25, 2, 2, 8, 16));
   }
 
   private static Stream<String> accounts() {

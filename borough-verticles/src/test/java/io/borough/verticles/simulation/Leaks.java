@@ -49,7 +49,7 @@ final class Leaks {
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
       "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
-      "TimerStats.failing",
+      "TimerStats.failing", "GateLeases.byPartition",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
@@ -126,6 +126,8 @@ final class Leaks {
       List<Long> terms = Stream.of(balance.split(" [=+] ")).map(name -> sums.getOrDefault(name, 0L)).toList();
       excess.put(node + ": " + balance, terms.stream().reduce((total, part) -> total - part).orElseThrow());
     }
+    excess.put(node + ": leases without an actor",
+        Math.max(0, sums.getOrDefault("GateLeases.byPartition", 0L) - sums.getOrDefault("IdleActors.all", 0L)));
     excess.values().removeIf(amount -> amount == 0);
     return excess;
   }

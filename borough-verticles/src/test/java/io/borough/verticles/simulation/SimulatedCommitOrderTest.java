@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -106,6 +107,15 @@ class SimulatedCommitOrderTest {
   void handlersThatAreCalledLateKeepTheirPlaces() {
     Simulation.run(cluster -> {
       SimulatedNode leader = startNumbering(cluster, 3);
+      // The turns' writes wait behind another entry, and so share the next one, however the seed orders the threads.
+      String neighbour = IntStream.iterate(0, i -> i + 1).mapToObj(i -> "other-" + i)
+          .filter(each -> cluster.shardOf(each).equals(cluster.shardOf(PARTITION))).findFirst().orElseThrow();
+      Supplier<Future<Long>> put =
+          () -> leader.call(node -> node.partition(neighbour).put(Buffer.buffer("key"), Buffer.buffer()));
+      cluster.await(put.get()); // opens the session
+      cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(1_000));
+      put.get();
+      cluster.runFor(Duration.ofMillis(200));
       cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(6_000));
       cluster.await(leader.call(node -> Future.join(IntStream.range(0, 10).mapToObj(i -> node.request(PARTITION,
           Payload.of("write"), new RequestOptions().setTimeoutMs(i % 2 == 0 ? 60_000 : 3_000))).toList())

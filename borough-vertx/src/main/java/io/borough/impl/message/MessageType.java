@@ -224,7 +224,7 @@ public enum MessageType {
   WANT_ENTRY(222, WantEntry.class, Service.RAFT, Sender.NODE),
   DISK_FULL(64, DiskFull.class, Service.RAFT, Sender.NODE),
   BEGIN_TURN(65, BeginTurn.class, Service.RAFT, Sender.SELF),
-  TURN_BEGUN(66, TurnBegun.class, null, Sender.SELF),
+  TURN_BEGUN(66, TurnBegun.class, TurnBegun::readFrom, null, Sender.SELF),
   END_TURN(67, EndTurn.class, Service.RAFT, Sender.SELF),
   STORED_REPLY_REQUEST(68, StoredReplyRequest.class, Service.STORAGE, Sender.SELF),
   REPEATED_REQUEST(69, RepeatedRequest.class, wire -> new RepeatedRequest(HandlerRequest.readFrom(wire)),

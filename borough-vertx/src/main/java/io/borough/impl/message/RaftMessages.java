@@ -101,8 +101,23 @@ public sealed interface RaftMessages extends RecordMessage {
    *     write to another partition may have changed it
    * @param nowMs the time by which the shard's timers run
    * @param revision the last one that the shard has applied
+   * @param lease by which the next turns may begin, or null. It never leaves the node
    */
-  record TurnBegun(long turn, long directWrite, long nowMs, long revision) implements RaftMessages {}
+  record TurnBegun(long turn, long directWrite, long nowMs, long revision, GateLease lease) implements RaftMessages {
+    /** A turn without a lease. */
+    public TurnBegun(long turn, long directWrite, long nowMs, long revision) {
+      this(turn, directWrite, nowMs, revision, null);
+    }
+
+    @Override
+    public void writeTo(WireWriter wire) {
+      wire.int64(turn).int64(directWrite).int64(nowMs).int64(revision);
+    }
+
+    static TurnBegun readFrom(WireReader wire) {
+      return new TurnBegun(wire.int64(), wire.int64(), wire.int64(), wire.int64());
+    }
+  }
 
   /**
    * Ends a turn that writes nothing; answered with {@link Ack} when the node has led the shard in one term since the

@@ -159,6 +159,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
       shared.requests().fail(request, TakenRequests.undeployed());
     }
     end(ActorEnd.UNDEPLOYED);
+    turns.releaseLease(); // the context may take no later task
   }
 
   /** Returns the shard of the partition, which has an actor. */
@@ -181,8 +182,9 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
     next(); // it may have had nothing but readers of its streams
   }
 
-  /** Deactivates the actor. */
+  /** Deactivates the actor of a partition that the runner forgets. */
   void giveUp(ActorEnd why) {
+    turns.releaseLease();
     turns.giveUp(why);
   }
 

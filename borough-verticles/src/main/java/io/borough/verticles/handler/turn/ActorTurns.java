@@ -6,8 +6,10 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.GateLease;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.message.HandlerMessages.MigrateReply;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -57,6 +59,7 @@ final class ActorTurns {
   private final CommitOrder order;
   private Activation active; // null when there is no actor
   private TurnChain chain; // null when the next turn begins another one
+  private GateLease lease; // of the last chain; null for none
   private boolean lingers; // no turn has followed the chain's last write, and none was queued for it
   private int unapplied; // turns whose writes were sent and not answered
   private int peakUnapplied; // the most there were, less one for each later write
@@ -132,6 +135,14 @@ final class ActorTurns {
     }
   }
 
+  /** Frees what the shard keeps for the partition's next turn. */
+  void releaseLease() {
+    if (lease != null) {
+      lease.release();
+      lease = null;
+    }
+  }
+
   /** Runs a request's turn. The future completes when the next turn may begin; the reply may come later. */
   Future<Void> run(ActorCall call) {
     TurnRequest request = call.request();
@@ -165,8 +176,12 @@ final class ActorTurns {
       }
       endChain();
     }
-    return TurnChain.begin(shared.replicas(), order, request)
+    return nextChain(request)
         .compose(begun -> {
+          if (lease != begun.start().lease()) {
+            releaseLease();
+            lease = begun.start().lease();
+          }
           if (!shared.serves().test(name)) { // the actor of the partition's new deployment would miss this turn
             begun.abandon();
             return Future.failedFuture(TakenRequests.undeployed());
@@ -182,6 +197,25 @@ final class ActorTurns {
           return shared.currentTerms().contains(leader) ? Future.succeededFuture() : begun.confirm(request)
               .onSuccess(current -> shared.currentTerms().add(leader));
         });
+  }
+
+  /**
+   * Begins a chain by the lease when the former writes are applied, or else at the gate. The lease is tried in a later
+   * task, so that the requests which came with this one are queued by then, and join its chain.
+   */
+  private Future<TurnChain> nextChain(TurnRequest request) {
+    return !hasLease(request) ? beginChain(request)
+        : CallerContext.later(shared.context(), written).transform(ended -> beginChain(request));
+  }
+
+  private Future<TurnChain> beginChain(TurnRequest request) {
+    return TurnChain.begin(shared.replicas(), order, request, isApplied() && hasLease(request) ? lease : null);
+  }
+
+  /** A lease counts only while the actor lives: a write that has failed ends the actor, and may yet be applied. */
+  private boolean hasLease(TurnRequest request) {
+    return lease != null && hasActor() && active.leader().equals(request.leader()) && !request.isLate()
+        && lease.isHeld();
   }
 
   /** Goes on when the partition has an actor, which it gets as {@link #whenCurrent} allows. */

@@ -17,6 +17,7 @@ import io.borough.impl.command.OutboxChange.SetMark;
 import io.borough.impl.command.OutboxCondition.MarkIs;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.GateLease;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Marks;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
@@ -109,13 +110,18 @@ final class TurnChain {
     this.kept = Deadline.after(ticker, begin.openMs());
   }
 
-  /** Begins a chain when every former write to the partition is applied, and those of turns are reported. */
-  static Future<TurnChain> begin(LocalReplicas replicas, CommitOrder order, TurnRequest request) {
+  /**
+   * Begins a chain when every former write to the partition is applied, and those of turns are reported.
+   *
+   * @param lease is tried before the shard is asked; null unless the writes of its turns are applied
+   */
+  static Future<TurnChain> begin(LocalReplicas replicas, CommitOrder order, TurnRequest request, GateLease lease) {
     LeaderHint leader = request.leader();
     String partition = request.message().partition();
     BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs(),
         request.trigger() instanceof MessageBatch.Item);
-    return TurnChain.<TurnBegun>ask(replicas, request, begin)
+    TurnBegun leased = lease == null ? null : lease.tryBegin(begin.openMs(), begin.takesMessages());
+    return (leased != null ? Future.succeededFuture(leased) : TurnChain.<TurnBegun>ask(replicas, request, begin))
         .map(begun -> new TurnChain(replicas, order, begin, leader, begun, request.inbound().ticker()))
         .compose(chain -> order.formerWrites().map(chain));
   }

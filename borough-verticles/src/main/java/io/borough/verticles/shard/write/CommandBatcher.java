@@ -186,7 +186,7 @@ public final class CommandBatcher {
 
   /**
    * Begins a turn: direct writes to its partition wait from now on, and the turn for those that came before. The
-   * shard's time and revision are read when the turn has waited.
+   * shard's time and revision are read when the turn has waited, and on any thread for the turns of its lease.
    */
   public void begin(Inbound<BeginTurn> turn, LongSupplier nowMs, LongSupplier revision) {
     if (!makeRoom(turn.message().partition(), 0, false)) {
@@ -203,6 +203,11 @@ public final class CommandBatcher {
    */
   public void end(Inbound<EndTurn> turn, long term) {
     gates.end(turn, term).forEach(this::add);
+  }
+
+  /** Makes the next turn of every partition ask, so that it can be refused before its code runs. */
+  public void revokeLeases() {
+    gates.revokeLeases();
   }
 
   /** Refuses to begin turns that take messages for some time; 0 ends the pause. */
@@ -276,6 +281,9 @@ public final class CommandBatcher {
         || queuedBytes + (direct ? gates.heldBytes() : 0) + bytes > maxQueuedBytes) {
       String larger = shares.largerThan(partition);
       if (larger == null) {
+        if (!direct) {
+          revokeLeases();
+        }
         return false;
       }
       Inbound<WriteRequest> held = gates.evictLast(larger);

@@ -7,6 +7,7 @@ import io.borough.impl.command.CommandView;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.GateLease;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -33,6 +34,9 @@ import java.util.function.LongSupplier;
  * builds on that write before it is applied. This is sound because every write of a Raft term passes
  * here, and a turn's write counts only in the term in which the turn began.
  *
+ * <p>A turn may also have begun by one of the {@link GateLeases}. It gets its gate when something needs the partition:
+ * see {@link #gateOf}.
+ *
  * <p>Thread: the event loop. Bounds: one open turn for each partition, {@value #MAX_HELD} writes
  * held back for it, and the owner's bound for all of them.
  */
@@ -45,6 +49,7 @@ final class PartitionGates {
   private final long[] lastWrites = new long[SLOTS]; // the number of the last write to a partition of the slot
   private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
   private final Map<String, Gate> gates = new HashMap<>();
+  private final GateLeases leases;
   private final WriteShares shares;
   private final Ticker ticker;
   private final int maxHeld = Probes.limit("the writes that wait for a turn", MAX_HELD, 3);
@@ -61,36 +66,31 @@ final class PartitionGates {
     private final long term;
     private final boolean takesMessages;
     private long deadlineNanos;
-    private final long after; // the last write that must be applied before the turn begins
-    private final long directWrite;
-    private final LongSupplier nowMs;
-    private final LongSupplier revision;
     private final ArrayDeque<Inbound<WriteRequest>> writes = new ArrayDeque<>(0); // held back; mostly none
-    private Inbound<BeginTurn> begin; // null when the turn has begun
+    private Begin begin; // null when the turn has begun
 
-    Gate(long turn, Inbound<BeginTurn> begin, long after, long directWrite, LongSupplier nowMs,
-        LongSupplier revision) {
-      this.nowMs = nowMs;
-      this.revision = revision;
-      this.directWrite = directWrite;
-      this.partition = begin.message().partition();
+    Gate(String partition, long turn, long term, boolean takesMessages, long deadlineNanos) {
+      this.partition = partition;
       this.turn = turn;
-      this.term = begin.message().term();
-      this.takesMessages = begin.message().takesMessages();
-      this.deadlineNanos = begin.deadlineNanos();
-      this.after = after;
-      this.begin = begin;
+      this.term = term;
+      this.takesMessages = takesMessages;
+      this.deadlineNanos = deadlineNanos;
     }
 
     void beginIfApplied(long oldest) {
-      Inbound<BeginTurn> waiting = begin;
-      if (waiting != null && after < oldest && !waiting.expiresWithin(0)) { // expire() removes a late one
+      if (begin != null && begin.after < oldest && !begin.asked.expiresWithin(0)) { // expire() removes a late one
+        Begin due = begin;
         begin = null;
-        deadlineNanos = waiting.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(waiting.message().openMs());
-        waiting.reply(new TurnBegun(turn, directWrite, nowMs.getAsLong(), revision.getAsLong()));
+        deadlineNanos = due.asked.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(due.asked.message().openMs());
+        due.asked.reply(
+            new TurnBegun(turn, due.directWrite, due.nowMs.getAsLong(), due.revision.getAsLong(), due.lease));
       }
     }
   }
+
+  /** A turn that begins when the write with the number {@code after} is applied. */
+  private record Begin(Inbound<BeginTurn> asked, long after, long directWrite, LongSupplier nowMs,
+      LongSupplier revision, GateLease lease) {}
 
   /**
    * Creates the gates of a shard without turns.
@@ -98,6 +98,7 @@ final class PartitionGates {
    * @param shares counts the writes that are held back
    */
   PartitionGates(WriteShares shares, Ticker ticker) {
+    this.leases = new GateLeases(ticker);
     this.shares = shares;
     this.ticker = ticker;
   }
@@ -122,10 +123,10 @@ final class PartitionGates {
    */
   boolean admits(Inbound<WriteRequest> write, CommandView command) {
     long turn = write.message().turn();
-    if (turn == 0 && (gates.isEmpty() || command.mutations() == 0)) {
+    if (turn == 0 && (gates.isEmpty() && leases.isEmpty() || command.mutations() == 0)) {
       return true; // a command that changes nothing, such as a session's registration, waits for no turn
     }
-    Gate gate = gates.get(command.partition());
+    Gate gate = gateOf(command.partition());
     if (turn != 0) {
       boolean open = gate != null && gate.turn == turn && gate.begin == null;
       if (!open) {
@@ -144,6 +145,33 @@ final class PartitionGates {
       count(gate, write, 1);
     }
     return false;
+  }
+
+  /**
+   * Returns the gate of a partition's turn, also of one that has begun by a lease. Without such a turn it revokes the
+   * lease and returns null. Either way, no further turn begins unseen.
+   */
+  private Gate gateOf(String partition) {
+    Gate gate = gates.get(partition);
+    if (gate != null) {
+      return gate;
+    }
+    GateLeases.Taken taken = leases.withdraw(partition);
+    if (taken == null || taken.deadlineNanos() - ticker.nanos() <= 0) {
+      leases.revoke(partition);
+      return null;
+    }
+    gate = new Gate(partition, taken.turn(), taken.term(), taken.takesMessages(), taken.deadlineNanos());
+    gates.put(partition, gate);
+    return gate;
+  }
+
+  /** Makes the next turn of every partition ask. Open turns go on. */
+  void revokeLeases() {
+    for (String partition : leases.partitions()) {
+      gateOf(partition);
+      leases.revoke(partition);
+    }
   }
 
   /** Removes the last write that is held back for a partition, or returns null. */
@@ -191,7 +219,9 @@ final class PartitionGates {
     if (command.setsMark()) {
       lastMessageWrite = number;
     }
-    if (direct && command.mutations() > 0) { // others have only compared
+    if (!direct) {
+      directWrites.of(hash); // the partition keeps its own number, although its turns do not ask for it
+    } else if (command.mutations() > 0) { // others have only compared
       directWrites.add(hash, number);
     }
   }
@@ -211,27 +241,36 @@ final class PartitionGates {
    * @param oldest the number of the oldest write that is not applied yet
    */
   void begin(Inbound<BeginTurn> begin, long oldest, LongSupplier nowMs, LongSupplier revision) {
-    String partition = begin.message().partition();
-    if (gates.containsKey(partition)) {
+    BeginTurn asked = begin.message();
+    String partition = asked.partition();
+    boolean paused = messagePause != null && !messagePause.hasPassed();
+    if (gateOf(partition) != null) {
       begin.fail(ErrorCode.UNAVAILABLE.failure("another turn of partition " + partition + " has not ended"));
       return;
-    } else if (begin.message().takesMessages() && messagePause != null && !messagePause.hasPassed()) {
+    } else if (asked.takesMessages() && paused) {
       begin.fail(ErrorCode.UNAVAILABLE.failure("a backup is about to hold the messages of partition " + partition));
       return;
     }
     long hash = PartitionHash.of(partition);
-    Gate gate = new Gate(++turns, begin, lastWrites[slot(hash)], directWrites.of(hash),
-        nowMs, revision);
+    long directWrite = directWrites.of(hash);
+    // A lease would let turns begin that a pause refuses, or a shard that takes only reads.
+    GateLease lease =
+        paused || asked.reads() ? null : leases.grant(partition, asked.term(), directWrite, nowMs, revision);
+    Gate gate = new Gate(partition, ++turns, asked.term(), asked.takesMessages(), begin.deadlineNanos());
+    gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, nowMs, revision, lease);
     gates.put(partition, gate);
     gate.beginIfApplied(oldest);
   }
 
   void pauseMessages(long forMs) {
     messagePause = Deadline.after(ticker, forMs);
+    if (forMs > 0) {
+      revokeLeases();
+    }
   }
 
   /**
-   * Returns whether the turn of a message may be open, or its write is not applied.
+   * Returns whether the turn of a message may be open, or its write is not applied. Messages must be paused.
    *
    * @param oldest the number of the oldest write that is not applied yet
    */
@@ -255,7 +294,7 @@ final class PartitionGates {
    */
   List<Inbound<WriteRequest>> written(String partition, long nextMs) {
     if (nextMs == 0) {
-      return release(gates.remove(partition));
+      return finish(gates.get(partition));
     }
     gates.get(partition).deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(nextMs);
     return List.of();
@@ -269,24 +308,32 @@ final class PartitionGates {
    */
   List<Inbound<WriteRequest>> end(Inbound<EndTurn> end, long term) {
     EndTurn message = end.message();
-    Gate gate = gates.get(message.partition());
+    Gate gate = gateOf(message.partition());
     if (gate == null || gate.turn != message.turn()) {
       end.fail(ErrorCode.NOT_LEADER.failure("the turn of partition " + message.partition() + " is over"));
       return List.of();
     }
-    gates.remove(message.partition());
-    if (gate.term == term) {
-      end.reply(new Ack());
-    } else {
+    if (gate.term != term) {
       end.fail(ErrorCode.NOT_LEADER.failure("the term in which the turn began has passed"));
+      return release(gates.remove(message.partition()));
     }
-    return release(gate);
+    List<Inbound<WriteRequest>> free = finish(gate); // first, so that the next turn finds its offer
+    end.reply(new Ack());
+    return free;
+  }
+
+  /** Ends a turn. Returns the writes that were held back; if there are none, its lease may begin the next turn. */
+  private List<Inbound<WriteRequest>> finish(Gate gate) {
+    gates.remove(gate.partition);
+    if (!gate.writes.isEmpty()) {
+      return release(gate);
+    }
+    leases.offer(gate.partition, ++turns);
+    return List.of();
   }
 
   private List<Inbound<WriteRequest>> release(Gate gate) {
-    if (gate == null) {
-      return List.of();
-    }
+    leases.revoke(gate.partition);
     gate.writes.forEach(write -> count(gate, write, -1));
     return new ArrayList<>(gate.writes);
   }
@@ -321,10 +368,11 @@ final class PartitionGates {
 
   /** Ends every turn, because this node does not lead the shard any more. Returns the writes that were held back. */
   List<Inbound<WriteRequest>> clear() {
+    revokeLeases();
     List<Inbound<WriteRequest>> all = new ArrayList<>();
     gates.values().forEach(gate -> {
       if (gate.begin != null) {
-        gate.begin.fail(ErrorCode.NOT_LEADER.failure("this node does not lead the partition's shard any more"));
+        gate.begin.asked.fail(ErrorCode.NOT_LEADER.failure("this node does not lead the partition's shard any more"));
       }
       all.addAll(release(gate));
     });

@@ -13,6 +13,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.GateLease;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -258,6 +259,71 @@ class PartitionGatesTest {
     assertThat(direct.future().succeeded()).isTrue();
     assertThat(codeOf(write("p", turn, 0))).isEqualTo(ErrorCode.NOT_LEADER);
     assertThat(commit.isIdle()).isTrue();
+  }
+
+  /** Returns the lease of a partition whose first turn is applied. */
+  private GateLease leaseOf(String partition) {
+    TurnBegun first = (TurnBegun) begin(partition, 5_000).future().result();
+    assertThat(first.lease().tryBegin(5_000, false)).as("a turn beside the open one").isNull();
+    write(partition, first.turn(), 0);
+    applyAll();
+    return first.lease();
+  }
+
+  /** The holder does nothing here, like one whose thread another actor blocks. */
+  @Test
+  void aDirectWriteRevokesAnUnusedLeaseWithoutWaiting() {
+    GateLease lease = leaseOf("p");
+    assertThat(commit.isIdle()).isTrue();
+    write("p", 0, 0);
+    assertThat(proposed).hasSize(1);
+    assertThat(lease.tryBegin(5_000, false)).isNull();
+  }
+
+  @Test
+  void aDirectWriteWaitsForOneTurnOfALease() {
+    GateLease lease = leaseOf("p");
+    long turn = lease.tryBegin(60_000, false).turn();
+    Promise<WireMessage> direct = write("p", 0, 0);
+    assertThat(proposed).isEmpty();
+    Promise<WireMessage> ofTurn = write("p", turn, 0);
+    assertThat(lease.tryBegin(60_000, false)).isNull();
+    applyAll();
+    assertThat(List.of(ofTurn, direct)).allMatch(answer -> answer.future().succeeded());
+  }
+
+  /** A backup would otherwise hold the messages while a message's turn is open. */
+  @Test
+  void aPauseOfMessagesFindsTheTurnsOfLeasesAndLetsNoneBegin() {
+    GateLease unused = leaseOf("p");
+    GateLease used = leaseOf("q");
+    long turn = used.tryBegin(60_000, true).turn();
+    commit.pauseMessages(60_000);
+    assertThat(commit.hasMessageTurns()).isTrue();
+    assertThat(end("q", turn, TERM).future().succeeded()).isTrue();
+    assertThat(List.of(unused, used)).allMatch(lease -> lease.tryBegin(60_000, true) == null);
+    assertThat(((TurnBegun) begin("p", 5_000).future().result()).lease()).isNull();
+  }
+
+  /** A direct write may have passed the turn. */
+  @Test
+  void theTurnOfAReleasedLeaseWritesNothing() {
+    GateLease lease = leaseOf("p");
+    long turn = lease.tryBegin(60_000, false).turn();
+    lease.release();
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(codeOf(write("p", turn, 0))).isEqualTo(ErrorCode.NOT_LEADER);
+  }
+
+  /** The actors of a redeployed pattern have other runners than those before them. */
+  @Test
+  void aFormerHolderLeavesTheLeaseOfTheNextOneAlone() {
+    GateLease former = leaseOf("p");
+    GateLease next = leaseOf("p");
+    assertThat(former.tryBegin(60_000, false)).isNull();
+    former.release();
+    assertThat(next.tryBegin(60_000, false)).isNotNull();
+    assertThat(codeOf(begin("p", 5_000))).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.Ack;
+import io.borough.impl.message.GateLease;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -65,6 +66,9 @@ public final class BatcherWalk {
   private final Deque<Write> queue = new ArrayDeque<>();
   private final List<Flight> flights = new ArrayList<>();
   private final Map<String, Gate> gates = new TreeMap<>();
+  private final Map<String, GateLease> leases = new HashMap<>(); // the last that each partition has got
+  private final Map<String, Long> offers = new HashMap<>(); // 0 for a lease without one
+  private final Map<String, Gate> leased = new TreeMap<>(); // turns of which the batcher does not know yet
   private final Map<String, Long> lastWrites = new HashMap<>();
   private final Map<String, Long> lastDirectWrites = new HashMap<>();
   private long queued;
@@ -158,14 +162,18 @@ public final class BatcherWalk {
   }
 
   private void step(String partition, int burst) {
-    Gate gate = gates.get(partition);
+    Gate gate = gates.getOrDefault(partition, leased.get(partition));
     long turn = gate == null ? turns + 1 : gate.begun.turn() + oneOf(0, 0, 0, 0, 1);
     switch (random.nextInt(16)) {
       case 0, 1, 2 -> IntStream.range(0, waiting().count() > 150 ? 1 : oneOf(1, burst))
           .forEach(each -> write(partition, 0, each == 0));
       case 3 -> write(partition, oneOf(-1, -2, -2), true); // of the leader, and riders
       case 4, 5 -> write(partition, turn, true);
-      case 6 -> begin(partition);
+      case 6 -> {
+        if (random.nextInt(4) == 0 || !beginByLease(partition)) {
+          begin(partition);
+        }
+      }
       case 7 -> end(partition, turn);
       case 8, 9, 10 -> {
         if (!flights.isEmpty()) {
@@ -195,6 +203,7 @@ public final class BatcherWalk {
       batcher.propose(timeMs -> new byte[0], () -> { });
       flights.add(new Flight(proposed.remove(), List.of(), Long.MAX_VALUE, nowMs()));
     } else if (random.nextInt(6) == 0) {
+      revokeLeases();
       batcher.failQueued(write -> write.fail(ErrorCode.NOT_LEADER.failure("deposed")));
       batcher.abandon(ErrorCode.LEADERSHIP_LOST.failure("deposed"));
       waiting().forEach(write -> expect(write.call, ErrorCode.NOT_LEADER));
@@ -203,6 +212,50 @@ public final class BatcherWalk {
       queue.clear();
       gates.clear();
       flights.clear();
+    }
+  }
+
+  private boolean beginByLease(String partition) {
+    Gate gate = new Gate();
+    BeginTurn asked = new BeginTurn(SHARD, partition, 1, false, oneOf(50, 300), random.nextBoolean());
+    GateLease lease = leases.get(partition);
+    gate.begun = lease == null ? null : lease.tryBegin(asked.openMs(), asked.takesMessages());
+    long offer = lease == null ? 0 : offers.getOrDefault(partition, 0L);
+    assertThat(gate.begun).as("the turn of a lease")
+        .isEqualTo(offer == 0 ? null : new TurnBegun(offer, lastDirectWrites.getOrDefault(partition, 0L), 1, 2, lease));
+    if (offer != 0) {
+      gate.begin = new TestInbound<>(asked, busId("a"), 0, Promise.promise(), ticker);
+      gate.deadlineMs = nowMs() + asked.openMs();
+      gate.isOpen = true;
+      offers.put(partition, 0L);
+      leased.put(partition, gate);
+    }
+    return offer != 0;
+  }
+
+  /** Returns the gate of a partition that the batcher needs, or null. */
+  private Gate gateOf(String partition) {
+    Gate taken = leased.remove(partition);
+    if (taken != null && taken.deadlineMs > nowMs()) {
+      gates.put(partition, taken);
+    } else if (!gates.containsKey(partition)) {
+      offers.remove(partition);
+    }
+    return gates.get(partition);
+  }
+
+  private void revokeLeases() {
+    List.copyOf(leased.keySet()).forEach(this::gateOf);
+    offers.clear();
+  }
+
+  private void finish(String partition, boolean inTerm) {
+    Deque<Write> held = gates.remove(partition).held;
+    if (inTerm && held.isEmpty()) {
+      offers.replace(partition, ++turns);
+    } else {
+      offers.remove(partition);
+      held.forEach(this::add);
     }
   }
 
@@ -227,13 +280,21 @@ public final class BatcherWalk {
   }
 
   private void add(Write write) {
-    WriteRequest request = write.call.message();
-    Gate gate = gates.get(write.partition);
     if (CommandBatch.HEADER_BYTES + CommandBatch.lengthOf(null, write.bytes()) > options.getMaxEntryBytes()) {
       expect(write.call, ErrorCode.BATCH_TOO_LARGE);
     } else if (!makeRoom(write)) {
       expect(write.call, ErrorCode.OVERLOADED);
-    } else if (request.turn() == 0 && gate != null) {
+      if (write.call.message().turn() != 0) {
+        revokeLeases();
+      }
+    } else {
+      admit(write, write.call.message().isOfLeader() ? null : gateOf(write.partition));
+    }
+  }
+
+  private void admit(Write write, Gate gate) {
+    WriteRequest request = write.call.message();
+    if (request.turn() == 0 && gate != null) {
       gate.held.add(write);
     } else if (request.turn() > 0 && (gate == null || !gate.isOpen || gate.begun.turn() != request.turn())) {
       expect(write.call, ErrorCode.NOT_LEADER);
@@ -254,7 +315,7 @@ public final class BatcherWalk {
       } else if (request.nextMs() > 0) {
         gate.deadlineMs = nowMs() + request.nextMs();
       } else if (request.turn() > 0) {
-        gates.remove(write.partition).held.forEach(this::add);
+        finish(write.partition, true);
       }
     }
   }
@@ -315,9 +376,13 @@ public final class BatcherWalk {
     Gate gate = new Gate();
     gate.begin = call(new BeginTurn(SHARD, partition, 1, false, oneOf(50, 300), random.nextBoolean()), oneOf(20, 300));
     batcher.begin(gate.begin, () -> 1, () -> 2);
-    if (gates.putIfAbsent(partition, gate) != null) {
+    if (gateOf(partition) != null) {
       expect(gate.begin, ErrorCode.UNAVAILABLE);
     } else {
+      gates.put(partition, gate);
+      offers.put(partition, 0L);
+      leases.remove(partition);
+      gate.begin.answer().future().onSuccess(begun -> leases.put(partition, ((TurnBegun) begun).lease()));
       gate.begun = new TurnBegun(++turns, lastDirectWrites.getOrDefault(partition, 0L), 1, 2);
       gate.after = lastWrites.getOrDefault(partition, 0L);
       gate.deadlineMs = gate.begin.deadlineNanos() / MS;
@@ -342,9 +407,9 @@ public final class BatcherWalk {
     int term = oneOf(1, 1, 2);
     TestInbound<EndTurn> end = call(new EndTurn(SHARD, partition, turn), 5_000);
     batcher.end(end, term);
-    if (gates.containsKey(partition) && gates.get(partition).begun.turn() == turn) {
+    if (gateOf(partition) != null && gates.get(partition).begun.turn() == turn) {
       expect(end, term == 1 ? new Ack() : ErrorCode.NOT_LEADER);
-      gates.remove(partition).held.forEach(this::add);
+      finish(partition, term == 1);
     }
     expect(end, ErrorCode.NOT_LEADER);
   }
@@ -363,6 +428,7 @@ public final class BatcherWalk {
     queue.removeIf(write -> isLate(write, ErrorCode.NO_QUORUM));
     List<Gate> over = gates.values().stream().filter(gate -> gate.deadlineMs <= nowMs()).toList();
     gates.values().removeAll(over);
+    over.forEach(gate -> offers.remove(gate.begin.message().partition()));
     gates.values().forEach(gate -> gate.held.removeIf(write -> isLate(write, ErrorCode.NO_QUORUM)));
     over.forEach(gate -> gate.held.forEach(this::add));
     flights.forEach(flight -> flight.writes.forEach(write -> isLate(write, ErrorCode.TIMEOUT)));
@@ -464,7 +530,9 @@ public final class BatcherWalk {
     expected.entrySet().removeIf(call -> {
       Future<WireMessage> answer = call.getKey().future();
       String actual = answer.failed() ? ((BoroughException) answer.cause()).code().toString()
-          : Objects.toString(answer.result(), null);
+          : Objects.toString(answer.result() instanceof TurnBegun begun
+              ? new TurnBegun(begun.turn(), begun.directWrite(), begun.nowMs(), begun.revision()) : answer.result(),
+              null);
       if (!Objects.equals(actual, call.getValue())) {
         throw new AssertionError("the batcher answers " + actual + " instead of " + call.getValue());
       }
