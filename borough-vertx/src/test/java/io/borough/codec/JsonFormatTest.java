@@ -114,7 +114,16 @@ class JsonFormatTest {
     JsonValues.requireReadable(Renamed.class, true);
     DatabindCodec.mapper().addMixIn(Renamed.class, Renaming.class);
     assertThat(Codec.of(Renamed.class).encode(new Renamed(1))).hasToString("{\"n\":1}");
-    DatabindCodec.mapper().registerModule(new SimpleModule().addSerializer(Late.class, ToStringSerializer.instance));
+    assertThat(JsonValues.toText(new Late(1), Late.class).bytes()).hasToString("{\"count\":1}");
+    DatabindCodec.mapper().registerModule(new SimpleModule().addSerializer(Late.class, ToStringSerializer.instance)
+        .addDeserializer(Late.class, new JsonDeserializer<>() {
+          @Override
+          public Late deserialize(JsonParser parser, DeserializationContext context) {
+            return new Late(1);
+          }
+        }));
+    assertThat(Codec.of(Late.class).decode(Buffer.buffer("\"any\""))).isEqualTo(new Late(1));
+    assertThat(JsonValues.toText(new Late(1), Late.class).bytes()).hasToString("[\"Late[count=1]\"]");
     assertThat(Codec.of(Late.class).encode(new Late(1))).hasToString("\"Late[count=1]\"");
   }
 }
