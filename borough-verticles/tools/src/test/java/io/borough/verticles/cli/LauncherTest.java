@@ -164,7 +164,10 @@ class LauncherTest {
     release("25");
     List<String> newer = run(List.of("node"), "").lines;
 
-    assertThat(newer).hasSizeGreaterThan(older.size()).containsAll(withoutPid(older));
+    String dropped = "-XX:PerfDataSamplingInterval=1000"; // by Java 25
+    List<String> kept = older.stream().filter(line -> !line.equals(dropped)).toList();
+    assertThat(older).contains(dropped);
+    assertThat(newer).hasSizeGreaterThan(kept.size()).containsAll(withoutPid(kept)).doesNotContain(dropped);
   }
 
   @Test

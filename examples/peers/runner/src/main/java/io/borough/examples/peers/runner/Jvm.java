@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Jvm {
   private static final int CORES = Runtime.getRuntime().availableProcessors();
   private static final List<String> FLAGS = List.of(
-      "-Xmx1g", "-XX:+ExitOnOutOfMemoryError",
+      "-Xmx1g", "-XX:+ExitOnOutOfMemoryError", "-XX:MetaspaceSize=128m",
       // With the default of one thread on two cores, each asynchronous step of a CompletableFuture starts another.
       "-Djava.util.concurrent.ForkJoinPool.common.parallelism=" + Math.max(2, CORES - 1),
       "--add-modules=java.se", "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",

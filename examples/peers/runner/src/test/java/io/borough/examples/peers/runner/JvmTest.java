@@ -12,7 +12,7 @@ class JvmTest {
     List<String> flags = Jvm.after(Path.of("../../../borough-verticles/tools/src/dist/bin/borough"), List.of("-Xmx2g"));
 
     assertEquals(List.of("-XX:MaxInlineLevel", "-XX:FreqInlineSize", "-XX:InlineSmallCode",
-        "-XX:Tier4CompileThreshold", "-XX:Tier4BackEdgeThreshold", "-Xmx2g"),
+        "-XX:Tier4CompileThreshold", "-XX:Tier4BackEdgeThreshold", "-XX:Tier4InvocationThreshold", "-Xmx2g"),
         flags.stream().map(flag -> flag.split("=")[0]).toList());
   }
 }
