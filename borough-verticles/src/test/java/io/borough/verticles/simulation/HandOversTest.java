@@ -124,6 +124,23 @@ class HandOversTest {
         .isEqualTo(new Cost(20, 3, 3, 11, 4));
   }
 
+  /** A leader that read its messages from the store would write them first, and so lose what the journal saves. */
+  @Test
+  void burstsOfTransfersCostTheirLeadersFewerThanFourWritesEach() {
+    List<String> partitions = accounts().limit(BURST).toList();
+    List<StoreCounts> leaders =
+        shards.stream().map(shard -> new StoreCounts(cluster.leaderOf(shard).stores(), shard)).toList();
+    ToLongFunction<StoreCounts> writes = each -> each.writes() - 2 * each.entries(); // less the index and the journal
+    long before = leaders.stream().mapToLong(writes).sum();
+    for (int i = 1; i <= ROUNDS; i++) {
+      int distance = i;
+      round(BURST, borough -> Future.all(IntStream.range(0, BURST).mapToObj(from ->
+          borough.request(partitions.get(from), Payload.of(partitions.get((from + distance) % BURST)))).toList()));
+    }
+
+    assertThat(leaders.stream().mapToLong(writes).sum() - before).isLessThan(4L * ROUNDS * BURST);
+  }
+
   @Test
   void aLoneTask() {
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(TASK))))
