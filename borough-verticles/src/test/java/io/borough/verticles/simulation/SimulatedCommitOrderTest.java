@@ -113,9 +113,11 @@ class SimulatedCommitOrderTest {
       Supplier<Future<Long>> put =
           () -> leader.call(node -> node.partition(neighbour).put(Buffer.buffer("key"), Buffer.buffer()));
       cluster.await(put.get()); // opens the session
-      cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(1_000));
+      cluster.world().makeEven();
+      cluster.runFor(Duration.ofSeconds(3)); // a new leader's own entries would be slow too
+      cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(100));
       put.get();
-      cluster.runFor(Duration.ofMillis(200));
+      cluster.runFor(Duration.ofMillis(50));
       cluster.logs().slowApply(leader.nodeId(), Duration.ofMillis(6_000));
       cluster.await(leader.call(node -> Future.join(IntStream.range(0, 10).mapToObj(i -> node.request(PARTITION,
           Payload.of("write"), new RequestOptions().setTimeoutMs(i % 2 == 0 ? 60_000 : 3_000))).toList())
@@ -131,6 +133,7 @@ class SimulatedCommitOrderTest {
   private SimulatedNode startNumbering(SimulatedCluster cluster, int nodes) {
     cluster.onStart(node ->
         node.borough().deployActor(PARTITION, () -> new Numbering(begun, committed), new ActorOptions())).start(nodes);
+    cluster.awaitSettled();
     SimulatedNode leader = cluster.leaderOf(PARTITION);
     cluster.await(leader.call(node -> node.request(PARTITION, Payload.of(null))));
     begun.clear();
