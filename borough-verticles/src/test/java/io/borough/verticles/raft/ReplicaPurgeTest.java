@@ -18,6 +18,7 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.RandomMarkers;
+import io.borough.verticles.raft.log.KeptLog;
 import io.borough.verticles.raft.server.ReplicaPurge;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.statemachine.ShardStore;
@@ -150,6 +151,21 @@ class ReplicaPurgeTest extends ThreeNodes {
     DurableFiles.delete(uploads.resolve("older"));
     awaitClause(a, "shards/.former-" + GROUP);
     DurableFiles.delete(former);
+
+    awaitPurged(a, index);
+  }
+
+  @Test
+  void aLogThatItsBackupNeedsStaysUntilTheLeaderAcceptsAGap() {
+    ((ShardStateMachine) a.division().getStateMachine()).keptLog().need(new KeptLog.Need(-1, Long.MAX_VALUE, true));
+    long index = erase();
+    await().atMost(PATIENCE).until(() -> stateOf(a).reason() == PurgeReason.KEPT_FOR_BACKUP);
+    bus.skip(Duration.ofSeconds(100));
+    await().atMost(PATIENCE).during(Duration.ofSeconds(1))
+        .until(() -> stateOf(a).reason() == PurgeReason.KEPT_FOR_BACKUP);
+    assertThat(markers.in(folder.resolve("a/" + GROUP + "/kept"))).containsOnlyKeys("key", "value");
+
+    a.call(new PurgeRequest(GROUP, true));
 
     awaitPurged(a, index);
   }
