@@ -24,6 +24,7 @@
     <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
     <module>borough-verticles/cluster</module>
+    <module>borough-verticles/workflows</module>
     <module>examples</module>
     <module>borough-verticles/simulation</module>
     <module>borough-verticles/bom</module>
@@ -214,6 +215,11 @@
       <dependency>
         <groupId>io.borough</groupId>
         <artifactId>borough-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-workflows</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -39,6 +39,10 @@
       <artifactId>borough-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-workflows</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
     </dependency>

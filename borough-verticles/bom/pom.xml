@@ -47,6 +47,11 @@
         <artifactId>borough-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.borough</groupId>
+        <artifactId>borough-workflows</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -45,6 +45,11 @@
     </dependency>
     <dependency>
       <groupId>io.borough</groupId>
+      <artifactId>borough-workflows</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -4,7 +4,8 @@ import { readFileSync, readdirSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join, sep } from 'node:path';
 import { JAVADOC, ROOT } from './paths.js';
 
-const MODULES = ['borough-vertx', 'borough-verticles/junit5', 'borough-verticles/cluster'];
+const MODULES = ['borough-vertx', 'borough-verticles/junit5', 'borough-verticles/cluster',
+  'borough-verticles/workflows'];
 const LIBRARIES = 'target/javadoc-classpath.txt';
 
 /** @type {(program: string, ...words: string[]) => void} */

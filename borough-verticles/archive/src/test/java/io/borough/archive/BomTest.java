@@ -25,7 +25,7 @@ class BomTest {
     assertThat(texts(bom, "version")).containsOnly(System.getProperty("borough.version"), "${project.version}");
     assertThat(texts(bom, "artifactId"))
         .containsExactly("borough-bom", "borough-vertx", "borough-verticles", "borough-tools", "borough-junit5",
-            "borough-s3", "borough-cluster");
+            "borough-s3", "borough-cluster", "borough-workflows");
   }
 
   private static List<String> texts(Document document, String tag) {
