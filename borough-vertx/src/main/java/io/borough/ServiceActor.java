@@ -2,10 +2,12 @@ package io.borough;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.spi.NamedTimers;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An actor whose requests are calls of an interface's methods: the base class of typed services.
@@ -47,7 +49,12 @@ public abstract class ServiceActor extends PartitionActor {
    */
   public static final String METHOD = "borough-method";
 
+  static {
+    NamedTimers.readDeclarationsBy(actor -> actor.timerNames);
+  }
+
   private ServiceInterface service; // null until the first call when the actor was deployed by its class alone
+  private List<String> timerNames = List.of();
   private boolean checked; // whether a call has found the class fit for the interface
 
   /** For subclasses. */
@@ -78,6 +85,17 @@ public abstract class ServiceActor extends PartitionActor {
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
     return ServiceInterface.ofActor(actor).checkActor(actor).checkThreads(ThreadingModel.VIRTUAL_THREAD).checkTypes()
         .needsVirtualThreads() ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
+  }
+
+  /**
+   * Declares that this code serves the {@link Turn#setNamedTimer timers of a name}. The schema lists the name among the
+   * methods, so later code that lacks it is refused while such timers exist. Call this in the constructor.
+   *
+   * @param name 1 to 64 ASCII letters, digits, {@code _} and {@code -}
+   * @throws RejectedException {@code INVALID_ARGUMENT} for another name
+   */
+  protected void declareTimer(String name) {
+    timerNames = Stream.concat(timerNames.stream(), Stream.of(NamedTimers.checked(name))).toList();
   }
 
   final List<ActorCalls.ServedMethod> servedMethods() {
@@ -203,6 +221,7 @@ public abstract class ServiceActor extends PartitionActor {
   @Override
   public final Future<Void> timer(Turn turn, Timer timer) {
     return ServiceCallContext.call(this, turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
+        && !NamedTimers.isNamed(timer.payload())
         ? served().call(this, timer.payload(), false, true).mapEmpty() : timer(timer));
   }
 

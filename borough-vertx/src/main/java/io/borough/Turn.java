@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.error.HandlerException;
+import io.borough.impl.spi.NamedTimers;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -274,6 +275,37 @@ public interface Turn extends ReadTurn {
   /** {@return the message of this partition whose refusal runs this turn; null in any other turn} */
   default DeadLetter undelivered() {
     return null;
+  }
+
+  /**
+   * Sets a timer that {@link Admin#pending} counts by its name; otherwise as {@link #setTimer(String, Duration,
+   * Payload)}. It runs {@link ServiceActor#timer(Timer)}, and keeps code that lacks the name's {@link
+   * ServiceActor#declareTimer declaration} from starting.
+   *
+   * @param name the timer's name, which is also its id
+   * @param delay 0 or more
+   * @return this
+   */
+  default Turn setNamedTimer(String name, Duration delay) {
+    return setTimer(name, delay, NamedTimers.payload(name));
+  }
+
+  /**
+   * Names the cause of the tasks, messages and timers that this turn creates from here on. Their ids follow from the
+   * partition, the text, and what tells them apart within a turn: a task's key and function, a timer's id, or a
+   * message's receiver, content and place among those of this cause. So they, and all that follows from them, have the
+   * same ids after a restore, whichever turn creates them. A turn may name several causes, one after another.
+   *
+   * <p><b>The partition must never use the text for other work</b>, not even after it was dropped, or in another
+   * cluster. That work would get the same ids, and whoever removes duplicates by them would ignore it.
+   *
+   * @param cause names one piece of work for ever, such as an invoice's number; null returns to the turn's own cause
+   * @return this
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} unless the text has 1 to 1,024 characters,
+   *     {@code UNSUPPORTED} below feature level 12, or {@code TURN_OVER}. The turn then fails with that code
+   */
+  default Turn setCause(String cause) {
+    throw Unimplemented.failure(this, "setCause");
   }
 
   /**

@@ -8,7 +8,7 @@
  * <dl>
  *   <dt>Services</dt>
  *   <dd>{@link Borough}, {@link ServiceActor}, {@link Turn}, {@link ReadTurn}, {@link Shared}, {@link Internal},
- *       {@link Call}, {@link Deactivation}</dd>
+ *       {@link Call}, {@link ServiceCall}, {@link Deactivation}</dd>
  *   <dt>State</dt>
  *   <dd>{@link Value}, {@link Table}, {@link TableRange}, {@link Page}, {@link StateDeclaration},
  *       {@link ValueDeclaration}, {@link TableDeclaration}</dd>

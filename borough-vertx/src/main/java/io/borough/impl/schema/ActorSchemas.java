@@ -10,6 +10,7 @@ import io.borough.impl.schema.Shape.Container;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
+import io.borough.impl.spi.NamedTimers;
 import io.borough.options.ActorOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.buffer.Buffer;
@@ -84,6 +85,8 @@ public final class ActorSchemas {
     for (ActorCalls.ServedMethod method : ActorCalls.methodsOf(actor)) {
       methods.computeIfAbsent(method.name(), name -> new ArrayList<>()).add(signatureOf(method.name(), method));
     }
+    NamedTimers.declaredBy(actor)
+        .forEach(name -> methods.putIfAbsent(name, List.of(new Signature(List.of(), Shape.VOID))));
     return new ActorSchema(version, ActorCalls.migrates(actor), values, tables, methods, types);
   }
 

@@ -29,7 +29,8 @@ public enum Feature {
   SPLITS(FeatureLevel.LEVEL_11, "a split of a shard"),
   PRINCIPALS(FeatureLevel.LEVEL_11, "a request with a principal"),
   SCHEDULES(FeatureLevel.LEVEL_11, "a timer by a cron expression"),
-  EXACT_EXPORTS(FeatureLevel.LEVEL_12, "an export of version 2");
+  EXACT_EXPORTS(FeatureLevel.LEVEL_12, "an export of version 2"),
+  NAMED_CAUSES(FeatureLevel.LEVEL_12, "a named cause");
 
   private final int firstLevel;
   private final String description;

@@ -30,6 +30,9 @@ final class TurnOutbox {
     this.principal = principal;
   }
 
+  /** The messages that only their order tells apart. */
+  private record Series(Cause cause, String receiver, String method) {}
+
   /** One message, encoded when it was sent. */
   static final class Message {
     private final String receiver;
@@ -37,12 +40,17 @@ final class TurnOutbox {
     private final PayloadParts payload;
     private final int principalBytes;
     private PayloadParts onRefusal;
+    private Cause named; // null for the turn's own cause
 
     private Message(String receiver, long delayMs, PayloadParts payload, Principal principal) {
       this.receiver = receiver;
       this.delayMs = delayMs;
       this.payload = payload;
       this.principalBytes = principal == null ? 0 : Buffer.buffer(principal.name()).length();
+    }
+
+    void causedBy(Cause cause) {
+      named = cause;
     }
 
     int bytes() {
@@ -53,13 +61,14 @@ final class TurnOutbox {
      * Returns the message's cause. It follows from the message's place among those to the same receiver and method, so
      * that other messages of the turn do not change it.
      *
-     * @param counts of the turn's earlier messages, by receiver and method; this one is added
+     * @param counts of the turn's earlier messages, by cause, receiver and method; this one is added
      */
-    private Cause causeIn(Cause turn, Map<List<String>, Integer> counts) {
+    private Cause causeIn(Cause turn, Map<Series, Integer> counts) {
       String method = payload.headers().stream().filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD))
           .map(PayloadHeader::value).findFirst().orElse("");
-      int place = counts.merge(List.of(receiver, method), 1, Integer::sum);
-      return turn.then("message", receiver, method, Integer.toString(place));
+      Cause cause = named != null ? named : turn;
+      int place = counts.merge(new Series(cause, receiver, method), 1, Integer::sum);
+      return cause.then("message", receiver, method, Integer.toString(place));
     }
 
     /** Sets what a refusal runs, and returns its bytes. */
@@ -105,7 +114,7 @@ final class TurnOutbox {
    * @param turn the turn's cause, or null
    */
   Command addTo(Command command, long capacity, long salt, Cause turn) {
-    Map<List<String>, Integer> counts = new HashMap<>();
+    Map<Series, Integer> counts = new HashMap<>();
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
         new StoredMessage(each.payload, each.onRefusal, null, salt, principal,
             turn == null ? null : each.causeIn(turn, counts)).toBuffer(), each.delayMs)).toList();

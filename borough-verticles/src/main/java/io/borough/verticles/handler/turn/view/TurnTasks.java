@@ -8,6 +8,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.wire.WireReader;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 /** The tasks that one turn starts and cancels. Its methods throw the coded failures of bad input. One thread. */
 final class TurnTasks {
   private final Map<String, TaskChange> changes = new LinkedHashMap<>(); // the last one of each key
+  private final Map<String, Cause> named = new HashMap<>(); // the causes that the actor has named, by key
   private final int removed; // 1 in the turn of a task's outcome
   private int starts; // among these changes
 
@@ -31,12 +33,17 @@ final class TurnTasks {
     }
   }
 
-  /** Adds a change in place of a former one of the same key, and returns its bytes. */
-  int add(TaskChange change) {
+  /**
+   * Adds a change in place of a former one of the same key, and returns its bytes.
+   *
+   * @param cause the one that the actor has named, or null
+   */
+  int add(TaskChange change, Cause cause) {
     BoroughException bad = TaskRules.refusalOfKey(change.key());
     if (bad != null) {
       throw bad;
     }
+    named.compute(change.key(), (key, former) -> cause);
     TaskChange former = changes.put(change.key(), change);
     starts += (change instanceof TaskChange.Start ? 1 : 0) - (former instanceof TaskChange.Start ? 1 : 0);
     if (starts > TaskChange.MAX_NUMBERED || changes.size() > WireReader.MAX_ITEMS) {
@@ -62,7 +69,8 @@ final class TurnTasks {
     Command.Condition fit = starts <= removed ? null
         : new TaskCondition.Fit(capacity - starts, List.copyOf(changes.keySet())).toCondition();
     return command.with(fit).withLast(changes.values().stream().<Command.Mutation>map(change ->
-        change instanceof TaskChange.Start start ? caused(start, turn.get()) : change).toList());
+        change instanceof TaskChange.Start start ? caused(start, named.getOrDefault(start.key(), turn.get()))
+            : change).toList());
   }
 
   private static TaskChange.Start caused(TaskChange.Start start, Cause turn) {

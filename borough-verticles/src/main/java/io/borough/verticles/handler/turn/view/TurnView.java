@@ -35,6 +35,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.DecodedEntries;
 import io.borough.impl.spi.KeyUpdates;
+import io.borough.impl.spi.NamedTimers;
 import io.borough.impl.spi.TableWalks;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.topology.Feature;
@@ -66,6 +67,7 @@ import java.util.stream.LongStream;
 public final class TurnView extends ReadView
     implements Turn, TurnWrites, KeyUpdates, TypedTasks, TableWalks, DecodedEntries {
   private static final int MAX_WAITING_OPERATIONS = 1_000_000;
+  private static final int MAX_CAUSE_CHARS = 1_024;
   // The highest maxTasks and maxOutbox. A migration's results and its messages to itself wait for the migration's end.
   private static final int MIGRATION_TASKS = 100_000;
   private static final int MIGRATION_OUTBOX = 1_000_000;
@@ -81,6 +83,7 @@ public final class TurnView extends ReadView
   private final long formerBytes; // the writes of former turns, which stay in memory while this turn is open
   private final long salt; // of the ids of the turn's work, and the same in a duplicate
   private Cause cause; // null until it is needed
+  private Cause namedCause; // null while new work has the turn's own cause
   private long reservedBytes; // guarded by this, because an actor may write on another thread
   private boolean released;
   private volatile boolean tookEffect;
@@ -384,6 +387,18 @@ public final class TurnView extends ReadView
   }
 
   @Override
+  public Turn setCause(String text) {
+    return use(Feature.NAMED_CAUSES, () -> {
+      if (text != null && (text.isEmpty() || text.length() > MAX_CAUSE_CHARS)) {
+        throw ErrorCode.INVALID_ARGUMENT.failure(
+            "a cause has 1 to " + MAX_CAUSE_CHARS + " characters, and not " + text.length());
+      }
+      namedCause = text == null ? null : Cause.of("named", partition(), text);
+      return this;
+    });
+  }
+
+  @Override
   public String sender() {
     return origin.sender();
   }
@@ -399,6 +414,7 @@ public final class TurnView extends ReadView
     TurnOutbox.Message message = use(() -> {
       outbox = outbox == null ? new TurnOutbox(principal()) : outbox;
       TurnOutbox.Message added = outbox.add(delay, receiver, payload == null ? null : carried.apply(payload));
+      added.causedBy(namedCause);
       rules.checkMethod(receiver, payload);
       check(() -> batch.countOther(added.bytes()));
       return added;
@@ -494,7 +510,7 @@ public final class TurnView extends ReadView
 
   private Turn change(TaskChange change) {
     tasks = tasks == null ? new TurnTasks(null) : tasks;
-    int bytes = tasks.add(change);
+    int bytes = tasks.add(change, namedCause);
     check(() -> batch.countOther(bytes));
     return this;
   }
@@ -526,13 +542,15 @@ public final class TurnView extends ReadView
   /** Checks the payload of a timer. A node of an earlier version would call another method than it names. */
   private Payload ofTimer(Payload given) {
     return given == null || !given.headers().contains(Timer.CALLS_METHOD) ? given : use(() -> {
-      rules.checkMethod(partition(), given);
+      if (!NamedTimers.isNamed(given)) {
+        rules.checkMethod(partition(), given);
+      }
       return given;
     });
   }
 
   private BatchClient timers() {
-    return batch.causedBy(cause());
+    return batch.causedBy(namedCause != null ? namedCause : cause());
   }
 
   private Payload ofSingleTimer(Payload given) {

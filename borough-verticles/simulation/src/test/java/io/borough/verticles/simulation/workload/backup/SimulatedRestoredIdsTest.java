@@ -60,6 +60,8 @@ class SimulatedRestoredIdsTest {
       switch (step) {
         case "begin" -> turn.setTimer("chain", DELAY, null).sendAfter(DELAY, SECOND, Payload.of("delayed"));
         case "send" -> turn.send(SECOND, Payload.of("refuse"));
+        case "a, b" -> step(step(turn, "a"), "b").setCause(null).startTask("unnamed", TASK, null);
+        case "b, a" -> step(step(turn, "b"), "a").setCause(null).startTask("unnamed", TASK, null);
         case "refuse" -> {
           refusedIds.add(turn.id());
           throw new HandlerException(409, "NO", "no");
@@ -70,6 +72,11 @@ class SimulatedRestoredIdsTest {
         }
       }
       return Future.succeededFuture(Payload.of(null));
+    }
+
+    private Turn step(Turn turn, String name) {
+      turn.setCause("run 1, step " + name).send(SECOND, Payload.of("sent by " + name));
+      return turn.startTask(name, TASK, null).setTimer("timer of " + name, Duration.ofSeconds(1), null);
     }
 
     @Override
@@ -195,6 +202,24 @@ class SimulatedRestoredIdsTest {
     restore(backup);
     call(pay);
     assertThat(resume(2).get("pay")).isNotEqualTo(first);
+  }
+
+  @Test
+  void workOfANamedCauseHasItsIdsWhicheverRequestBeginsItAfterARestore() throws IOException {
+    cluster.start(1);
+    String backup = backUp();
+    call(node -> node.request(FIRST, Payload.of("a, b")));
+    Map<String, String> first = take(9);
+    assertThat(first.values()).doesNotHaveDuplicates();
+
+    restore(backup);
+    call(node -> node.request(FIRST, Payload.of("b, a")));
+    Map<String, String> again = resume(9);
+    assertThat(again.remove("unnamed")).isNotEqualTo(first.remove("unnamed"));
+    assertThat(again).isEqualTo(first);
+
+    call(node -> node.request("shop/3", Payload.of("a, b")));
+    assertThat(take(9).values()).as("the ids of another partition").doesNotContainAnyElementsOf(first.values());
   }
 
   @Test
