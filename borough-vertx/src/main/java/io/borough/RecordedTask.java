@@ -37,8 +37,16 @@ final class RecordedTask<R> implements StartedTask<R> {
     if (!(turn instanceof TypedTasks starter && turn instanceof TurnWrites writes)) {
       throw Unimplemented.failure(turn, "callTask");
     }
-    record Start(Type result, Payload request) {}
-    Start start = RecordedCall.refusing(writes, () -> {
+    Start start = record(writes, tasks, call);
+    return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
+  }
+
+  /** A call, with the type of its result. */
+  record Start(Type result, Payload request) {}
+
+  /** Records a call whose result a callback may take. */
+  static <T, R> Start record(TurnWrites writes, Class<T> tasks, Function<T, Future<R>> call) {
+    return RecordedCall.refusing(writes, () -> {
       AtomicReference<Future<R>> returned = new AtomicReference<>();
       RecordedCall recorded = RecordedCall.record(tasks, call == null ? null : each -> returned.set(call.apply(each)));
       if (returned.get() != recorded.returned()) { // the callback would get another type than the compiler has checked
@@ -46,7 +54,6 @@ final class RecordedTask<R> implements StartedTask<R> {
       }
       return new Start(recorded.method().result(), recorded.request(0));
     });
-    return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
   }
 
   @Override
@@ -74,7 +81,7 @@ final class RecordedTask<R> implements StartedTask<R> {
   }
 
   /** Records a callback whose first argument is the task's outcome. */
-  private static <S, O> Callback taking(Type outcome, Class<S> service, BiConsumer<S, O> call) {
+  static <S, O> Callback taking(Type outcome, Class<S> service, BiConsumer<S, O> call) {
     @SuppressWarnings("unchecked") // the type is that of O
     O standIn = (O) STAND_INS.get(outcome);
     String rule = "a callback's function runs before the task, and must only pass the " + outcome.getTypeName()
@@ -96,7 +103,7 @@ final class RecordedTask<R> implements StartedTask<R> {
     return type instanceof Class<?> plain ? MethodType.methodType(plain).wrap().returnType() : type;
   }
 
-  private static Callback callback(RecordedCall recorded, boolean takesOutcome) {
+  static Callback callback(RecordedCall recorded, boolean takesOutcome) {
     Object bound = recorded.request(takesOutcome ? 1 : 0).rawBody();
     return new Callback(recorded.method().name(), takesOutcome,
         bound == null ? Buffer.buffer() : ((JsonText) bound).bytes());

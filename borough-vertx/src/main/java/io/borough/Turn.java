@@ -272,6 +272,28 @@ public interface Turn extends ReadTurn {
     return sendAfter(delay, partition, RecordedCall.of(this, service, call));
   }
 
+  /**
+   * Sends a message whose result or refusal comes back; otherwise as {@link #send(Class, String, Consumer)}. The answer
+   * is one of the writes of the receiver's turn. A result of more than 64 KiB, or a stream, refuses the message.
+   *
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call is called at once, calls exactly one method of its argument, which only notes the call, and returns
+   *     that method's future
+   * @param <S> the interface
+   * @param <R> the result
+   * @return the question, which can be told which methods its answer calls
+   * @throws io.borough.error.RejectedException also {@code UNSUPPORTED} below feature level 12
+   */
+  default <S, R> Question<R> ask(Class<S> service, String partition, Function<S, Future<R>> call) {
+    return RecordedQuestion.ask(this, service, partition, call);
+  }
+
+  /** {@return the answer to a {@link #ask question} of this partition that runs this turn; null in any other turn} */
+  default Answer answer() {
+    return null;
+  }
+
   /** {@return the message of this partition whose refusal runs this turn; null in any other turn} */
   default DeadLetter undelivered() {
     return null;

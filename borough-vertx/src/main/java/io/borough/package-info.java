@@ -15,7 +15,8 @@
  *   <dt>Timers and schedules</dt>
  *   <dd>{@link Timer}, {@link Cron}</dd>
  *   <dt>Messages</dt>
- *   <dd>{@link OutgoingMessage}, {@link OutboxMessage}, {@link OutboxSummary}, {@link DeadLetter}</dd>
+ *   <dd>{@link OutgoingMessage}, {@link OutboxMessage}, {@link OutboxSummary}, {@link DeadLetter}, {@link Question},
+ *       {@link Answer}, {@link MessageFailure}</dd>
  *   <dt>Tasks</dt>
  *   <dd>{@link Task}, {@link StartedTask}, {@link TaskFailure}, {@link TaskResult}, {@link TaskInfo}</dd>
  *   <dt>Subscriptions</dt>

@@ -140,6 +140,14 @@ final class PendingQuery {
   private void addMessage(Kind kind, String holder, String receiver, Buffer encoded) {
     StoredMessage message = StoredMessage.of(encoded);
     PayloadParts undo = message.onRefusal();
+    if (message.question() != null) {
+      boolean returns = message.isResult() || message.refusal() != null;
+      message.question().callbacks().methods()
+          .forEach(method -> add(Kind.CALLBACK, returns ? receiver : holder, method, holder));
+      if (returns && message.question().callback() != null) {
+        return;
+      }
+    }
     if (message.refusal() != null) { // on its way back, so the receiver is the partition that has sent it
       add(Kind.REFUSAL, receiver, undo == null ? null : methodOf(undo), holder);
       return;

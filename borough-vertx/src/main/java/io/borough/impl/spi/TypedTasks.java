@@ -26,4 +26,7 @@ public interface TypedTasks {
    * @param call the request for a method of the interface
    */
   Started startTyped(String key, Class<?> tasks, Payload call);
+
+  /** Sends a message whose answer calls callbacks, as the end of a task does. */
+  Started askTyped(String partition, Payload call);
 }

@@ -30,7 +30,8 @@ public enum Feature {
   PRINCIPALS(FeatureLevel.LEVEL_11, "a request with a principal"),
   SCHEDULES(FeatureLevel.LEVEL_11, "a timer by a cron expression"),
   EXACT_EXPORTS(FeatureLevel.LEVEL_12, "an export of version 2"),
-  NAMED_CAUSES(FeatureLevel.LEVEL_12, "a named cause");
+  NAMED_CAUSES(FeatureLevel.LEVEL_12, "a named cause"),
+  ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message");
 
   private final int firstLevel;
   private final String description;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
-  private static final List<String> INTENDED = List.of("ServiceCall");
+  private static final List<String> INTENDED = List.of("Answer", "MessageFailure", "Question", "ServiceCall");
 
   /** These use package-private constructors, so they cannot be elsewhere. The next record empties this list. */
   private static final List<String> COPIES_OF_FAILURES = List.of(

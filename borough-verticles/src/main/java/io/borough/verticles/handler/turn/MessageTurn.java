@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.Answer;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
@@ -13,6 +14,7 @@ import io.borough.impl.client.request.StoredMessage.Refusal;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -32,6 +34,7 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 
 /**
@@ -40,6 +43,9 @@ import org.slf4j.Logger;
  *
  * <p>A refusal moves the mark too, so that the message can never take effect. The same write sends the message back,
  * which thus arrives once as any message does. If the sender refuses it too, it becomes a dead letter there.
+ *
+ * <p>The result of a question goes back in the write of the question's turn. If the sender refuses it, it becomes a
+ * dead letter to the sender itself, whose retry does not repeat the question.
  *
  * <p>Any other failure writes nothing here. The sender counts it, and delivers the message again after a pause.
  *
@@ -110,7 +116,15 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   }
 
   private boolean isReturned() {
-    return stored.refusal() != null;
+    return stored.refusal() != null || stored.isResult();
+  }
+
+  private boolean hasCallback() {
+    return isReturned() && stored.question() != null && stored.question().callback() != null;
+  }
+
+  private boolean goesToUndelivered() {
+    return isReturned() && stored.onRefusal() == null && !hasCallback();
   }
 
   @Override
@@ -118,8 +132,9 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     DeadLetter letter;
     Payload payload;
     try {
-      letter = isReturned() && stored.onRefusal() == null ? undelivered() : null;
+      letter = goesToUndelivered() ? undelivered() : null;
       payload = letter != null ? letter.message()
+          : hasCallback() ? stored.question().callOf(stored, message.sender())
           : StoredMessage.decode(isReturned() ? stored.onRefusal() : stored.payload());
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the message cannot be read: " + Failures.messageOf(e), e);
@@ -157,11 +172,20 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   private void ended(TurnView turn, AsyncResult<Payload> reply, Activation active) {
     BoroughException failure = turn.aborted() != null ? turn.aborted() : turn.failureOf(reply);
+    Command written = failure == null ? turn.command(OUTBOXES) : null;
+    if (failure == null && stored.wantsResult()) {
+      try {
+        written = withResult(written, turn, reply.result());
+      } catch (HandlerException unusable) {
+        active.end(ActorEnd.FAILED); // the actor takes its turn for a success
+        failure = unusable;
+      }
+    }
     if (failure == null) {
-      changes = turn.command(OUTBOXES);
+      changes = written;
       view = turn;
     } else if (failure instanceof HandlerException refusal) {
-      if (turn.hasWrites() || turn.aborted() != null) {
+      if (written == null && (turn.hasWrites() || turn.aborted() != null)) {
         active.end(ActorEnd.FAILED); // its fields may have changed before it refused
       }
       call.observer().refused(refusal);
@@ -172,23 +196,43 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     }
   }
 
+  /** Adds the result for the sender, which may fill the outbox as far as a refusal. */
+  private Command withResult(Command written, TurnView turn, Payload result) {
+    long sent = turn.messageDelaysMs().count();
+    if (sent >= OutboxChange.MAX_MESSAGES) {
+      throw new HandlerException(500, Answer.UNUSABLE_RESULT,
+          "a turn sends at most " + OutboxChange.MAX_MESSAGES + " messages, of which its answer is one");
+    }
+    StoredMessage answer = stored.answered(name, message.number(), result);
+    return (sent > 0 ? written : written.with(fitsOneMore())) // the turn's own messages have a stricter condition
+        .withLast(List.of(new OutboxChange.Send(message.sender(), answer.toBuffer(), 0)));
+  }
+
+  private Condition fitsOneMore() {
+    return new OutboxCondition.HoldsAtMost((long) OUTBOXES_WITH_REFUSALS * options.getMaxOutbox() - 1).toCondition();
+  }
+
   /**
    * Ends the turn without the actor's writes.
    *
    * @param mayWait false for a last resort, which a full outbox must not hold up
    */
   private void refuse(HandlerRefusal why, boolean mayWait) {
-    if (isReturned()) {
+    if (stored.isResult()) {
+      long number = stored.question().number();
+      changes = Command.of(name, new OutboxChange.AddDeadLetter(number, name, stored.toBuffer(),
+          new Refusal(number, why, StoredTimer.shortened(why.text())).toBuffer()));
+      return;
+    } else if (isReturned()) {
       Refusal first = stored.refusal();
       changes = Command.of(name, new OutboxChange.AddDeadLetter(first.number(), message.sender(),
           stored.with(null).toBuffer(),
           new Refusal(first.number(), first.why(), StoredTimer.shortened(why.text())).toBuffer()));
       return;
     }
-    long most = (long) OUTBOXES_WITH_REFUSALS * options.getMaxOutbox() - 1;
     StoredMessage returned = stored.with(new Refusal(message.number(), why, null));
     changes = Command.of(name, new OutboxChange.Send(message.sender(), returned.toBuffer(), 0))
-        .with(mayWait ? new OutboxCondition.HoldsAtMost(most).toCondition() : null);
+        .with(mayWait ? fitsOneMore() : null);
   }
 
   @Override
@@ -223,7 +267,11 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   private void warnOfDeadLetter() {
     long omitted = DEAD_LETTER_LINES.tryAcquire();
-    if (omitted != LogLimiter.NO_LINE) {
+    if (omitted != LogLimiter.NO_LINE && stored.isResult()) {
+      LOG.warn("Partition {} keeps dead letter {}: no turn has taken the answer of {}{}", name,
+          stored.question().number(), stored.question().answeredBy(),
+          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
+    } else if (omitted != LogLimiter.NO_LINE) {
       LOG.warn("Partition {} keeps dead letter {}: {} has refused the message with {}, and no turn has undone it{}",
           name, stored.refusal().number(), message.sender(), stored.refusal().why().reason(),
           omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
@@ -279,12 +327,12 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public Kind kind() {
-    return isReturned() ? Kind.REFUSAL : Kind.MESSAGE;
+    return stored.refusal() != null ? Kind.REFUSAL : Kind.MESSAGE;
   }
 
   @Override
   public String methodOf(Payload payload) {
-    return isReturned() && stored.onRefusal() == null ? null : TurnOrigin.super.methodOf(payload);
+    return goesToUndelivered() ? null : TurnOrigin.super.methodOf(payload);
   }
 
   @Override
@@ -294,7 +342,12 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public DeadLetter undelivered() {
-    return isReturned() ? stored.toDeadLetter(message.sender()) : null;
+    return stored.refusal() != null ? stored.toDeadLetter(message.sender()) : null;
+  }
+
+  @Override
+  public Answer answer() {
+    return isReturned() && stored.question() != null ? stored.question().answerOf(stored, message.sender()) : null;
   }
 
   private TriggerFailures.Id trigger() {

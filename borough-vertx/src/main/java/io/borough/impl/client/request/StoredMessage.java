@@ -1,14 +1,18 @@
 package io.borough.impl.client.request;
 
+import io.borough.Answer;
 import io.borough.DeadLetter;
 import io.borough.Payload;
 import io.borough.Principal;
+import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
+import io.borough.codec.JsonText;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.command.Cause;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.stream.Digests;
 import io.borough.impl.wire.WireReader;
@@ -16,6 +20,7 @@ import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A message as an outbox keeps it. Encoded: the format (1 byte), then the fields in their order, each that may be null
@@ -28,14 +33,21 @@ import java.util.HexFormat;
  * @param salt a random part of the message's id; 0 in a message that was sent below feature level 11
  * @param principal that of the sender's turn, or null
  * @param cause left out when null, as in a message that was sent below feature level 12
+ * @param question left out when null, as it is unless the sender asks for an answer; needs a cause
  */
 public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt,
-    Principal principal, Cause cause) {
+    Principal principal, Cause cause, StoredQuestion question) {
   /** The most bytes of an encoded payload's body. */
   public static final int MAX_PAYLOAD_BYTES = 64 * 1_024;
 
   private static final int VERSION = 1;
   private static final int ID_DIGEST_BYTES = 24;
+
+  /** Creates a message that asks for no answer. */
+  public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt, Principal principal,
+      Cause cause) {
+    this(payload, onRefusal, refusal, salt, principal, cause, null);
+  }
 
   /** Creates a message without a principal. */
   public StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusal refusal, long salt) {
@@ -118,12 +130,47 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
   /** Returns the message on its way back with a refusal, or without one for a retry. Each is new work. */
   public StoredMessage with(Refusal other) {
     return new StoredMessage(payload, onRefusal, other, salt, principal,
-        cause == null ? null : cause.then(other == null ? "retry" : "refusal"));
+        cause == null ? null : cause.then(other == null ? "retry" : "refusal"), question);
+  }
+
+  /** Returns whether the message brings the result of a question. */
+  public boolean isResult() {
+    return question != null && question.answeredBy() != null;
+  }
+
+  /** Returns whether the receiver must send its result back. */
+  public boolean wantsResult() {
+    return question != null && !isResult() && refusal == null && question.callbacks().onSuccess() != null;
+  }
+
+  /**
+   * Returns the message that brings this question's result back, with the question's headers.
+   *
+   * @param reply the receiver's, or null
+   * @throws HandlerException {@link Answer#UNUSABLE_RESULT}
+   */
+  public StoredMessage answered(String receiver, long number, Payload reply) {
+    PayloadParts result;
+    try {
+      result = encode(reply == null ? Payload.of(null) : reply);
+      Object body = decode(result).rawBody();
+      if (body != null && !(body instanceof JsonText)) {
+        throw ErrorCode.INVALID_ARGUMENT.failure("it is not JSON");
+      }
+    } catch (BoroughException e) {
+      throw new HandlerException(500, Answer.UNUSABLE_RESULT,
+          StoredTimer.shortened("the result cannot be sent back: " + e.getMessage()));
+    }
+    TaskCallbacks needed = question.callbacks().after(true);
+    List<PayloadHeader> headers = payload.headers().stream().map(each -> each.name().equals(ServiceActor.METHOD)
+        ? new PayloadHeader(each.name(), needed.onSuccess().method()) : each).toList();
+    return new StoredMessage(new PayloadParts(result.kind(), result.typeName(), result.body(), headers, List.of()),
+        null, null, salt, principal, cause.then("answer"), new StoredQuestion(receiver, number, needed));
   }
 
   /** Returns the same message with another cause, which may be null. */
   public StoredMessage causedBy(Cause other) {
-    return new StoredMessage(payload, onRefusal, refusal, salt, principal, other);
+    return new StoredMessage(payload, onRefusal, refusal, salt, principal, other, question);
   }
 
   /**
@@ -158,7 +205,8 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
       refusal.write(wire);
     }
     if (cause != null) {
-      return cause.write(StoredPrincipal.writeBeforeMore(wire.int64(salt), principal)).toBuffer();
+      cause.write(StoredPrincipal.writeBeforeMore(wire.int64(salt), principal));
+      return (question == null ? wire : question.write(wire)).toBuffer();
     }
     return StoredPrincipal.write(salt == 0 && principal == null ? wire : wire.int64(salt), principal).toBuffer();
   }
@@ -169,6 +217,6 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     wire.version(VERSION);
     return new StoredMessage(PayloadParts.readFrom(wire), wire.bool() ? PayloadParts.readFrom(wire) : null,
         wire.bool() ? Refusal.read(wire) : null, wire.remaining() == 0 ? 0 : wire.int64(), StoredPrincipal.read(wire),
-        Cause.readIfPresent(wire));
+        Cause.readIfPresent(wire), StoredQuestion.readIfPresent(wire));
   }
 }

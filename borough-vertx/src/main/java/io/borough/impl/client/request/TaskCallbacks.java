@@ -12,6 +12,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -52,19 +53,21 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
   /** Returns the request that a task's end makes, with the headers of its result; null when it has no callback. */
   public Payload callOf(TaskResult result) {
     Callback callback = result.succeeded() ? onSuccess : onFailure;
-    if (callback == null) {
-      return null;
-    }
+    return callback == null ? null
+        : callOf(callback, callback.takesOutcome() ? jsonOf(result) : null, result.payload().headers());
+  }
+
+  /** Returns the request for a callback. The outcome is encoded as the body of a call, or is null. */
+  static Payload callOf(Callback callback, JsonText outcome, MultiMap headers) {
     Buffer arguments = Buffer.buffer("[");
     if (callback.takesOutcome()) {
-      JsonText outcome = jsonOf(result);
       arguments.appendBuffer(outcome == null ? Buffer.buffer("null") : itemsOf(outcome.bytes()));
     }
     if (callback.bound().length() > 0) {
       arguments.appendString(callback.takesOutcome() ? "," : "").appendBuffer(itemsOf(callback.bound()));
     }
     Payload call = Payload.of(JsonText.of(arguments.appendString("]")));
-    call.headers().addAll(result.payload().headers()).set(ServiceActor.METHOD, callback.method());
+    call.headers().addAll(headers).set(ServiceActor.METHOD, callback.method());
     return call;
   }
 
@@ -76,7 +79,7 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
   }
 
   /** Returns the values of a body as the items of an array. They stay text, so that no number changes. */
-  private static Buffer itemsOf(Buffer body) {
+  static Buffer itemsOf(Buffer body) {
     return body.getByte(0) == '[' ? body.slice(1, body.length() - 1) : body;
   }
 

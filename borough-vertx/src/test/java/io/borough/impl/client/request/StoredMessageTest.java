@@ -7,6 +7,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
+import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import java.util.HexFormat;
@@ -57,6 +58,16 @@ class StoredMessageTest {
     assertThat(StoredMessage.of(bytes).id("a", 1_024)).isEqualTo(message.id("a", 2_048))
         .isEqualTo("fc964efac95c57627c59123dc62d7e5287ad04a4ccaf14aabc9a4e238a9da05b");
     assertThat(message.with(null).cause()).isEqualTo(new Cause(0x46db2df795e34e10L, 0xb52956a4855915d9L));
+  }
+
+  @Test
+  void anAnswerIsTheseBytes() {
+    StoredMessage message = new StoredMessage(PAYLOAD, null, null, 258, null, new Cause(1, 2),
+        new StoredQuestion("b", 3, TaskCallbacks.NONE.with(true, new Callback("m", true, Buffer.buffer("[1]")))));
+    Buffer bytes = hex("01" + PAYLOAD_BYTES + " 00 00 0000000000000102 ffffffff 0000000000000001 0000000000000002"
+        + " 00000001 62 0000000000000003 ffffffff 00000001 6d 01 00000003 5b315d ffffffff");
+    assertThat(message.toBuffer()).isEqualTo(bytes);
+    assertThat(StoredMessage.of(bytes)).isEqualTo(message);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.Answer;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
@@ -68,6 +69,10 @@ public interface TurnOrigin {
   }
 
   default String sender() {
+    return null;
+  }
+
+  default Answer answer() {
     return null;
   }
 

@@ -6,13 +6,16 @@ import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredQuestion;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskCallbacks;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.spi.TypedTasks.Callback;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +44,7 @@ final class TurnOutbox {
     private final int principalBytes;
     private PayloadParts onRefusal;
     private Cause named; // null for the turn's own cause
+    private StoredQuestion question; // null unless the turn asks for an answer
 
     private Message(String receiver, long delayMs, PayloadParts payload, Principal principal) {
       this.receiver = receiver;
@@ -69,6 +73,17 @@ final class TurnOutbox {
       Cause cause = named != null ? named : turn;
       int place = counts.merge(new Series(cause, receiver, method), 1, Integer::sum);
       return cause.then("message", receiver, method, Integer.toString(place));
+    }
+
+    /** Makes the message a question without callbacks. */
+    void ask() {
+      question = new StoredQuestion(null, 0, TaskCallbacks.NONE);
+    }
+
+    /** Adds a callback to the question, and returns its bytes. */
+    int onAnswer(boolean ofSuccess, Callback callback) {
+      question = new StoredQuestion(null, 0, question.callbacks().with(ofSuccess, callback));
+      return callback.method().length() + callback.bound().length();
     }
 
     /** Sets what a refusal runs, and returns its bytes. */
@@ -117,7 +132,7 @@ final class TurnOutbox {
     Map<Series, Integer> counts = new HashMap<>();
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
         new StoredMessage(each.payload, each.onRefusal, null, salt, principal,
-            turn == null ? null : each.causeIn(turn, counts)).toBuffer(), each.delayMs)).toList();
+            turn == null ? null : each.causeIn(turn, counts), each.question).toBuffer(), each.delayMs)).toList();
     return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
   }
 }

@@ -1,6 +1,7 @@
 package io.borough.verticles.handler.turn.view;
 
 import io.borough.ActorCalls.TurnWrites;
+import io.borough.Answer;
 import io.borough.Cron;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
@@ -409,7 +410,28 @@ public final class TurnView extends ReadView
   }
 
   @Override
+  public Answer answer() {
+    return origin.answer();
+  }
+
+  @Override
+  public Started askTyped(String receiver, Payload call) {
+    TurnOutbox.Message message = use(Feature.ANSWERS, () -> post(Duration.ZERO, receiver, call).message);
+    message.ask();
+    return (ofSuccess, callback) -> use(() -> {
+      rules.checkMethod(partition(), callback.method());
+      int bytes = message.onAnswer(ofSuccess, callback);
+      check(() -> batch.countOther(bytes));
+      return null;
+    });
+  }
+
+  @Override
   public OutgoingMessage sendAfter(Duration delay, String receiver, Payload payload) {
+    return post(delay, receiver, payload);
+  }
+
+  private Sent post(Duration delay, String receiver, Payload payload) {
     UnaryOperator<Payload> carried = storing(Kind.MESSAGE, receiver, payload);
     TurnOutbox.Message message = use(() -> {
       outbox = outbox == null ? new TurnOutbox(principal()) : outbox;

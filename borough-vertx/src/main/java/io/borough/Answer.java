@@ -1,0 +1,20 @@
+package io.borough;
+
+import io.borough.error.HandlerException;
+
+/**
+ * The answer to a {@link Turn#ask question}, as the turn of its callback finds it in {@link Turn#answer}.
+ *
+ * @param partition the one that was asked
+ * @param json the result as JSON, which is the text {@code null} for a null or void result; null after a refusal
+ * @param refusal null after success. Otherwise why the question has not taken effect, as in {@link MessageFailure}
+ */
+public record Answer(String partition, String json, HandlerException refusal) {
+  /** The reason of the refusal when the result has more than 64 KiB, has streams, or is not JSON. */
+  public static final String UNUSABLE_RESULT = "UNUSABLE_RESULT";
+
+  /** {@return whether the question has taken effect} */
+  public boolean succeeded() {
+    return refusal == null;
+  }
+}
