@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 @NodeTest
 @BoroughTest(strict = true, callSeconds = 60)
 class AnswersTest {
+  private static final int MAX_OUTBOX = 8;
+  private static final int UNLUCKY = 13;
   private static volatile boolean refusesAnswers;
 
   interface Peer {
@@ -28,6 +30,8 @@ class AnswersTest {
     Future<String> make(int length);
 
     Future<String> log();
+
+    Future<Void> fillOutbox();
 
     @Internal
     Future<Void> made(String text, int length);
@@ -50,6 +54,8 @@ class AnswersTest {
     public Future<String> make(int length) {
       if (length < 0) {
         throw new HandlerException(409, "NEGATIVE", "no");
+      } else if (length == UNLUCKY) {
+        return note("lost").compose(written -> Future.failedFuture("broken"));
       }
       return note("make " + length).map(length == 0 ? null : "x".repeat(length));
     }
@@ -57,6 +63,14 @@ class AnswersTest {
     @Override
     public Future<String> log() {
       return Future.succeededFuture(log.get());
+    }
+
+    @Override
+    public Future<Void> fillOutbox() {
+      for (int each = 0; each < MAX_OUTBOX; each++) {
+        turn().sendAfter(Duration.ofDays(365), Peer.class, "peer/z", Peer::log);
+      }
+      return Future.succeededFuture();
     }
 
     @Override
@@ -81,7 +95,8 @@ class AnswersTest {
 
   @Deploy
   static Future<?> deploy(Borough node) {
-    return node.deployService("peer/*", Peer.class, PeerActor::new, new ActorOptions());
+    return node.deployService("peer/*", Peer.class, PeerActor::new,
+        new ActorOptions().setMaxOutbox(MAX_OUTBOX).setMaxMessageAttempts(2));
   }
 
   @Test
@@ -114,5 +129,25 @@ class AnswersTest {
 
     assertEquals("1 x \"x\" peer/d;", asker.log().await());
     assertEquals("make 1;", borough.service(Peer.class, "peer/d").log().await());
+  }
+
+  @Test
+  void aReceiverWithAFullOutboxAnswers(Borough borough, TestClock clock) {
+    Peer asker = borough.service(Peer.class, "peer/e");
+    borough.service(Peer.class, "peer/f").fillOutbox().await();
+    asker.order("peer/f", 1).await();
+    clock.advance(Duration.ofSeconds(1));
+
+    assertEquals("1 x \"x\" peer/f;", asker.log().await());
+  }
+
+  @Test
+  void aQuestionThatFailsTooOftenIsRefused(Borough borough, TestClock clock) {
+    Peer asker = borough.service(Peer.class, "peer/g");
+    asker.order("peer/h", UNLUCKY).await();
+    clock.advance(Duration.ofHours(1));
+
+    assertEquals("TOO_MANY_FAILURES 500 peer/h;", asker.log().await());
+    assertEquals("", borough.service(Peer.class, "peer/h").log().await());
   }
 }
