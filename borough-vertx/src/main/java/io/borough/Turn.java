@@ -289,6 +289,20 @@ public interface Turn extends ReadTurn {
     return RecordedQuestion.ask(this, service, partition, call);
   }
 
+  /**
+   * Sends a payload whose reply or refusal comes back; otherwise as {@link #ask(Class, String, Function)}. Neither
+   * actor needs an interface, and the reply may have any body.
+   *
+   * @param partition the receiver
+   * @param message as for {@link #send(String, Payload)}
+   * @param onAnswer the payload of the {@link PartitionActor#turn turn} of this partition that has the {@link #answer},
+   *     and takes effect once; within the limits of a message
+   * @return this
+   */
+  default Turn ask(String partition, Payload message, Payload onAnswer) {
+    throw Unimplemented.failure(this, "ask");
+  }
+
   /** {@return the answer to a {@link #ask question} of this partition that runs this turn; null in any other turn} */
   default Answer answer() {
     return null;
@@ -307,9 +321,11 @@ public interface Turn extends ReadTurn {
    * @param name the timer's name, which is also its id
    * @param delay 0 or more
    * @return this
+   * @throws io.borough.error.RejectedException also {@code UNSUPPORTED} below feature level 12
    */
   default Turn setNamedTimer(String name, Duration delay) {
-    return setTimer(name, delay, NamedTimers.payload(name));
+    return setTimer(name, delay, this instanceof ActorCalls.TurnWrites writes
+        ? RecordedCall.refusing(writes, () -> NamedTimers.payload(name)) : NamedTimers.payload(name));
   }
 
   /**

@@ -146,6 +146,9 @@ final class PendingQuery {
           .forEach(method -> add(Kind.CALLBACK, returns ? receiver : holder, method, holder));
       if (returns && message.question().callback() != null) {
         return;
+      } else if (message.isResult()) {
+        add(kind, receiver, methodOf(undo), holder);
+        return;
       }
     }
     if (message.refusal() != null) { // on its way back, so the receiver is the partition that has sent it

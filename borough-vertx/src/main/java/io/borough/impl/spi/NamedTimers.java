@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * The form of a named timer: that of a timer which calls a method of this name, with another value in the header {@link
- * Timer#CALLS_METHOD}. So a node of feature level 11 counts it by its name too. A service on such a node fails to find
- * the method, and the timer stays.
+ * Timer#CALLS_METHOD}. A node of feature level 11 would call that method, so the form needs level 12.
  *
  * <p>Thread: any.
  */

@@ -31,6 +31,7 @@ public enum Feature {
   SCHEDULES(FeatureLevel.LEVEL_11, "a timer by a cron expression"),
   EXACT_EXPORTS(FeatureLevel.LEVEL_12, "an export of version 2"),
   NAMED_CAUSES(FeatureLevel.LEVEL_12, "a named cause"),
+  NAMED_TIMERS(FeatureLevel.LEVEL_12, "a named timer"),
   ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message");
 
   private final int firstLevel;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Turn;
+import io.borough.error.BoroughException;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
@@ -28,6 +29,46 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(VertxExtension.class)
 class MessageSaltTest {
   @ParameterizedTest
+  @CsvSource({"11,ask", "11,typed", "11,cause", "11,timer", "12,ask", "12,typed", "12,cause", "12,timer"})
+  void questionsNamedCausesAndNamedTimersNeedLevel12(int level, String use, Vertx vertx) {
+    Queue<String> outcomes = new ConcurrentLinkedQueue<>();
+    ActorNode node = new ActorNode(vertx, () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        try {
+          switch (use) {
+            case "ask" -> turn.ask("actor-b", Payload.of(null), Payload.of(null));
+            case "typed" -> turn.ask(Asked.class, "actor-b", Asked::count);
+            case "cause" -> turn.setCause("invoice 1");
+            default -> turn.setNamedTimer("version-1", Duration.ofHours(1));
+          }
+          outcomes.add("taken");
+        } catch (BoroughException e) {
+          outcomes.add(e.code().name());
+        }
+        return Future.succeededFuture();
+      }
+    });
+    try {
+      setLevel(node, level);
+      node.turn("");
+      assertThat(ActorNode.take(outcomes)).isEqualTo(level < 12 ? "UNSUPPORTED" : "taken");
+    } finally {
+      node.close();
+    }
+  }
+
+  interface Asked {
+    Future<Long> count();
+  }
+
+  private static void setLevel(ActorNode node, int level) {
+    Ring ring = node.client.routes().ring();
+    node.client.routes().setRing(
+        ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
+  }
+
+  @ParameterizedTest
   @CsvSource({"10,false,false", "11,true,false", "12,true,true"})
   void workHasSaltsAndCausesOnlyWhenEveryNodeReadsThem(int level, boolean salted, boolean caused, Vertx vertx) {
     Queue<Command> commands = new ConcurrentLinkedQueue<>();
@@ -40,9 +81,7 @@ class MessageSaltTest {
       }
     });
     try {
-      Ring ring = node.client.routes().ring();
-      node.client.routes().setRing(
-          ring.withFeatureLevel(level, ring.nodes().stream().map(each -> each.withFeatureLevel(level)).toList()));
+      setLevel(node, level);
       node.turn("");
       List<Command.Mutation> writes = ActorNode.take(commands).mutations();
       StoredMessage message = StoredMessage.of(((OutboxChange.Send) writes.get(1)).message());

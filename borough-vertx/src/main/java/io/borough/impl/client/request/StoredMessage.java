@@ -28,7 +28,7 @@ import java.util.List;
  * a {@link StoredPrincipal} follows it.
  *
  * @param payload what the sender's turn has sent
- * @param onRefusal the payload of the sender's turn after a refusal, or null
+ * @param onRefusal the payload of the sender's turn after a refusal, or null. In a question also that after a result
  * @param refusal null in a message of a turn; otherwise the message is on its way back from the receiver that refused
  * @param salt a random part of the message's id; 0 in a message that was sent below feature level 11
  * @param principal that of the sender's turn, or null
@@ -140,11 +140,12 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
 
   /** Returns whether the receiver must send its result back. */
   public boolean wantsResult() {
-    return question != null && !isResult() && refusal == null && question.callbacks().onSuccess() != null;
+    return question != null && !isResult() && refusal == null
+        && (onRefusal != null || question.callbacks().onSuccess() != null);
   }
 
   /**
-   * Returns the message that brings this question's result back, with the question's headers.
+   * Returns the message that brings this question's result back. That for a callback has the question's headers.
    *
    * @param reply the receiver's, or null
    * @throws HandlerException {@link Answer#UNUSABLE_RESULT}
@@ -153,19 +154,24 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
     PayloadParts result;
     try {
       result = encode(reply == null ? Payload.of(null) : reply);
-      Object body = decode(result).rawBody();
-      if (body != null && !(body instanceof JsonText)) {
-        throw ErrorCode.INVALID_ARGUMENT.failure("it is not JSON");
+      if (onRefusal == null && !isOfMethod(decode(result))) {
+        throw ErrorCode.INVALID_ARGUMENT.failure("it is neither a JSON object nor an array of one value");
       }
     } catch (BoroughException e) {
       throw new HandlerException(500, Answer.UNUSABLE_RESULT,
           StoredTimer.shortened("the result cannot be sent back: " + e.getMessage()));
     }
     TaskCallbacks needed = question.callbacks().after(true);
-    List<PayloadHeader> headers = payload.headers().stream().map(each -> each.name().equals(ServiceActor.METHOD)
-        ? new PayloadHeader(each.name(), needed.onSuccess().method()) : each).toList();
+    List<PayloadHeader> headers = onRefusal != null ? result.headers()
+        : payload.headers().stream().map(each -> each.name().equals(ServiceActor.METHOD)
+            ? new PayloadHeader(each.name(), needed.onSuccess().method()) : each).toList();
     return new StoredMessage(new PayloadParts(result.kind(), result.typeName(), result.body(), headers, List.of()),
-        null, null, salt, principal, cause.then("answer"), new StoredQuestion(receiver, number, needed));
+        onRefusal, null, salt, principal, cause.then("answer"), new StoredQuestion(receiver, number, needed));
+  }
+
+  /** Returns whether a reply is one value. More or fewer would shift the bound arguments of a callback. */
+  private static boolean isOfMethod(Payload reply) {
+    return reply.rawBody() == null || reply.rawBody() instanceof JsonText json && (json.isObject() || json.size() == 1);
   }
 
   /** Returns the same message with another cause, which may be null. */

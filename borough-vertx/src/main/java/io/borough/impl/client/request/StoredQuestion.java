@@ -31,10 +31,13 @@ public record StoredQuestion(String answeredBy, long number, TaskCallbacks callb
    */
   public Answer answerOf(StoredMessage message, String sender) {
     if (answeredBy == null) {
-      return new Answer(sender, null, message.refusal().toException());
+      return new Answer(sender, null, message.refusal().toException(), null);
+    } else if (message.onRefusal() != null) {
+      return new Answer(answeredBy, null, null, StoredMessage.decode(message.payload()));
     }
     JsonText result = (JsonText) StoredMessage.decode(message.payload()).rawBody();
-    return new Answer(answeredBy, result == null ? "null" : TaskCallbacks.itemsOf(result.bytes()).toString(), null);
+    String json = result == null ? "null" : TaskCallbacks.itemsOf(result.bytes()).toString();
+    return new Answer(answeredBy, json, null, null);
   }
 
   /** Returns the request for the {@link #callback}, with the headers of the question. */

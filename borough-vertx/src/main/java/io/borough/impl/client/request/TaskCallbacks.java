@@ -32,7 +32,7 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
   /** Returns the callbacks with another one. Throws when there is one of its kind, or it is too large. */
   public TaskCallbacks with(boolean ofSuccess, Callback added) {
     if ((ofSuccess ? onSuccess : onFailure) != null) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("a task has one " + (ofSuccess ? "onSuccess" : "onFailure"));
+      throw ErrorCode.INVALID_ARGUMENT.failure("a task or question has one " + (ofSuccess ? "onSuccess" : "onFailure"));
     } else if (added.bound().length() > TaskRules.MAX_BODY_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("the arguments of the callback " + added.method() + " have "
           + added.bound().length() + " bytes; at most " + TaskRules.MAX_BODY_BYTES);

@@ -415,6 +415,14 @@ public final class TurnView extends ReadView
   }
 
   @Override
+  public Turn ask(String receiver, Payload payload, Payload onAnswer) {
+    Sent sent = use(Feature.ANSWERS, () -> post(Duration.ZERO, receiver, payload));
+    sent.onRefusal(onAnswer);
+    sent.message.ask();
+    return this;
+  }
+
+  @Override
   public Started askTyped(String receiver, Payload call) {
     TurnOutbox.Message message = use(Feature.ANSWERS, () -> post(Duration.ZERO, receiver, call).message);
     message.ask();
@@ -563,10 +571,11 @@ public final class TurnView extends ReadView
 
   /** Checks the payload of a timer. A node of an earlier version would call another method than it names. */
   private Payload ofTimer(Payload given) {
+    if (given != null && NamedTimers.isNamed(given)) {
+      return use(Feature.NAMED_TIMERS, () -> given);
+    }
     return given == null || !given.headers().contains(Timer.CALLS_METHOD) ? given : use(() -> {
-      if (!NamedTimers.isNamed(given)) {
-        rules.checkMethod(partition(), given);
-      }
+      rules.checkMethod(partition(), given);
       return given;
     });
   }
