@@ -4,6 +4,7 @@ import static io.borough.verticles.simulation.workload.work.TurnLog.CLOCK_ERROR_
 import static io.borough.verticles.simulation.workload.work.WorkDrills.SLACK_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.Answer;
 import io.borough.Borough;
 import io.borough.DeadLetter;
 import io.borough.OutboxMessage;
@@ -49,6 +50,7 @@ import java.util.stream.Stream;
  * or for good. An operator retries and drops dead letters. Each message is taken or undone once, unless the operator
  * drops it. It is never early, keeps its sender's order, and has one id, its sender and its principal. Messages wait
  * for actors that are deployed late. Without faults they are prompt, and an outbox holds exactly {@code maxOutbox}.
+ * Some messages are questions, typed or not. Each that is taken gets its own result once, and no other gets one.
  */
 public final class Messages implements Workload {
 
@@ -74,11 +76,15 @@ public final class Messages implements Workload {
   private enum Undo { ON_REFUSAL, UNDELIVERED, REFUSE, FAIL }
 
   /** A message, with how often its turn fails first, and the messages that its turn sends. */
-  private record Plan(int script, String to, long delayMs, int failures, Fate fate, Undo undo, List<Plan> next) {}
+  private record Plan(int script, String to, long delayMs, int failures, Fate fate, Undo undo, List<Plan> next) {
+    boolean asks() {
+      return undo == Undo.ON_REFUSAL && delayMs == 0 && script % 5 > 0;
+    }
+  }
 
-  /** The turn of an order, of a message, or of a message's refusal. */
+  /** The turn of an order, of a message, or of a message's refusal or result. */
   private record Step(long order, Plan message, DeadLetter refusal, String partition, String sender, String id,
-      Instant now, List<Plan> sent) {}
+      Instant now, List<Plan> sent, Plan answered, Answer answer) {}
 
   @Override
   public void prepare(Users own) {
@@ -143,7 +149,9 @@ public final class Messages implements Workload {
 
   private Plan plan(String to, long delayMs, int failures, Fate fate, Undo undo, List<Plan> next) {
     return scripts.add(script -> new Plan(script, to, delayMs, failures, fate, undo, next),
-        plan -> turn -> turn.undelivered() == null ? receive(turn, plan) : undo(turn, plan));
+        plan -> turn -> turn.undelivered() != null ? undo(turn, plan) : turn.answer() == null ? receive(turn, plan)
+            : log.note(turn, new Step(0, null, null, turn.partition(), turn.sender(), turn.id(), turn.now(), List.of(),
+                plan, turn.answer())));
   }
 
   private Future<Void> order(Borough node, String from, long id, List<Plan> plans) {
@@ -155,16 +163,41 @@ public final class Messages implements Workload {
   private Future<Void> send(Turn turn, long order, Plan received, List<Plan> plans) {
     for (Plan plan : plans) {
       Duration delay = Duration.ofMillis(plan.delayMs);
-      Payload unreadable = Payload.of(JsonArray.of("no number " + plan.script));
-      unreadable.headers().set(ServiceActor.METHOD, "run");
+      Payload unreadable = call("run", JsonArray.of("no number " + plan.script));
+      if (plan.asks()) {
+        ask(turn, plan, unreadable);
+        continue;
+      }
       OutgoingMessage message = plan.fate == Fate.UNREADABLE ? turn.sendAfter(delay, plan.to, unreadable)
           : turn.sendAfter(delay, Scripted.class, plan.to, other -> other.run(plan.script));
       if (plan.undo == Undo.ON_REFUSAL) {
         message.onRefusal(Scripted.class, self -> self.run(plan.script));
       }
     }
-    return log.note(turn,
-        new Step(order, received, turn.undelivered(), turn.partition(), turn.sender(), turn.id(), turn.now(), plans));
+    return log.note(turn, new Step(order, received, turn.undelivered(), turn.partition(), turn.sender(), turn.id(),
+        turn.now(), plans, null, turn.answer()));
+  }
+
+  private static void ask(Turn turn, Plan plan, Payload unreadable) {
+    if (plan.fate == Fate.UNREADABLE || plan.script % 2 == 0) {
+      turn.ask(plan.to, plan.fate == Fate.UNREADABLE ? unreadable : call("echo", JsonArray.of(plan.script)),
+          call("run", JsonArray.of(plan.script)));
+    } else {
+      turn.ask(Scripted.class, plan.to, other -> other.echo(plan.script))
+          .onSuccess(Scripted.class, (self, result) -> self.succeeded(result, plan.script))
+          .onFailure(Scripted.class, (Scripted self) -> self.run(plan.script));
+    }
+  }
+
+  private static Payload call(String method, JsonArray arguments) {
+    Payload call = Payload.of(arguments);
+    call.headers().set(ServiceActor.METHOD, method);
+    return call;
+  }
+
+  private static boolean isResult(Payload message) {
+    String method = message.headers().get(ServiceActor.METHOD);
+    return method == null || method.equals("succeeded");
   }
 
   private Future<Void> receive(Turn turn, Plan plan) {
@@ -189,6 +222,9 @@ public final class Messages implements Workload {
   /** Retries or drops each dead letter, twice, which has the effect of once. */
   private Future<?> endDeadLetters(Partition sender) {
     return sender.deadLetters(0, 2).compose(letters -> Future.all(letters.stream().map(letter -> {
+      if (isResult(letter.message())) {
+        return sender.retryDeadLetter(letter.number());
+      }
       int script = Scripts.numberIn(letter.message());
       boolean retries = script % 3 > 0;
       Probes.reached("a dead letter is retried", retries);
@@ -220,13 +256,33 @@ public final class Messages implements Workload {
       assertThat(effects.put(plan, run)).as("a former effect of %s", run).isNull();
     }
     Set<Integer> elsewhere = new HashSet<>(dropped);
+    Set<Integer> returning = new HashSet<>();
     for (String partition : PARTITIONS) {
-      outbox(at, partition).forEach(message -> elsewhere.add(Scripts.numberIn(message.message())));
-      deadLetters(at, partition).forEach(letter -> elsewhere.add(Scripts.numberIn(letter.message())));
+      Stream.concat(outbox(at, partition).stream().map(OutboxMessage::message),
+              deadLetters(at, partition).stream().map(DeadLetter::message))
+          .forEach(message -> (isResult(message) ? returning : elsewhere).add(Scripts.numberIn(message)));
     }
+    checkResults(runs, sent, returning);
     assertThat(order).as("the messages that were sent")
         .allMatch(plan -> effects.containsKey(plan) || elsewhere.contains(plan.script));
     return runs;
+  }
+
+  /** Checks that each question which was taken has had one result, unless that is still on its way. */
+  private void checkResults(List<Run<Step>> runs, Map<Plan, Run<Step>> sent, Set<Integer> returning) {
+    Set<Plan> open = runs.stream().map(Run::event).filter(step -> step.message != null && step.refusal == null)
+        .map(Step::message).filter(Plan::asks).collect(Collectors.toCollection(HashSet::new));
+    for (Run<Step> run : runs.stream().filter(each -> each.event().answered != null).toList()) {
+      Plan plan = run.event().answered;
+      Answer answer = run.event().answer;
+      assertThat(open.remove(plan)).as("whether %s is the first result of a question that was taken", run).isTrue();
+      assertThat(run.event().partition).as("the partition of %s", run).isEqualTo(sent.get(plan).event().partition);
+      assertThat(run.principal()).as("the principal of %s", run).isEqualTo(sent.get(plan).principal());
+      assertThat(answer.partition()).as("who has answered in %s", run).isEqualTo(plan.to);
+      assertThat(Scripts.numberIn(answer.reply() != null ? answer.reply() : Payload.of(answer.json())))
+          .as("the result in %s", run).isEqualTo(plan.script);
+    }
+    assertThat(open).as("the questions without a result").allMatch(plan -> returning.contains(plan.script));
   }
 
   private void check(Run<Step> sending, Run<Step> run) {
@@ -237,6 +293,7 @@ public final class Messages implements Workload {
     assertThat(step.sender).as("the sender of %s", run).isEqualTo(sending.event().partition);
     assertThat(step.partition).as("the partition of %s", run).isEqualTo(step.refusal == null ? plan.to : step.sender);
     if (step.refusal != null) {
+      assertThat(step.answer != null).as("whether %s has an answer", run).isEqualTo(plan.asks());
       assertThat(step.refusal.receiver()).as("the receiver of %s", run).isEqualTo(plan.to);
       assertThat(step.refusal.refusal().reason()).as("the reason of %s", run).isIn(DeadLetter.TOO_MANY_FAILURES,
           plan.fate == Fate.TAKEN ? "" : plan.fate == Fate.REFUSED ? "PLANNED" : "UNREADABLE_ARGUMENTS");

@@ -37,6 +37,9 @@ final class Scripts {
 
     Future<Void> run(int script);
 
+    /** Runs a script, and returns its number. */
+    Future<String> echo(int script);
+
     @Internal
     Future<Void> succeeded(String result, int script);
 
@@ -49,6 +52,11 @@ final class Scripts {
     @Override
     public Future<Void> run(int script) {
       return scripts.get(script).apply(turn());
+    }
+
+    @Override
+    public Future<String> echo(int script) {
+      return run(script).map(Integer.toString(script));
     }
 
     @Override
