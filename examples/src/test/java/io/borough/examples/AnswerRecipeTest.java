@@ -1,0 +1,96 @@
+package io.borough.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Internal;
+import io.borough.MessageFailure;
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.error.HandlerException;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Deploy;
+import io.borough.junit5.TestClock;
+import io.borough.options.ActorOptions;
+import io.borough.testing.NodeTest;
+import io.vertx.core.Future;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Runs the guide's question. */
+@NodeTest
+@BoroughTest(strict = true, callSeconds = 60)
+class AnswerRecipeTest {
+  interface Pantry {
+    Future<Integer> take(String item);
+  }
+
+  interface Cook {
+    Future<Void> fetch(String item);
+
+    Future<String> notes();
+
+    @Internal
+    Future<Void> got(int grams);
+
+    @Internal
+    Future<Void> missed(MessageFailure why);
+  }
+
+  static final class PantryActor extends ServiceActor implements Pantry {
+    @Override
+    public Future<Integer> take(String item) {
+      if (!item.equals("flour")) {
+        throw new HandlerException(404, "NONE_LEFT", "there is no " + item);
+      }
+      return Future.succeededFuture(500);
+    }
+  }
+
+  static final class CookActor extends ServiceActor implements Cook {
+    private final Value<String> notes = declareValue("notes", String.class, "");
+
+    @Override
+    public Future<Void> fetch(String item) {
+      // snippet: ask
+      turn().ask(Pantry.class, "pantry/main", pantry -> pantry.take(item))
+          .onSuccess(Cook.class, Cook::got)
+          .onFailure(Cook.class, Cook::missed);
+      // end
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<String> notes() {
+      return Future.succeededFuture(notes.get());
+    }
+
+    @Override
+    public Future<Void> got(int grams) {
+      notes.set(notes.get() + grams + ";");
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> missed(MessageFailure why) {
+      notes.set(notes.get() + why.reason() + ";");
+      return Future.succeededFuture();
+    }
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return Future.all(node.deployService("pantry/*", Pantry.class, PantryActor::new, new ActorOptions()),
+        node.deployService("cook/*", Cook.class, CookActor::new, new ActorOptions()));
+  }
+
+  @Test
+  void aResultAndARefusalCallTheirMethods(Borough borough, TestClock clock) {
+    Cook cook = borough.service(Cook.class, "cook/ada");
+    cook.fetch("flour").await();
+    cook.fetch("saffron").await();
+    clock.advance(Duration.ofSeconds(1));
+
+    assertThat(cook.notes().await()).isEqualTo("500;NONE_LEFT;");
+  }
+}
