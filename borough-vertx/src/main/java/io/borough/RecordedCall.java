@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -47,6 +48,11 @@ record RecordedCall(ServiceInterface service, Method called, Object[] arguments,
 
   /** Returns the one call that a function makes. Throws as {@link #of} does. */
   static <S> RecordedCall record(Class<S> service, Consumer<S> call) {
+    return record(service, call, RecordedCall::noResult);
+  }
+
+  /** Returns the one call that a function makes, which gets a placeholder for the method's result. */
+  static <S> RecordedCall record(Class<S> service, Consumer<S> call, Function<Method, Object> placeholder) {
     ServiceInterface served = ServiceInterface.of(service);
     if (call == null) {
       throw refused("the call of " + service.getSimpleName() + " is null");
@@ -56,7 +62,7 @@ record RecordedCall(ServiceInterface service, Method called, Object[] arguments,
       if (method.isAnnotationPresent(Shared.class)) {
         throw refused(method.getName() + " is marked @Shared, and nobody would get what it reads");
       }
-      Object returned = noResult(method);
+      Object returned = placeholder.apply(method);
       calls.add(new RecordedCall(served, method, arguments == null ? new Object[0] : arguments, returned));
       return returned;
     })));
@@ -88,7 +94,7 @@ record RecordedCall(ServiceInterface service, Method called, Object[] arguments,
     return request;
   }
 
-  private static Object noResult(Method method) {
+  static Object noResult(Method method) {
     Class<?> type = method.getReturnType();
     if (type == Future.class) {
       // Unlike Future.failedFuture, this one does not return itself from map, so RecordedTask sees a change.

@@ -26,7 +26,7 @@ final class RecordedTask<R> implements StartedTask<R> {
   private final TypedTasks.Started started;
   private final Type result;
 
-  private RecordedTask(TurnWrites writes, TypedTasks.Started started, Type result) {
+  RecordedTask(TurnWrites writes, TypedTasks.Started started, Type result) {
     this.writes = writes;
     this.started = started;
     this.result = result;

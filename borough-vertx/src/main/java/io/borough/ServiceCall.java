@@ -1,7 +1,9 @@
 package io.borough;
 
+import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
+import io.borough.impl.spi.TypedTasks;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
@@ -11,20 +13,28 @@ import java.util.function.Function;
 
 /**
  * Describes a call of a service's or task's method without making it, for libraries that store calls and their results.
+ * A description is cheap, because the arguments are encoded only when they are first needed. From then on, changes of
+ * their objects do not change the call.
  *
- * <p>Thread: any.
+ * <p>Thread: any, one at a time.
  *
  * @param <R> the method's result
  */
 public final class ServiceCall<R> {
+  /** Shared by all descriptions, because a failure's stack trace costs far more than the rest of one. */
+  private static final Future<Void> NO_RESULT =
+      Future.future(promise -> promise.fail("a call that is only described has no result"));
+
+  private final RecordedCall recorded;
   private final String method;
-  private final Buffer arguments;
   private final Type result;
+  private Payload encoded; // null until the arguments are needed
 
   private ServiceCall(RecordedCall recorded) {
-    method = recorded.method().name();
-    arguments = recorded.request(0).rawBody() instanceof JsonText json ? json.bytes() : Buffer.buffer();
-    result = recorded.method().result();
+    ActorCalls.ServedMethod served = recorded.method();
+    this.recorded = recorded;
+    this.method = served.name();
+    this.result = served.result();
   }
 
   /**
@@ -39,8 +49,9 @@ public final class ServiceCall<R> {
    */
   public static <S, R> ServiceCall<R> of(Class<S> service, Function<S, Future<R>> call) {
     AtomicReference<Future<R>> returned = new AtomicReference<>();
-    RecordedCall recorded = RecordedCall.record(service, call == null ? null : each -> returned.set(call.apply(each)));
-    if (returned.get() != recorded.returned()) { // the result would have another type than the compiler has checked
+    RecordedCall recorded = RecordedCall.record(service, call == null ? null : each -> returned.set(call.apply(each)),
+        method -> method.getReturnType() == Future.class ? NO_RESULT : RecordedCall.noResult(method));
+    if (returned.get() != NO_RESULT || recorded.returned() != NO_RESULT) { // the result would not be an R
       throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is");
     }
     return new ServiceCall<>(recorded);
@@ -51,9 +62,76 @@ public final class ServiceCall<R> {
     return method;
   }
 
-  /** {@return the arguments as the JSON body of a request; empty for none} */
+  /**
+   * Returns the arguments.
+   *
+   * @return the JSON body of a request; empty for no arguments
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when they have no JSON form
+   */
   public Buffer arguments() {
-    return arguments.copy();
+    return request().rawBody() instanceof JsonText json ? json.bytes().copy() : Buffer.buffer();
+  }
+
+  private Payload request() {
+    if (encoded == null) {
+      encoded = recorded.request(0);
+    }
+    Payload request = Payload.of(encoded.rawBody());
+    request.headers().setAll(encoded.headers());
+    return request;
+  }
+
+  /**
+   * Makes the call as a task, as {@link Turn#callTask} does.
+   *
+   * @param turn starts the task when it succeeds
+   * @param key 1 to 64 bytes of UTF-8
+   * @return the task
+   */
+  public StartedTask<R> startTask(Turn turn, String key) {
+    TypedTasks.Started started = tasksOf(turn).startTyped(key, recorded.service().type(), request());
+    return new RecordedTask<>((TurnWrites) turn, started, result);
+  }
+
+  /**
+   * Makes the call as a question, as {@link Turn#ask} does.
+   *
+   * @param turn sends the message when it succeeds
+   * @param partition the receiver
+   * @return the question
+   */
+  public Question<R> ask(Turn turn, String partition) {
+    TypedTasks.Started asked = tasksOf(turn).askTyped(partition, request());
+    return new RecordedQuestion<>((TurnWrites) turn, asked, result);
+  }
+
+  /**
+   * Checks that {@link #startTask} would take this call. A refusal does not fail the turn.
+   *
+   * @param turn of the node that would start the task
+   * @throws io.borough.error.BoroughException when the node lacks the task, or the arguments are too large
+   */
+  public void checkTask(Turn turn) {
+    tasksOf(turn).checkTyped(recorded.service().type(), request());
+  }
+
+  /**
+   * Checks that {@link #ask} would take this call. A refusal does not fail the turn.
+   *
+   * @param turn of the node that would send the message
+   * @param partition the receiver
+   * @throws io.borough.error.BoroughException when the name is invalid, the node knows that the receiver lacks the
+   *     method, or the arguments are too large
+   */
+  public void checkQuestion(Turn turn, String partition) {
+    tasksOf(turn).checkAsked(partition, request());
+  }
+
+  private static TypedTasks tasksOf(Turn turn) {
+    if (turn instanceof TypedTasks tasks && turn instanceof TurnWrites) {
+      return tasks;
+    }
+    throw Unimplemented.failure(turn, "callTask");
   }
 
   /**

@@ -3,7 +3,7 @@ package io.borough.impl.spi;
 import io.borough.Payload;
 import io.vertx.core.buffer.Buffer;
 
-/** A turn that starts the tasks of interfaces. Its methods fail the turn with what they throw. */
+/** A turn that starts the tasks of interfaces. Except for the checks, its methods fail it with what they throw. */
 public interface TypedTasks {
   /**
    * A method that the end of a task calls.
@@ -29,4 +29,10 @@ public interface TypedTasks {
 
   /** Sends a message whose answer calls callbacks, as the end of a task does. */
   Started askTyped(String partition, Payload call);
+
+  /** Throws what {@link #startTyped} would throw for this call. */
+  void checkTyped(Class<?> tasks, Payload call);
+
+  /** Throws what {@link #askTyped} would throw for this receiver and call. */
+  void checkAsked(String partition, Payload call);
 }

@@ -503,6 +503,18 @@ public final class TurnView extends ReadView
     });
   }
 
+  @Override
+  public void checkTyped(Class<?> type, Payload call) {
+    rules.storedTaskName(type, call);
+    TaskRules.encodeInput(call, null);
+  }
+
+  @Override
+  public void checkAsked(String receiver, Payload call) {
+    new TurnOutbox(principal()).add(Duration.ZERO, receiver, call);
+    rules.checkMethod(receiver, call);
+  }
+
   /** A task of an interface that this turn starts. */
   private final class TypedStart implements Started {
     private final TaskChange.Start bare;
