@@ -26,6 +26,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -138,6 +139,7 @@ final class StrictActor extends PartitionActor {
     return rehearsal.apply(timing.recording()).compose(first -> {
       timing.choose(first.outcome(), random);
       view.readBy(timing.mixed());
+      awaitNextMillisecond();
       if (!(view instanceof Turn) && !first.changed().isEmpty()) {
         mode.add(subject + " changes " + fields(first.changed()) + ". Reads run beside each other and store nothing:"
             + " make the method a turn, or declare the field transient if it is a cache.");
@@ -146,6 +148,14 @@ final class StrictActor extends PartitionActor {
           compare(subject, view, first, Outcome.of(view, ended), timing, rehearsal).transform(compared ->
               ended.succeeded() ? Future.succeededFuture(ended.result()) : Future.failedFuture(ended.cause())));
     });
+  }
+
+  /** Two runs within one millisecond would read the same time from the system's clock. */
+  private static void awaitNextMillisecond() {
+    long rehearsedMs = System.currentTimeMillis();
+    while (System.currentTimeMillis() == rehearsedMs) {
+      LockSupport.parkNanos(100_000);
+    }
   }
 
   /** Returns copies of a payload as it is now, because an actor may change the one that it gets. */
