@@ -1,0 +1,23 @@
+package io.borough.workflows;
+
+import io.borough.error.HandlerException;
+
+/** The reasons for which a run is blocked. Their names are stored and shown. */
+enum Blockage {
+  /** The code lacks the run's version. */
+  UNKNOWN_VERSION,
+  /** The method does not meet the stored steps. */
+  CHANGED_CODE,
+  /** The method throws, breaks a rule, or has a step that the node cannot begin. */
+  FAULTY_CODE,
+  /** The code cannot read something that the run has stored. */
+  UNREADABLE_STATE,
+  BOUND_PASSED,
+  UNCERTAIN_STEP,
+  UNDO_REFUSED;
+
+  /** Describes a blockage. The step may be null, and a long message is cut as a refusal's is. */
+  WorkflowFailure at(String step, String message) {
+    return WorkflowFailure.of(step, new HandlerException(500, name(), message));
+  }
+}

@@ -1,0 +1,48 @@
+package io.borough.workflows;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Spares later replays the decoding of a step's result. It keeps only an immutable one, because the method may change
+ * any other, and the next replay must not see that. One thread.
+ */
+final class DecodedResult {
+  private static final int MAX_NESTING = 4; // a record may contain itself
+  private static final Set<Class<?>> VALUES = Set.of(String.class, Boolean.class, Character.class, Byte.class,
+      Short.class, Integer.class, Long.class, Float.class, Double.class, BigDecimal.class, BigInteger.class,
+      UUID.class);
+  private static final ClassValue<Boolean> IMMUTABLE = new ClassValue<>() {
+    @Override
+    protected Boolean computeValue(Class<?> type) {
+      return isImmutable(type, MAX_NESTING);
+    }
+  };
+
+  private boolean kept;
+  private Object value;
+
+  @SuppressWarnings("unchecked") // the step has the same method or signal in each replay
+  <T> T get(Supplier<T> decoder) {
+    if (kept) {
+      return (T) value;
+    }
+    T decoded = decoder.get();
+    kept = decoded == null || IMMUTABLE.get(decoded.getClass());
+    value = kept ? decoded : null;
+    return decoded;
+  }
+
+  private static boolean isImmutable(Class<?> type, int nesting) {
+    if (type.isRecord()) {
+      return nesting > 0
+          && Stream.of(type.getRecordComponents()).allMatch(each -> isImmutable(each.getType(), nesting - 1));
+    }
+    return type.isPrimitive() || type.isEnum() || VALUES.contains(type)
+        || !type.isArray() && type.getPackageName().equals("java.time");
+  }
+}

@@ -1,0 +1,101 @@
+package io.borough.workflows;
+
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Begins the steps of a run. The workflow's method is called from its beginning after each event, and a step that has
+ * begun in an earlier call is recognized and not repeated. So <b>the method must depend on its arguments alone</b>:
+ * whatever else varies, such as a price or a random number, must come from a step.
+ *
+ * <p>Steps that begin before an {@link Step#await} run side by side. A run ends only when all its steps have, and a
+ * refusal that the method never awaits fails it too.
+ *
+ * <p>A step's name has 1 to 48 bytes of UTF-8, without {@code #} and control characters. It may be used again, as in a
+ * loop: the second step {@code pay} is stored and shown as {@code pay#2}, and its undo as {@code pay#2#undo}.
+ *
+ * <p>A run has at most 1,000 steps, 100 of them open, and 1 MiB of outcomes. The arguments of a step have at most 64
+ * KiB, and those of steps that begin together 2 MiB. A step that passes a bound or breaks a rule does not begin, and
+ * the run is {@link WorkflowState#BLOCKED blocked}.
+ *
+ * <p>Thread: that of the workflow's method, during its call.
+ */
+public sealed interface Flow permits Replay {
+  /**
+   * Begins a {@link io.borough.Turn#callTask task}, which takes effect <b>at least once</b>. Its {@link
+   * io.borough.Task#id id} follows from the run and the step's name, so it is the same in all attempts and after a
+   * restore. A task that ends with {@code TOO_MANY_FAILURES} or {@code UNUSABLE_RESULT} may have had its effect, and
+   * blocks the run until it is {@link Workflows#settle settled}.
+   *
+   * @param name the step's name
+   * @param tasks an interface that the nodes have registered. The step stores its simple name
+   * @param call calls exactly one method of its argument, and returns that method's future
+   * @param <S> the interface
+   * @param <R> the task's result
+   * @return the step
+   */
+  <S, R> UndoableStep<S, R> task(String name, Class<S> tasks, Function<S, Future<R>> call);
+
+  /**
+   * Begins a call of a service by a {@link io.borough.Turn#ask message}, which takes effect <b>exactly once</b>.
+   *
+   * @param name the step's name
+   * @param service the interface of the receiver's service
+   * @param partition the receiver
+   * @param call calls exactly one method of its argument, which is not {@link io.borough.Shared}, and returns that
+   *     method's future
+   * @param <S> the interface
+   * @param <R> the method's result
+   * @return the step
+   */
+  <S, R> UndoableStep<S, R> call(String name, Class<S> service, String partition, Function<S, Future<R>> call);
+
+  /**
+   * Begins a sleep.
+   *
+   * @param name the step's name
+   * @param duration counts from {@link #now}; a negative one is taken as zero, and a longer one as a hundred years
+   * @return the step
+   */
+  Step<Void> sleep(String name, Duration duration);
+
+  /**
+   * Begins a wait for the oldest signal of a kind that no step has taken. The step has the signal's name.
+   *
+   * @param signal one that the workflow {@link WorkflowDeclaration#signals declares}
+   * @param <T> the signal's value
+   * @return the step, which ends only with a signal
+   */
+  <T> Step<T> signal(Signal<T> signal);
+
+  /**
+   * Begins a wait for a signal that also ends after a time. A signal that comes later is kept for the next wait.
+   *
+   * @param signal as for {@link #signal(Signal)}
+   * @param timeout as the duration of a {@link #sleep}
+   * @param <T> the signal's value
+   * @return the step, whose result is empty after the timeout
+   */
+  <T> Step<Optional<T>> signal(Signal<T> signal, Duration timeout);
+
+  /**
+   * Makes all earlier steps final, so that they are never undone. From then on the run refuses a cancellation, and has
+   * no deadline. It first awaits the earlier tasks and calls that the method has not awaited.
+   *
+   * @param name the name of this step
+   * @throws io.borough.error.HandlerException the first refusal among those steps; then nothing is committed
+   */
+  void commit(String name);
+
+  /** {@return the latest end of the steps that were awaited so far, or else the time of the run's start} */
+  Instant now();
+
+  /** {@return 32 hexadecimal digits that are fixed at the start, and that no other run has} */
+  String id();
+
+  /** {@return the highest {@link WorkflowDeclaration#versions version} of the code that has started the run} */
+  int version();
+}

@@ -1,0 +1,504 @@
+package io.borough.workflows;
+
+import static io.borough.workflows.Blockage.BOUND_PASSED;
+import static io.borough.workflows.Blockage.CHANGED_CODE;
+import static io.borough.workflows.Blockage.FAULTY_CODE;
+import static io.borough.workflows.Blockage.UNKNOWN_VERSION;
+import static io.borough.workflows.Blockage.UNREADABLE_STATE;
+
+import io.borough.ServiceCall;
+import io.borough.error.HandlerException;
+import io.borough.workflows.StepRow.Kind;
+import io.borough.workflows.StepRow.State;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * One call of a workflow's method against the stored steps of a run. It changes nothing: it finds the steps that would
+ * begin, and how the call has ended.
+ *
+ * <p>A run that has stopped begins no step of the method, and is replayed only to find its undos. That replay meets
+ * every stored step: an earlier replay has begun the step, and the outcomes that it had awaited by then never change.
+ *
+ * <p>Thread: one, without I/O and without a clock.
+ */
+final class Replay<I, R> implements Flow {
+  static final int MAX_STEPS = 1_000;
+  static final int MAX_OPEN_STEPS = 100;
+  private static final int MAX_OUTCOME_BYTES = 1 << 20;
+  private static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
+
+  /** Ends the call of the method. It is shared, so it has no stack trace and takes no suppressed exceptions. */
+  private static final class Suspension extends Error {
+    private static final long serialVersionUID = 1L;
+
+    Suspension() {
+      super("ends this call of a workflow's method, and must not be caught", null, false, false);
+    }
+  }
+
+  private static final Suspension SUSPENSION = new Suspension();
+
+  /**
+   * A step that is not stored yet.
+   *
+   * @param call of a task or a call, with its arguments encoded; otherwise null
+   */
+  record NewStep(StepRow row, ServiceCall<?> call, int argumentBytes) {}
+
+  private final Run<I, R> run;
+  private final List<StepRow> stored; // without the undos
+  private final StepRow undoing; // the step whose undo is wanted, or null
+  private final List<Call<?, ?>> uncommitted = new ArrayList<>();
+  private final List<NewStep> begun = new ArrayList<>();
+  private final Map<String, Integer> usesOfNames = new HashMap<>();
+  private int met; // stored steps
+  private int awaits;
+  private Instant now;
+  private boolean suspended;
+  private boolean describesUndo;
+  private HandlerException lastRefusal; // that an await has thrown
+  private StepRow lastRefused;
+
+  private WorkflowFailure blockage;
+  private WorkflowFailure failure;
+  private boolean returned;
+  private R result;
+  private NewStep undo;
+
+  private Replay(Run<I, R> run, StepRow undoing) {
+    this.run = run;
+    this.stored = run.stepsOfMethod();
+    this.undoing = undoing;
+    this.now = run.row.started;
+  }
+
+  /** Calls the method. */
+  static <I, R> Replay<I, R> of(Run<I, R> run) {
+    return new Replay<>(run, null).callMethod();
+  }
+
+  /**
+   * Calls the method of a run that has stopped, and finds the next {@link #undo}. If there is one, a second call runs
+   * its function where the method names it, because the method may later change the objects that the function uses.
+   */
+  static <I, R> Replay<I, R> forUndo(Run<I, R> run) {
+    Replay<I, R> first = of(run);
+    StepRow next = first.blockage == null ? first.nextToUndo() : null;
+    return next == null ? first : new Replay<>(run, next).callMethod();
+  }
+
+  /** Returns why the code cannot continue the run, or null. Only in that case do the other results count. */
+  WorkflowFailure blockage() {
+    return blockage;
+  }
+
+  List<NewStep> begun() {
+    return begun;
+  }
+
+  /** Returns the refusal that fails the run, or null. */
+  WorkflowFailure failure() {
+    return failure;
+  }
+
+  boolean hasReturned() {
+    return returned;
+  }
+
+  R result() {
+    return result;
+  }
+
+  /** Returns the undo that {@link #forUndo} has found, or null when nothing is left to undo. */
+  NewStep undo() {
+    return undo;
+  }
+
+  /** Returns the call that the method has for an open or uncertain step, or null when it has not met the step. */
+  ServiceCall<?> callOf(StepRow step) {
+    return uncommitted.stream().filter(each -> each.row == step).findFirst().map(each -> each.call).orElse(null);
+  }
+
+  private Replay<I, R> callMethod() {
+    if (!run.declaration.versions.contains(version())) {
+      blockage = UNKNOWN_VERSION.at(null, "the run has the version " + version() + ", and the code has only "
+          + run.declaration.versions);
+      return this;
+    }
+    Throwable thrown = null;
+    try {
+      result = run.declaration.method.apply(this, read(null, run.input));
+    } catch (Throwable e) { // the suspension, or anything that the application's code throws
+      thrown = e;
+    }
+    if (suspended && thrown != SUSPENSION) {
+      block(FAULTY_CODE, null, "the method has caught the Error by which a step ends its call, or has replaced it");
+    } else if (!suspended && thrown != null && !(thrown instanceof HandlerException)) {
+      block(FAULTY_CODE, null, "the method has thrown " + describe(thrown));
+    }
+    boolean fits = hasMetAllStepsAndUndos();
+    if (fits && run.hasStopped() && (undoing == null || undo != null)) {
+      blockage = null; // what the method does after its stored steps does not concern their undos
+    } else if (blockage == null && !suspended) {
+      end((HandlerException) thrown);
+    }
+    return this;
+  }
+
+  private static String describe(Throwable thrown) {
+    StackTraceElement[] stack = thrown.getStackTrace();
+    return thrown + (stack.length == 0 ? "" : " at " + stack[0]);
+  }
+
+  private boolean hasMetAllStepsAndUndos() {
+    if (met < stored.size()) {
+      block(CHANGED_CODE, stored.get(met).name, "the method does not reach the run's step " + stored.get(met));
+      return false;
+    }
+    for (Call<?, ?> each : uncommitted) {
+      if (each.row.undoable && !each.hasUndo || each.row == undoing && undo == null) {
+        block(CHANGED_CODE, each.row.name, "the method no longer has the undo of " + each.row);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Takes the refusal that has left the method, or null when the method has returned. */
+  private void end(HandlerException refusal) {
+    if (refusal != null) {
+      failure = WorkflowFailure.of(refusal == lastRefusal ? lastRefused.name : null, refusal);
+      return;
+    }
+    for (Call<?, ?> each : uncommitted) {
+      if (!each.awaited && each.row.state == State.REFUSED) {
+        failure = WorkflowFailure.of(each.row.name, each.row.failure.toException());
+        return;
+      }
+    }
+    returned = true;
+    if (result != null && run.declaration.result != null) {
+      checkResult(run.declaration.result);
+    }
+  }
+
+  private void checkResult(WorkflowDeclaration.Stored<R> value) {
+    try {
+      Buffer json = value.codec().encode(result);
+      value.codec().decode(json);
+      if (json.length() > Run.MAX_VALUE_BYTES) {
+        block(BOUND_PASSED, null, "the result has " + json.length() + " bytes, of at most " + Run.MAX_VALUE_BYTES);
+      }
+    } catch (RuntimeException e) { // whatever Jackson or a method of the result throws
+      block(FAULTY_CODE, null, "the result cannot be stored: " + e.getMessage());
+    }
+  }
+
+  private StepRow nextToUndo() {
+    int lastUndone = run.lastUndone();
+    for (int i = uncommitted.size() - 1; i >= 0; i--) {
+      Call<?, ?> each = uncommitted.get(i);
+      if (each.row.number < lastUndone && each.hasUndo && each.row.state == State.SUCCEEDED) {
+        return each.row;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public <S, T> UndoableStep<S, T> task(String name, Class<S> tasks, Function<S, Future<T>> function) {
+    return call(name, Kind.TASK, tasks, null, function);
+  }
+
+  @Override
+  public <S, T> UndoableStep<S, T> call(String name, Class<S> service, String partition,
+      Function<S, Future<T>> function) {
+    return call(name, Kind.CALL, service, partition, function);
+  }
+
+  /** Runs the function in every replay, because it may await a step or change a variable of the method. */
+  private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition,
+      Function<S, Future<T>> function) {
+    ServiceCall<T> call = ServiceCall.of(type, function);
+    Call<S, T> step = new Call<>(meet(name, kind, methodOf(kind, type, call), partition, call), type, call);
+    uncommitted.add(step);
+    return step;
+  }
+
+  /** A task has no partition, so its interface tells who receives it. */
+  private static String methodOf(Kind kind, Class<?> type, ServiceCall<?> call) {
+    return kind == Kind.TASK ? type.getSimpleName() + "." + call.method() : call.method();
+  }
+
+  @Override
+  public Step<Void> sleep(String name, Duration duration) {
+    return new Wait<>(meetWait(name, Kind.SLEEP, Objects.requireNonNull(duration, "duration")), row -> null);
+  }
+
+  @Override
+  public <T> Step<T> signal(Signal<T> signal) {
+    return new Wait<>(meetWait(declaredName(signal), Kind.SIGNAL, null), row -> {
+      if (row.signal == 0) {
+        throw halt(CHANGED_CODE, row.name, row + " has ended by a timeout, which the method no longer has");
+      }
+      return valueOf(row, signal);
+    });
+  }
+
+  @Override
+  public <T> Step<Optional<T>> signal(Signal<T> signal, Duration timeout) {
+    return new Wait<>(meetWait(declaredName(signal), Kind.SIGNAL, Objects.requireNonNull(timeout, "timeout")),
+        row -> row.signal == 0 ? Optional.empty() : Optional.of(valueOf(row, signal)));
+  }
+
+  private String declaredName(Signal<?> signal) {
+    if (!run.declaration.signals.contains(signal)) {
+      throw halt(FAULTY_CODE, signal.name(), "the workflow's declaration lacks the signal " + signal.name());
+    }
+    return signal.name();
+  }
+
+  private <T> T valueOf(StepRow row, Signal<T> signal) {
+    return row.decoded.get(() -> read(row,
+        () -> signal.codec.decode(Objects.requireNonNull(run.inbox.valueOf(row), "its signal is gone"))));
+  }
+
+  private StepRow meetWait(String name, Kind kind, Duration limit) {
+    StepRow row = meet(name, kind, null, null, null);
+    if (isNew(row) && limit != null) {
+      row.until = Run.after(now, limit);
+    }
+    return row;
+  }
+
+  @Override
+  public void commit(String name) {
+    for (Call<?, ?> each : uncommitted) {
+      if (!each.awaited) {
+        each.awaitEnd();
+      }
+    }
+    meet(name, Kind.COMMIT, null, null, null);
+    uncommitted.clear();
+  }
+
+  @Override
+  public Instant now() {
+    return now;
+  }
+
+  @Override
+  public String id() {
+    return run.row.id;
+  }
+
+  @Override
+  public int version() {
+    return run.row.version;
+  }
+
+  /** Returns the stored row of the method's next step, or a new one. */
+  private StepRow meet(String given, Kind kind, String method, String partition, ServiceCall<?> call) {
+    requireRunning();
+    int use = usesOfNames.merge(given, 1, Integer::sum);
+    String name = use == 1 ? given : given + "#" + use;
+    if (met == stored.size()) {
+      return begin(given, new StepRow(met + begun.size() + 1, name, kind, method, partition), call);
+    }
+    StepRow row = stored.get(met);
+    if (row.kind != kind || !row.name.equals(name) || !Objects.equals(row.method, method)
+        || !Objects.equals(row.partition, partition)) {
+      throw halt(CHANGED_CODE, row.name, "step " + row.number + " of the run is " + row + ", and the method has "
+          + new StepRow(row.number, name, kind, method, partition));
+    }
+    met++;
+    return row;
+  }
+
+  private StepRow begin(String givenName, StepRow row, ServiceCall<?> call) {
+    if (run.hasStopped()) {
+      throw suspend();
+    } else if (!StepRow.isValidName(givenName)) {
+      throw halt(FAULTY_CODE, null, "the name of a step has 1 to " + StepRow.MAX_NAME_BYTES
+          + " bytes without # and control characters, and is not " + givenName);
+    }
+    begun.add(newStep(row, call));
+    requireAtMost(MAX_STEPS, row.number, "steps", row);
+    requireAtMost(MAX_OPEN_STEPS,
+        run.open().size() + begun.stream().filter(each -> each.row.kind != Kind.COMMIT).count(), "open steps", row);
+    requireAtMost(MAX_OUTCOME_BYTES, run.outcomeBytes(), "bytes of outcomes", row);
+    requireAtMost(MAX_ARGUMENT_BYTES, run.unsentBytes() + begun.stream().mapToLong(NewStep::argumentBytes).sum(),
+        "bytes of arguments in steps that begin together", row);
+    return row;
+  }
+
+  /** Encodes the arguments at once, because the method may go on to change their objects. */
+  private NewStep newStep(StepRow row, ServiceCall<?> call) {
+    try {
+      return new NewStep(row, call, call == null ? 0 : call.arguments().length());
+    } catch (RuntimeException e) { // whatever Jackson or a method of an argument throws
+      throw halt(FAULTY_CODE, row.name, row + " cannot begin: " + e.getMessage());
+    }
+  }
+
+  private void requireAtMost(int bound, long actual, String what, StepRow row) {
+    if (actual > bound) {
+      throw halt(BOUND_PASSED, row.name, row + " cannot begin: a run has at most " + bound + " " + what);
+    }
+  }
+
+  private boolean isNew(StepRow row) {
+    return row.number > stored.size();
+  }
+
+  /** Returns when a step has succeeded. Otherwise it throws the step's refusal, or suspends the method. */
+  private void pass(StepRow row) {
+    requireRunning();
+    awaits++;
+    if (row.state != State.SUCCEEDED && row.state != State.REFUSED) {
+      throw suspend();
+    }
+    now = row.ended.isAfter(now) ? row.ended : now;
+    if (row.state == State.REFUSED) {
+      lastRefused = row;
+      lastRefusal = row.failure.toException();
+      throw lastRefusal;
+    }
+  }
+
+  /** Decodes a step's outcome, or the input if the step is null. */
+  private <T> T read(StepRow row, Supplier<T> decoder) {
+    try {
+      return decoder.get();
+    } catch (RuntimeException e) { // whatever Jackson or a constructor throws
+      throw halt(UNREADABLE_STATE, row == null ? null : row.name,
+          (row == null ? "the input" : "the outcome of " + row) + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  private void requireRunning() {
+    if (suspended) {
+      throw halt(FAULTY_CODE, null, "the method begins or awaits a step after a step has ended its call, as in a"
+          + " finally block or after catching an Error");
+    } else if (describesUndo) {
+      throw halt(FAULTY_CODE, undoing.name, "the undo of " + undoing + " begins or awaits a step");
+    }
+  }
+
+  private Suspension suspend() {
+    suspended = true;
+    return SUSPENSION;
+  }
+
+  /** Blocks the run in a way that the method cannot catch by mistake. */
+  private Suspension halt(Blockage reason, String step, String message) {
+    block(reason, step, message);
+    return suspend();
+  }
+
+  /** The first blockage is the cause of any later one. */
+  private void block(Blockage reason, String step, String message) {
+    if (blockage == null) {
+      blockage = reason.at(step, message);
+    }
+  }
+
+  /** A sleep, or a wait for a signal. */
+  final class Wait<T> implements Step<T> {
+    private final StepRow row;
+    private final Function<StepRow, T> outcome;
+
+    private Wait(StepRow row, Function<StepRow, T> outcome) {
+      this.row = row;
+      this.outcome = outcome;
+    }
+
+    @Override
+    public T await() {
+      pass(row);
+      return outcome.apply(row);
+    }
+  }
+
+  /** A task or a call. */
+  final class Call<S, T> implements UndoableStep<S, T> {
+    private final StepRow row;
+    private final Class<S> type;
+    private final ServiceCall<T> call;
+    private final int awaitsBefore = awaits;
+    private boolean awaited;
+    private boolean hasUndo;
+
+    private Call(StepRow row, Class<S> type, ServiceCall<T> call) {
+      this.row = row;
+      this.type = type;
+      this.call = call;
+    }
+
+    @Override
+    public T await() {
+      awaitEnd();
+      return outcome();
+    }
+
+    private void awaitEnd() {
+      awaited = true;
+      pass(row);
+    }
+
+    private T outcome() {
+      return row.decoded.get(() -> read(row, () -> call.readResult(row.result)));
+    }
+
+    @Override
+    public <U> Step<T> undo(Function<S, Future<U>> function) {
+      return nameUndo(Objects.requireNonNull(function, "undo"));
+    }
+
+    @Override
+    public <U> Step<T> undo(BiFunction<S, T, Future<U>> function) {
+      Objects.requireNonNull(function, "undo");
+      return nameUndo(target -> function.apply(target, outcome()));
+    }
+
+    private <U> Step<T> nameUndo(Function<S, Future<U>> function) {
+      if (hasUndo || awaits != awaitsBefore) {
+        throw halt(FAULTY_CODE, row.name, "the undo of " + row + " must be named once, and before the next await");
+      }
+      hasUndo = true;
+      if (isNew(row)) {
+        row.undoable = true;
+      } else if (row == undoing) {
+        ServiceCall<U> described = describeUndo(function);
+        StepRow undoRow = new StepRow(run.steps.size() + 1, row.name + "#undo", row.kind,
+            methodOf(row.kind, type, described), row.partition);
+        undoRow.undoes = row.number;
+        undo = newStep(undoRow, described);
+      }
+      return this;
+    }
+
+    private <U> ServiceCall<U> describeUndo(Function<S, Future<U>> function) {
+      describesUndo = true;
+      try {
+        return ServiceCall.of(type, function);
+      } catch (RuntimeException e) { // the method must not catch it, and take another path than the run has taken
+        throw halt(FAULTY_CODE, row.name, "the undo of " + row + " has thrown " + describe(e));
+      } finally {
+        describesUndo = false;
+      }
+    }
+  }
+}

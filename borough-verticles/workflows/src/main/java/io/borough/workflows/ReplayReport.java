@@ -1,0 +1,12 @@
+package io.borough.workflows;
+
+import java.util.Map;
+
+/**
+ * What {@link Workflows#check} has found.
+ *
+ * @param replayed the open runs that were replayed; 0 may mean that the prefix is mistyped
+ * @param blocked how many of them the code would block
+ * @param causes why it would, by partition, for at most 1,000 of them
+ */
+public record ReplayReport(long replayed, long blocked, Map<String, WorkflowFailure> causes) {}

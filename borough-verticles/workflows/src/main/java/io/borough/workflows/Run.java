@@ -1,0 +1,413 @@
+package io.borough.workflows;
+
+import io.borough.ServiceCall;
+import io.borough.TaskResult;
+import io.borough.error.HandlerException;
+import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.StepRow.Kind;
+import io.borough.workflows.StepRow.State;
+import io.borough.workflows.WorkflowStatus.OpenStep;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A run in memory, and what its events do to it. A turn reports one event, calls {@link #advance}, and writes the
+ * changes. An event is stored whether or not the code fits the run. A method that refuses an event does so before it
+ * changes anything.
+ *
+ * <p>Thread: one, without I/O and without a clock.
+ */
+final class Run<I, R> {
+  static final String INPUT = "input";
+  static final String RESULT = "result";
+  static final int MAX_VALUE_BYTES = 256 << 10; // of the input, and of the result
+
+  private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+
+  final WorkflowDeclaration<I, R> declaration;
+  final Supplier<I> input; // decodes a new object for each replay
+  final RunRow row;
+  final List<StepRow> steps = new ArrayList<>();
+  final Inbox inbox = new Inbox();
+  private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
+  private int undoCount;
+  private Changes<R> changes = new Changes<>();
+
+  /** What a turn has to write, besides the run's own row. */
+  static final class Changes<R> {
+    final Set<StepRow> rows = new LinkedHashSet<>();
+    /** The steps whose task, message or timer is to be created. */
+    final List<NewStep> begun = new ArrayList<>();
+    /** The steps that have ended without their task or timer, which is to be cancelled. */
+    final List<StepRow> abandoned = new ArrayList<>();
+    boolean endsDeadline;
+    R result;
+  }
+
+  /**
+   * The turn in which a run advances.
+   *
+   * @param check throws when the turn could not begin a step
+   */
+  record Moment(Instant now, long revision, Consumer<NewStep> check) {}
+
+  /** Takes a stored run. The entries have its steps and signals by their keys, and perhaps others. */
+  Run(WorkflowDeclaration<I, R> declaration, Supplier<I> input, RunRow row, SortedMap<String, Buffer> entries) {
+    this.declaration = declaration;
+    this.input = input;
+    this.row = row;
+    entries.forEach(inbox::load);
+    SavedRuns.stepsIn(entries).forEach(this::append);
+  }
+
+  /** Returns the row of a new run. */
+  static RunRow rowOfNew(WorkflowDeclaration<?, ?> declaration, String id, Instant now) {
+    RunRow row = new RunRow(id, declaration.versions.get(declaration.versions.size() - 1), now);
+    row.deadline = declaration.deadline == null ? null : after(now, declaration.deadline);
+    return row;
+  }
+
+  /** Returns a later time in whole milliseconds, as timers have them. */
+  static Instant after(Instant from, Duration wait) {
+    Duration bounded = wait.isNegative() ? Duration.ZERO : wait.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : wait;
+    return from.plus(bounded).plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  static HandlerException noRun() {
+    return new HandlerException(404, "NO_RUN", "the partition has no run: none was started, or it has been cleared");
+  }
+
+  static HandlerException tooLarge(String what, Buffer json, int bound) {
+    return new HandlerException(413, "INPUT_TOO_LARGE", what + " has at most " + bound + " bytes, and not "
+        + json.length());
+  }
+
+  private void append(StepRow step) {
+    steps.add(step);
+    undoCount += step.undoes == 0 ? 0 : 1;
+    if (step.needsOutcome()) {
+      open.add(step);
+    } else if (step.signal != 0) {
+      inbox.takenBy(step);
+    }
+  }
+
+  List<StepRow> stepsOfMethod() {
+    return steps.subList(0, steps.size() - undoCount);
+  }
+
+  List<StepRow> open() {
+    return open;
+  }
+
+  /** Returns the number of the step whose undo began last, or a number above those of all steps. */
+  int lastUndone() {
+    return undoCount == 0 ? Integer.MAX_VALUE : steps.get(steps.size() - 1).undoes;
+  }
+
+  long outcomeBytes() {
+    long bytes = 0;
+    for (StepRow step : steps) {
+      bytes += step.outcomeBytes;
+    }
+    return bytes;
+  }
+
+  /** Returns the bytes of the arguments that this turn has to write so far. */
+  long unsentBytes() {
+    return changes.begun.stream().mapToLong(NewStep::argumentBytes).sum();
+  }
+
+  /** Returns whether the run has failed or was cancelled, and so begins only undos. */
+  boolean hasStopped() {
+    return row.failure != null;
+  }
+
+  Buffer toBuffer() {
+    return row.toBuffer(open.stream().map(step -> step.name).toList());
+  }
+
+  WorkflowStatus<R> status(R result) {
+    return new WorkflowStatus<>(row.number, row.id, row.version, row.state, result, row.failure, row.blockedBy,
+        row.refusedSettlement, open.stream().map(step -> new OpenStep(step.name, step.began, step.until)).toList());
+  }
+
+  /** Returns the step that a callback is for, or null when the step is settled or the callback is another step's. */
+  StepRow awaiting(int number, long revision) {
+    StepRow step = number >= 1 && number <= steps.size() ? steps.get(number - 1) : null;
+    return step != null && step.state == State.OPEN && step.revision == revision ? step : null;
+  }
+
+  /** Takes the result of a task or a call, which is JSON. */
+  void succeeded(StepRow step, Buffer result, Instant now) {
+    end(step, State.SUCCEEDED, now, step.undoes == 0 ? result : null, null);
+  }
+
+  /** Takes a refusal. The id is that of a task, or null for a call, which never has had an effect then. */
+  void refused(StepRow step, HandlerException refusal, String taskId, Instant now) {
+    boolean uncertain = taskId != null
+        && List.of(TaskResult.TOO_MANY_FAILURES, TaskResult.UNUSABLE_RESULT).contains(refusal.reason());
+    step.taskId = uncertain ? taskId : step.taskId;
+    end(step, uncertain ? State.UNCERTAIN : State.REFUSED, now, null, WorkflowFailure.of(null, refusal));
+  }
+
+  /** Takes the timer of a sleep or a timeout. A turn's time is an estimate, and may lie just before the timer's. */
+  void timeIsUp(StepRow step, Instant now) {
+    end(step, State.SUCCEEDED, now.isBefore(step.until) ? step.until : now, null, null);
+  }
+
+  private void end(StepRow step, State outcome, Instant now, Buffer result, WorkflowFailure failure) {
+    step.end(outcome, now, result, failure);
+    if (!step.needsOutcome()) {
+      open.remove(step);
+    }
+    changes.rows.add(step);
+  }
+
+  /** Keeps the task or timer of an open step from ending it. A message cannot be recalled; its answer is ignored. */
+  private void abandon(StepRow step) {
+    boolean isUnsent = changes.begun.removeIf(each -> each.row() == step);
+    if (!isUnsent && step.state == State.OPEN && (step.kind == Kind.TASK || step.until != null)) {
+      changes.abandoned.add(step);
+    }
+  }
+
+  /** Takes a signal, and returns its number. */
+  int signal(String name, Buffer value) {
+    if (hasStopped() || row.state.hasEnded()) {
+      throw ended();
+    }
+    return inbox.add(name, value);
+  }
+
+  private HandlerException ended() {
+    return new HandlerException(409, "RUN_ENDED",
+        row.state.hasEnded() ? "the run has ended as " + row.state : "the run is being undone");
+  }
+
+  /** Takes a cancellation, and returns whether it changes anything. */
+  boolean cancel(Instant now) {
+    if (row.state.hasEnded() && !row.cancelled) {
+      throw ended();
+    } else if (steps.stream().anyMatch(step -> step.kind == Kind.COMMIT)) {
+      throw new HandlerException(409, "RUN_COMMITTED", "the run has committed, and can no longer be cancelled");
+    } else if (hasStopped()) {
+      return false;
+    }
+    row.cancelled = true;
+    stop(new WorkflowFailure(null, 409, "CANCELLED", "the run was cancelled", null), now);
+    return true;
+  }
+
+  /** Takes the timer of the deadline, which must not be void. */
+  void deadlinePassed(Instant now) {
+    stop(new WorkflowFailure(null, 504, "DEADLINE_PASSED", "the run has not ended by " + row.deadline, null), now);
+  }
+
+  private void stop(WorkflowFailure failure, Instant now) {
+    row.failure = failure;
+    endDeadline();
+    for (StepRow step : List.copyOf(open)) {
+      if (!step.hasEffect()) {
+        abandon(step);
+        end(step, State.CANCELLED, now, null, null);
+      }
+    }
+  }
+
+  private void endDeadline() {
+    changes.endsDeadline |= row.deadline != null;
+    row.deadline = null;
+  }
+
+  /** Takes the payload of a settlement's timer. One that does not fit changes no step, and is shown in the status. */
+  void settle(Buffer payload, Instant now) {
+    String name = null;
+    try {
+      Settlement.Order order = Settlement.read(payload);
+      name = order.step();
+      Settlement outcome = order.outcome();
+      StepRow step = outcome.stepAmong(open, name);
+      if (step.revision != order.revision()) {
+        throw Settlement.invalid("the step " + name + " has the revision " + step.revision);
+      } else if (step.hasEffect() && step.undoes == 0 && outcome.result != null) {
+        requireReadable(step, outcome.result);
+      }
+      abandon(step);
+      step.settled = true;
+      row.refusedSettlement = null;
+      if (outcome.refusal != null) {
+        refused(step, outcome.refusal, null, now);
+      } else {
+        succeeded(step, step.hasEffect() ? outcome.result : null, now);
+      }
+    } catch (HandlerException refusal) {
+      row.refusedSettlement = WorkflowFailure.of(name, refusal);
+    }
+  }
+
+  /** An outcome is final, so one that the code cannot read would block the run for ever. */
+  private void requireReadable(StepRow step, Buffer result) {
+    ServiceCall<?> call = Replay.of(this).callOf(step);
+    if (call == null) {
+      throw Settlement.invalid("the result cannot be checked, because the method does not reach " + step);
+    }
+    try {
+      call.readResult(result);
+    } catch (RuntimeException e) { // whatever Jackson or a constructor throws
+      throw Settlement.invalid(step + " cannot have this result: " + e.getMessage());
+    }
+  }
+
+  /** Does all that the run can do after an event, and returns the changes since the last call. */
+  Changes<R> advance(Moment at) {
+    if (row.ended == null) {
+      proceed(at);
+    }
+    return takeChanges();
+  }
+
+  /**
+   * Advances without an event, since the code may have changed.
+   *
+   * @throws HandlerException the cause, when the run stays blocked as it was. Nothing has changed then
+   */
+  Changes<R> retry(Moment at) {
+    WorkflowFailure blockedBy = row.blockedBy;
+    boolean hadStopped = hasStopped();
+    proceed(at);
+    WorkflowFailure cause = row.blockedBy;
+    if (blockedBy != null && cause != null && cause.reason().equals(blockedBy.reason()) && changes.rows.isEmpty()
+        && hasStopped() == hadStopped) { // the message may differ at each attempt
+      row.blockedBy = blockedBy;
+      throw new HandlerException(cause.status(), cause.reason(), "the run is blocked: " + cause.message());
+    }
+    return takeChanges();
+  }
+
+  private Changes<R> takeChanges() {
+    row.number++;
+    Changes<R> taken = changes;
+    changes = new Changes<>();
+    return taken;
+  }
+
+  private void proceed(Moment at) {
+    passSignals(at.now()); // also in a blocked run, where the timeout would otherwise overtake them
+    row.blockedBy = waitForOperator();
+    while (row.blockedBy == null && !hasStopped()) {
+      if (!runMethod(at)) {
+        break;
+      }
+    }
+    if (row.blockedBy == null && hasStopped() && open.isEmpty()) {
+      undoNext(at);
+    }
+    if (row.ended != null) {
+      endDeadline();
+      row.state = !hasStopped() ? WorkflowState.SUCCEEDED
+          : row.cancelled ? WorkflowState.CANCELLED : WorkflowState.FAILED;
+    } else {
+      row.state = row.blockedBy != null ? WorkflowState.BLOCKED
+          : hasStopped() ? WorkflowState.UNDOING : WorkflowState.RUNNING;
+    }
+  }
+
+  /** Gives waiting signals to open steps, and returns whether there were any. */
+  private boolean passSignals(Instant now) {
+    boolean passed = false;
+    for (StepRow step : List.copyOf(open)) {
+      step.signal = step.kind == Kind.SIGNAL ? inbox.next(step.givenName()) : 0;
+      if (step.signal != 0) {
+        abandon(step);
+        end(step, State.SUCCEEDED, now, null, null);
+        inbox.takenBy(step);
+        passed = true;
+      }
+    }
+    return passed;
+  }
+
+  private WorkflowFailure waitForOperator() {
+    for (StepRow step : open) {
+      if (step.needsOperator()) {
+        String why = step.failure.reason() + ": " + step.failure.message();
+        return step.state == State.UNCERTAIN
+            ? Blockage.UNCERTAIN_STEP.at(step.name, step + " may have had its effect under the id " + step.taskId
+                + ", and must be settled. It has ended with " + why)
+            : Blockage.UNDO_REFUSED.at(step.name, step + " must be settled. It was refused with " + why);
+      }
+    }
+    return null;
+  }
+
+  /** Replays the method once, and returns whether a new step has ended at once, so that the method can go further. */
+  private boolean runMethod(Moment at) {
+    Replay<I, R> replay = Replay.of(this);
+    if (!begin(replay, replay.begun(), at)) {
+      return false;
+    } else if (replay.failure() != null) {
+      stop(replay.failure(), at.now());
+      return false;
+    } else if (replay.hasReturned() && open.isEmpty()) {
+      changes.result = replay.result();
+      row.ended = at.now();
+    }
+    return passSignals(at.now());
+  }
+
+  private void undoNext(Moment at) {
+    Replay<I, R> replay = Replay.forUndo(this);
+    if (begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at) && open.isEmpty()) {
+      row.ended = at.now();
+    }
+  }
+
+  /** Begins all steps that a replay has found and returns true, or begins none and blocks the run. */
+  private boolean begin(Replay<I, R> replay, List<NewStep> found, Moment at) {
+    row.blockedBy = replay.blockage() != null ? replay.blockage() : obstacleTo(found, at);
+    if (row.blockedBy != null) {
+      return false;
+    }
+    for (NewStep each : found) {
+      StepRow step = each.row();
+      step.began = at.now();
+      step.revision = at.revision();
+      if (step.kind == Kind.COMMIT) {
+        step.end(State.SUCCEEDED, at.now(), null, null);
+        endDeadline();
+      } else {
+        changes.begun.add(each);
+      }
+      append(step);
+      changes.rows.add(step);
+    }
+    return true;
+  }
+
+  /** A step that the turn refuses would fail the turn, which could then not store its event. */
+  private static WorkflowFailure obstacleTo(List<NewStep> found, Moment at) {
+    for (NewStep each : found) {
+      try {
+        at.check().accept(each);
+      } catch (RuntimeException e) {
+        return Blockage.FAULTY_CODE.at(each.row().name, each.row() + " cannot begin: " + e.getMessage());
+      }
+    }
+    return null;
+  }
+
+  /** Returns why the code would block the run as it is, or null. Changes nothing. */
+  WorkflowFailure check() {
+    return (hasStopped() ? Replay.forUndo(this) : Replay.of(this)).blockage();
+  }
+}

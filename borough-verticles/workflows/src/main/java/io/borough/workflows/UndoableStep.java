@@ -1,0 +1,38 @@
+package io.borough.workflows;
+
+import io.vertx.core.Future;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * A task or a call, which may name what undoes it. After a failure, a cancellation or the deadline, each step that has
+ * succeeded since the last {@link Flow#commit} is undone once: the last begun first, and one at a time. That includes a
+ * step that succeeds only after the cancellation. An undo that is refused, or whose effect is unknown, blocks the run
+ * until it is {@link Workflows#settle settled}.
+ *
+ * <p>An undo is a step of the same kind, interface and receiver. It must be named before the method's next {@link
+ * #await}, because a cancelled run may never pass that one.
+ *
+ * @param <S> the interface of the task or service
+ * @param <R> the step's result
+ */
+public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
+  /**
+   * Names the undo.
+   *
+   * @param undo calls exactly one method of its argument, and returns that method's future. It runs only when the step
+   *     is undone, and must not begin or await steps
+   * @param <U> the undo's result, which is discarded
+   * @return this step
+   */
+  <U> Step<R> undo(Function<S, Future<U>> undo);
+
+  /**
+   * Names an undo that needs the step's result, as in {@code (bank, receipt) -> bank.refund(receipt)}.
+   *
+   * @param undo as for {@link #undo(Function)}
+   * @param <U> the undo's result, which is discarded
+   * @return this step
+   */
+  <U> Step<R> undo(BiFunction<S, R, Future<U>> undo);
+}

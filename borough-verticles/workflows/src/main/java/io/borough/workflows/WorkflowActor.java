@@ -1,0 +1,396 @@
+package io.borough.workflows;
+
+import io.borough.Answer;
+import io.borough.KeyRange;
+import io.borough.ReadTurn;
+import io.borough.ScanOptions;
+import io.borough.ServiceActor;
+import io.borough.ServiceCall;
+import io.borough.Subscribers;
+import io.borough.Table;
+import io.borough.TableDeclaration;
+import io.borough.TaskResult;
+import io.borough.Timer;
+import io.borough.Turn;
+import io.borough.Value;
+import io.borough.ValueDeclaration;
+import io.borough.codec.Codec;
+import io.borough.error.HandlerException;
+import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.StepRow.Kind;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The base class of a workflow's actor, which is deployed as any service is.
+ *
+ * <pre>{@code
+ * interface Checkout extends Workflow<Purchase, Receipt> {
+ *   Future<Void> approve(Approval approval);
+ * }
+ *
+ * final class CheckoutActor extends WorkflowActor<Purchase, Receipt> implements Checkout {
+ *   static final Signal<Approval> APPROVAL = Signal.of("approval", Approval.class);
+ *   static final WorkflowDeclaration<Purchase, Receipt> CHECKOUT =
+ *       WorkflowDeclaration.of(Purchase.class, Receipt.class, CheckoutActor::run).signals(APPROVAL);
+ *
+ *   CheckoutActor() {
+ *     super(CHECKOUT);
+ *   }
+ *
+ *   static Receipt run(Flow flow, Purchase order) {
+ *     flow.call("reserve", Stock.class, "stock/" + order.product(), stock -> stock.reserve(order.count()))
+ *         .undo(stock -> stock.add(order.count())).await();
+ *     flow.signal(APPROVAL).await();
+ *     return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents())).await();
+ *   }
+ *
+ *   public Future<Void> approve(Approval approval) {
+ *     return deliver(APPROVAL, approval);
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>A subclass may override the methods of {@link Workflow} to check the input or the caller, and then call them. It
+ * may declare state other than {@code input}, {@code result}, {@code run}, {@code steps} and {@code signal.*}, which is
+ * cleared with the run. Its own timers must call methods.
+ *
+ * @param <I> the input
+ * @param <R> the result
+ */
+public abstract class WorkflowActor<I, R> extends ServiceActor implements Workflow<I, R> {
+  private static final ValueDeclaration<Buffer> RUN = ValueDeclaration.of(RunRow.VALUE, Codec.buffer(), null);
+  private static final TableDeclaration<String, Buffer> STEPS =
+      TableDeclaration.of(StepRow.TABLE, Codec.string(), Codec.buffer());
+
+  /** An open run has a timer of its version's name, which keeps code from dropping that version, and retries it. */
+  private static final String VERSION_TIMERS = "version-";
+  private static final String STEP_TIMERS = "step:";
+  private static final String DEADLINE_TIMER = "deadline";
+  private static final String CLEAR_TIMER = "clear";
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+  private static final Duration YEAR = Duration.ofDays(365);
+  private static final int WATCHER_BYTES = 2 << 20; // several statuses with the largest result
+
+  private final WorkflowDeclaration<I, R> declaration;
+  private final Value<I> input;
+  private final Value<R> result; // null for Void
+  private final Value<Buffer> runRow;
+  private final Table<String, Buffer> steps;
+  private final Map<Signal<?>, Table<String, ?>> signals = new HashMap<>();
+  private final Subscribers<WorkflowStatus<R>> watchers = new Subscribers<>(WATCHER_BYTES);
+
+  // Null without a run. A turn that changes it also writes, so the actor is evicted if that turn has no effect.
+  private transient Run<I, R> run;
+
+  /** Names {@link Workflow#stepEnded} for callbacks, which need an interface without type parameters. */
+  private interface Callbacks {
+    Future<Void> stepEnded(int number, long revision);
+  }
+
+  /**
+   * Declares the state and the versions of a workflow.
+   *
+   * @param declaration a constant
+   */
+  @SuppressWarnings("this-escape") // an actor's constructor is where declarations belong
+  protected WorkflowActor(WorkflowDeclaration<I, R> declaration) {
+    this.declaration = declaration;
+    input = declareValue(declaration.input.value());
+    result = declaration.result == null ? null : declareValue(declaration.result.value());
+    runRow = declareValue(RUN);
+    steps = declareTable(STEPS);
+    declaration.signals.forEach(signal -> signals.put(signal, declareTable(signal.table)));
+    declaration.versions.forEach(version -> declareTimer(VERSION_TIMERS + version));
+  }
+
+  /** Loads the steps and signals of an open run, so that its turns need no reads. */
+  @Override
+  public final Future<Void> activate(ReadTurn state) {
+    Buffer stored = runRow.get();
+    if (stored == null) {
+      return Future.succeededFuture();
+    }
+    RunRow row = RunRow.read(stored);
+    SortedMap<String, Buffer> entries = new TreeMap<>();
+    Future<?> loaded = row.state.hasEnded() ? Future.succeededFuture()
+        : SavedRuns.collect(state.scan(new ScanOptions().setPrefix(Buffer.buffer(StepRow.KEYS))), entries)
+            .compose(read -> signals.isEmpty() ? Future.succeededFuture()
+                : SavedRuns.collect(state.scan(new ScanOptions().setPrefix(Buffer.buffer(Inbox.KEYS))), entries));
+    return loaded.map(all -> {
+      run = new Run<>(declaration, input::get, row, entries);
+      return null;
+    });
+  }
+
+  @Override
+  public Future<Void> start(I given) {
+    return refusing(() -> {
+      Buffer json = encode(declaration.input.codec(), given);
+      if (run != null) {
+        I first = input.get();
+        if (!first.equals(given) && !declaration.input.codec().encode(first).equals(json)) {
+          throw new HandlerException(409, "OTHER_INPUT", "the partition's run was started with other input");
+        }
+        return null;
+      } else if (json.length() > Run.MAX_VALUE_BYTES) {
+        throw Run.tooLarge("the input", json, Run.MAX_VALUE_BYTES);
+      }
+      input.set(given);
+      run = new Run<>(declaration, input::get, Run.rowOfNew(declaration, idOfNewRun(), now()), new TreeMap<>());
+      if (run.row.deadline != null) {
+        turn().setTimer(DEADLINE_TIMER, run.row.deadline, null);
+      }
+      return write(null, run.advance(moment()));
+    });
+  }
+
+  private static <T> Buffer encode(Codec<T> codec, T value) {
+    if (value == null) {
+      throw new HandlerException(400, "NO_INPUT", "the input of a run and the value of a signal must not be null");
+    }
+    return codec.encode(value);
+  }
+
+  /**
+   * The ids of messages and tasks are unique, and a restored cluster repeats them, so it repeats the run's id too. A
+   * caller may reuse the id of a request, which therefore counts only together with the moment of its turn.
+   */
+  private String idOfNewRun() {
+    Turn turn = turn();
+    String cause = turn.sender() != null ? "message " + turn.id()
+        : turn.taskResult() != null ? "task " + turn.taskResult().id()
+        : turn.timer() != null ? "timer " + turn.timer().due() + " " + turn.timer().id()
+        : "request " + turn.now() + " " + turn.revision() + " " + turn.id();
+    try {
+      byte[] text = (cause + "\n" + turn.partition()).getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java has no SHA-256", e);
+    }
+  }
+
+  /**
+   * Gives the run a signal, which waits until a step takes it. Call this in a method of the service.
+   *
+   * @param signal one that the workflow {@link WorkflowDeclaration#signals declares}
+   * @param value not null, and at most 64 KiB as JSON
+   * @param <T> the value's type
+   * @return the future for that method to return. Refusals: 404 {@code NO_RUN}; 409 {@code RUN_ENDED}, also while the
+   *     run is being undone; 429 {@code TOO_MANY_SIGNALS} when 1,000 signals or 1 MiB would wait; 400 {@code NO_INPUT}
+   *     and 413 {@code INPUT_TOO_LARGE}
+   * @throws IllegalArgumentException when the signal is not declared
+   */
+  protected final <T> Future<Void> deliver(Signal<T> signal, T value) {
+    Table<String, ?> table = signals.get(signal);
+    if (table == null) {
+      throw new IllegalArgumentException("the workflow's declaration lacks the signal " + signal.name());
+    }
+    return refusing(() -> {
+      Buffer json = encode(signal.codec, value);
+      signal.codec.decode(json); // a value that cannot be read would block the run
+      String key = StepRow.keyOf(started().signal(signal.name(), json));
+      table.asBytes().put(Buffer.buffer(key), json);
+      return advance();
+    });
+  }
+
+  @Override
+  public Future<Void> cancel() {
+    return refusing(() -> started().cancel(now()) ? advance() : null);
+  }
+
+  @Override
+  public Future<WorkflowStatus<R>> status() {
+    return refusing(this::currentStatus);
+  }
+
+  @Override
+  public Future<ReadStream<WorkflowStatus<R>>> watch() {
+    return refusing(() -> {
+      WorkflowStatus<R> status = currentStatus();
+      Subscribers<WorkflowStatus<R>> group = status.state().hasEnded() ? new Subscribers<>(WATCHER_BYTES) : watchers;
+      ReadStream<WorkflowStatus<R>> stream = group.add(List.of(status), Integer.MAX_VALUE);
+      if (group != watchers) {
+        group.end();
+      }
+      return stream;
+    });
+  }
+
+  private WorkflowStatus<R> currentStatus() {
+    return started().status(result == null ? null : result.get());
+  }
+
+  private Run<I, R> started() {
+    if (run == null) {
+      throw Run.noRun();
+    }
+    return run;
+  }
+
+  private static <T> Future<T> refusing(Supplier<T> work) {
+    try {
+      return Future.succeededFuture(work.get());
+    } catch (HandlerException refusal) {
+      return Future.failedFuture(refusal);
+    }
+  }
+
+  @Override
+  public final Future<Void> stepEnded(int number, long revision) {
+    StepRow step = run == null ? null : run.awaiting(number, revision);
+    if (step == null) {
+      return Future.succeededFuture();
+    }
+    TaskResult task = turn().taskResult();
+    Answer answer = turn().answer();
+    if (task != null && task.succeeded()) {
+      run.succeeded(step, ServiceCall.resultJson(task.payload()), now());
+    } else if (task != null) {
+      run.refused(step, task.failure(), task.id(), now());
+    } else if (answer != null && answer.succeeded()) {
+      run.succeeded(step, Buffer.buffer(answer.json()), now());
+    } else if (answer != null) {
+      run.refused(step, answer.refusal(), null, now());
+    } else if (turn().timer() != null && step.until != null) {
+      run.timeIsUp(step, now());
+    } else {
+      return Future.failedFuture(new HandlerException(400, "NO_OUTCOME", "only a step's own end calls stepEnded"));
+    }
+    return Future.succeededFuture(advance());
+  }
+
+  /** Runs the timers of the version, the deadline, the clearing and settlements. */
+  @Override
+  protected final Future<Void> timer(Timer timer) {
+    String id = timer.id();
+    if (id.startsWith(VERSION_TIMERS)) {
+      return refusing(() -> run == null || run.row.state.hasEnded() ? null : write(null, run.retry(moment())));
+    } else if (id.startsWith(Settlement.TIMERS)) {
+      return refusing(() -> settle(timer));
+    } else if (id.equals(DEADLINE_TIMER)) {
+      if (run != null && run.row.deadline != null) {
+        run.deadlinePassed(now());
+        advance();
+      }
+    } else if (id.equals(CLEAR_TIMER)) {
+      if (run != null && run.row.state.hasEnded()) {
+        turn().clear(KeyRange.all());
+        run = null;
+      }
+    } else {
+      return super.timer(timer);
+    }
+    return Future.succeededFuture();
+  }
+
+  /** Without a run, no status can show the refusal. So the timer fails once, which the node logs, and then ends. */
+  private Void settle(Timer timer) {
+    if (run == null && timer.failures() > 0) {
+      return null;
+    }
+    started().settle(Settlement.textOf(timer.payload()), now());
+    return advance();
+  }
+
+  private Instant now() {
+    return turn().now().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  private Run.Moment moment() {
+    Turn turn = turn();
+    return new Run.Moment(now(), turn.revision(), step -> {
+      if (step.row().kind == Kind.TASK) {
+        step.call().checkTask(turn);
+      } else if (step.row().kind == Kind.CALL) {
+        step.call().checkQuestion(turn, step.row().partition);
+      }
+    });
+  }
+
+  private Void advance() {
+    WorkflowState before = run.row.state;
+    return write(before, run.advance(moment()));
+  }
+
+  /**
+   * Writes what an event has changed.
+   *
+   * @param before the run's state before the event; null when the run has no timer of its version
+   */
+  private Void write(WorkflowState before, Run.Changes<R> changes) {
+    Turn turn = turn();
+    runRow.set(run.toBuffer());
+    changes.rows.forEach(step -> steps.put(StepRow.keyOf(step.number), step.toBuffer()));
+    if (changes.result != null && result != null) {
+      result.set(changes.result);
+    }
+    for (StepRow step : changes.abandoned) {
+      if (step.kind == Kind.TASK) {
+        turn.cancelTask(step.name);
+      } else {
+        turn.cancelTimer(STEP_TIMERS + step.name);
+      }
+    }
+    changes.begun.forEach(step -> begin(turn, step));
+    turn.setCause(null); // below feature level 12 this also fails a start that has begun no step
+    if (changes.endsDeadline) {
+      turn.cancelTimer(DEADLINE_TIMER);
+    }
+    setTimersOfState(turn, before);
+    if (watchers.count() > 0) {
+      WorkflowStatus<R> status = currentStatus();
+      turn.onCommit(revision -> publish(status));
+    }
+    return null;
+  }
+
+  /** The run's id and the step's name determine the ids of the step's work, whichever event begins it. */
+  private void begin(Turn turn, NewStep begun) {
+    StepRow step = begun.row();
+    Consumer<Callbacks> ended = self -> self.stepEnded(step.number, step.revision);
+    turn.setCause(run.row.id + " " + step.name);
+    if (step.kind == Kind.TASK) {
+      begun.call().startTask(turn, step.name).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
+    } else if (step.kind == Kind.CALL) {
+      begun.call().ask(turn, step.partition).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
+    } else if (step.until != null) {
+      turn.setTimer(STEP_TIMERS + step.name, step.until, Callbacks.class, ended);
+    }
+  }
+
+  /** The timer of a run that stays blocked is left alone, so that its failures add up and report the run as stuck. */
+  private void setTimersOfState(Turn turn, WorkflowState before) {
+    WorkflowState state = run.row.state;
+    String versionTimer = VERSION_TIMERS + run.row.version;
+    boolean blocked = state == WorkflowState.BLOCKED;
+    if (state.hasEnded() && state != before) {
+      turn.cancelTimer(versionTimer).setTimer(CLEAR_TIMER, Run.after(now(), declaration.keepFor), null);
+    } else if (!state.hasEnded() && (before == null || blocked != (before == WorkflowState.BLOCKED))) {
+      turn.setNamedTimer(versionTimer, blocked ? FIRST_RETRY : YEAR);
+    }
+  }
+
+  private void publish(WorkflowStatus<R> status) {
+    watchers.publish(status);
+    if (status.state().hasEnded()) {
+      watchers.end();
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.borough.workflows;
+
+import io.borough.ValueDeclaration;
+import io.borough.codec.Codec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+
+/**
+ * A workflow's method, types and settings, as a constant that its actor and its {@link Workflows checks} share. It is
+ * immutable: each setting returns a new declaration, or throws {@link IllegalArgumentException} for a bad value.
+ *
+ * @param <I> the input
+ * @param <R> the result
+ */
+public final class WorkflowDeclaration<I, R> {
+  /** A week: long enough for a caller to read the result, and for a repeated start to be recognized. */
+  private static final Duration DEFAULT_KEEP_FOR = Duration.ofDays(7);
+
+  final Stored<I> input;
+  final Stored<R> result; // null for Void
+  final BiFunction<Flow, I, R> method;
+  final List<Signal<?>> signals;
+  final List<Integer> versions; // ascending
+  final Duration deadline; // null for none
+  final Duration keepFor;
+
+  /** A declared value, with a codec that needs no turn. */
+  record Stored<T>(ValueDeclaration<T> value, Codec<T> codec) {
+    static <T> Stored<T> of(String name, Class<T> type) {
+      return new Stored<>(ValueDeclaration.of(name, type, null), Codec.of(type));
+    }
+  }
+
+  private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
+      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor) {
+    this.input = input;
+    this.result = result;
+    this.method = method;
+    this.signals = signals;
+    this.versions = versions;
+    this.deadline = deadline;
+    this.keepFor = keepFor;
+  }
+
+  /**
+   * Declares a workflow with the version 1, and without signals or a deadline.
+   *
+   * @param input a class without type parameters that Jackson can write and read, such as a record
+   * @param result such a class, or {@code Void}. A result has at most 256 KiB as JSON
+   * @param method a static method that follows the rules of {@link Flow}. It returns the result, which may be null, or
+   *     fails the run by a {@link io.borough.error.HandlerException}. Anything else that it throws blocks the run
+   * @param <I> the input
+   * @param <R> the result
+   * @return the declaration
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another class
+   */
+  public static <I, R> WorkflowDeclaration<I, R> of(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
+    return new WorkflowDeclaration<>(Stored.of(Run.INPUT, input),
+        result == Void.class ? null : Stored.of(Run.RESULT, result), Objects.requireNonNull(method, "method"),
+        List.of(), List.of(1), null, DEFAULT_KEEP_FOR);
+  }
+
+  /**
+   * Sets the signals that a run takes.
+   *
+   * @param all with different names
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> signals(Signal<?>... all) {
+    List<Signal<?>> listed = List.of(all);
+    require(listed.stream().map(Signal::name).distinct().count() == all.length, "two signals have the same name");
+    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor);
+  }
+
+  /**
+   * Sets the versions that the method serves. A new run gets the highest, and keeps it as its {@link Flow#version}. It
+   * is blocked under code that lacks its version, and the schema check refuses code that drops a version in use.
+   *
+   * @param all one or more numbers from 1 on
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> versions(int... all) {
+    List<Integer> sorted = IntStream.of(all).distinct().sorted().boxed().toList();
+    require(!sorted.isEmpty() && sorted.get(0) >= 1, "versions are one or more numbers from 1 on, and not " + sorted);
+    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor);
+  }
+
+  /**
+   * Sets the deadline of new runs. A run that has neither ended nor {@link Flow#commit committed} by then is undone,
+   * and fails with 504 {@code DEADLINE_PASSED}.
+   *
+   * @param afterStart more than zero
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> deadline(Duration afterStart) {
+    require(afterStart.compareTo(Duration.ZERO) > 0, "the deadline is " + afterStart + ", and not more than zero");
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor);
+  }
+
+  /**
+   * Sets how long an ended run is kept, which is a week by default. Then all entries of its partition are cleared, and
+   * a further start begins a new run.
+   *
+   * @param afterEnd zero or more
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> keepFor(Duration afterEnd) {
+    require(!afterEnd.isNegative(), "keepFor is " + afterEnd + ", and not zero or more");
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd);
+  }
+
+  private static void require(boolean valid, String message) {
+    if (!valid) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+}

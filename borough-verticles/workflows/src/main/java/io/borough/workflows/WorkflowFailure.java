@@ -1,0 +1,23 @@
+package io.borough.workflows;
+
+import io.borough.error.HandlerException;
+import io.vertx.core.json.JsonObject;
+
+/**
+ * Why a run has failed or is blocked: the fields of a {@link HandlerException}, with the step that they concern.
+ *
+ * @param step the step's name; null when no step is the cause
+ * @param status 400 to 599
+ * @param reason a code for programs
+ * @param message what has happened, for people
+ * @param body null for none
+ */
+public record WorkflowFailure(String step, int status, String reason, String message, JsonObject body) {
+  static WorkflowFailure of(String step, HandlerException refusal) {
+    return new WorkflowFailure(step, refusal.status(), refusal.reason(), refusal.getMessage(), refusal.body());
+  }
+
+  HandlerException toException() {
+    return new HandlerException(status, reason, message, body);
+  }
+}

@@ -1,0 +1,31 @@
+package io.borough.workflows;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A run at one moment.
+ *
+ * @param number counts the run's events from 1, so the later of two statuses has the greater one
+ * @param id the {@link Flow#id}
+ * @param version the {@link Flow#version}
+ * @param state the run's state
+ * @param result what the method has returned; null unless the run has succeeded
+ * @param failure why the run is being undone or was undone, or null. It is a refusal, or has the reason {@code
+ *     CANCELLED} or {@code DEADLINE_PASSED}
+ * @param blockedBy why the run is blocked, or null
+ * @param refusedSettlement why the last {@link Workflows#settle settlement} has not taken effect, or null
+ * @param open the steps that need an outcome, in the order of their beginning
+ * @param <R> the result
+ */
+public record WorkflowStatus<R>(long number, String id, int version, WorkflowState state, R result,
+    WorkflowFailure failure, WorkflowFailure blockedBy, WorkflowFailure refusedSettlement, List<OpenStep> open) {
+  /**
+   * A step that is under way or uncertain, or an undo that has not succeeded.
+   *
+   * @param name unique in its run, as {@link Flow} describes
+   * @param began when the step began
+   * @param until when a sleep or a wait for a signal ends at the latest; otherwise null
+   */
+  public record OpenStep(String name, Instant began, Instant until) {}
+}
