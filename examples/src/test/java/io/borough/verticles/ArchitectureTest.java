@@ -268,7 +268,7 @@ class ArchitectureTest {
   @Test
   void theClientSideNeedsVertxCoreAlone() {
     classes().that().resideInAPackage("io.borough..").and().resideOutsideOfPackage("io.borough.verticles..")
-        .and().resideOutsideOfPackages("io.borough.junit5", "io.borough.cluster..")
+        .and().resideOutsideOfPackages("io.borough.junit5", "io.borough.cluster..", "io.borough.workflows")
         .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
             "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
             "io.vertx..", "io.netty..", "com.fasterxml.jackson..")
@@ -282,6 +282,15 @@ class ArchitectureTest {
             "io.borough.info", "io.borough.cluster..", "java..", "io.vertx..", "com.fasterxml.jackson..")
         .check(classes);
     slices().matching("io.borough.cluster.impl.(**)").should().beFreeOfCycles().check(classes);
+  }
+
+  @Test
+  void workflowsUseOnlyThePublicApi() {
+    classes().that().resideInAPackage("io.borough.workflows")
+        .should().onlyDependOnClassesThat().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error",
+            "io.borough.codec", "io.borough.info", "io.borough.workflows", "java..", "io.vertx..",
+            "com.fasterxml.jackson..")
+        .check(classes);
   }
 
   /** An application brings these libraries only if it uses the class that needs one. */
@@ -301,7 +310,7 @@ class ArchitectureTest {
     classes().that()
         .resideOutsideOfPackages("io.borough.impl..", "io.borough.verticles..", "io.borough.cluster.impl..")
         .should().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
-            "io.borough.info", "io.borough.web", "io.borough.junit5", "io.borough.cluster")
+            "io.borough.info", "io.borough.web", "io.borough.junit5", "io.borough.cluster", "io.borough.workflows")
         .check(classes);
   }
 
