@@ -354,11 +354,29 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       turn.cancelTimer(DEADLINE_TIMER);
     }
     setTimersOfState(turn, before);
+    WorkflowStatus<R> status = currentStatus();
+    try {
+      advanced(status);
+    } catch (HandlerException refusal) { // a refused outcome would not come again, and its step would stay open
+      throw new IllegalStateException("advanced() cannot refuse an event", refusal);
+    }
     if (watchers.count() > 0) {
-      WorkflowStatus<R> status = currentStatus();
       turn.onCommit(revision -> publish(status));
     }
     return null;
+  }
+
+  /**
+   * Runs at the end of each turn that stores an event of the run. A subclass may write its own state here, such as a
+   * summary for a view or a feed. An exception fails the turn, so the event is not stored until an attempt succeeds.
+   *
+   * @param status the status after the event
+   */
+  protected void advanced(WorkflowStatus<R> status) {}
+
+  /** {@return the run's input, or null without a run} */
+  protected final I input() {
+    return input.get();
   }
 
   /** The run's id and the step's name determine the ids of the step's work, whichever event begins it. */
