@@ -34,7 +34,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VertxException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -269,7 +268,10 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     drill.expectEnds(UNDEPLOYED, null);
   }
 
-  /** A request sets a timer that fails once, and then sends a message that is refused and undone. */
+  /**
+   * A request sets a timer that fails once, and then sends a message that is refused and undone. The timer is set for
+   * a past time, because after an outage a delay may be a second too long, and the idle actor would be evicted first.
+   */
   private void turnsWithoutCallersKeepTheirOriginAndEndAFailedActor(ActorDrill drill) {
     List<String> origins = new ArrayList<>();
     Function<Script, Payload> payload = script -> actors.scripted(Payload.of(""), new RequestOptions(),
@@ -285,7 +287,7 @@ record LifecycleDrills(Users users, WatchedActors actors, List<String> intercept
     };
     Principal ann = Principal.of("ann");
     drill.expect(drill.ask(new RequestOptions().setPrincipal(ann).addHeader(Lifecycles.PASSED_ON, "on"),
-        (actor, call) -> GET.run(actor, ((Turn) call).setTimer("t", Duration.ZERO, payload.apply(timer)))), NONE);
+        (actor, call) -> GET.run(actor, ((Turn) call).setTimer("t", Instant.EPOCH, payload.apply(timer)))), NONE);
     drill.within(5_000, "the message is undone", () -> origins.size() == 4);
     drill.pass(ActorDrill.PROMPT_MS);
     assertThat(origins).as("the principals and headers").containsOnly(ann + (intercepted == null ? " null" : " on"));
