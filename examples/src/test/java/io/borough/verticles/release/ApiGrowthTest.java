@@ -18,7 +18,11 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
-  private static final List<String> INTENDED = List.of("Answer", "MessageFailure", "Question", "ServiceCall");
+  private static final List<String> INTENDED = List.of("Answer", "MessageFailure", "Question", "ServiceCall",
+      "workflows.Flow", "workflows.ReplayReport", "workflows.Settlement", "workflows.Signal", "workflows.Step",
+      "workflows.UndoableStep", "workflows.Workflow", "workflows.WorkflowActor", "workflows.WorkflowDeclaration",
+      "workflows.WorkflowFailure", "workflows.WorkflowState", "workflows.WorkflowStatus",
+      "workflows.WorkflowStatus$OpenStep", "workflows.Workflows");
 
   /** These use package-private constructors, so they cannot be elsewhere. The next record empties this list. */
   private static final List<String> COPIES_OF_FAILURES = List.of(

@@ -43,8 +43,8 @@ final class ApiFacts {
       List.of("io.borough", "io.borough.codec", "io.borough.error", "io.borough.info", "io.borough.options");
 
   /** A class of each package of the API that needs libraries which the distribution lacks. */
-  private static final List<String> COMPANIONS =
-      List.of("io.borough.web.BoroughWeb", "io.borough.junit5.BoroughTest", "io.borough.cluster.BoroughSharedData");
+  private static final List<String> COMPANIONS = List.of("io.borough.web.BoroughWeb", "io.borough.junit5.BoroughTest",
+      "io.borough.cluster.BoroughSharedData", "io.borough.workflows.Workflow");
 
   private ApiFacts() {}
 
@@ -63,7 +63,7 @@ final class ApiFacts {
     return Borough.class.getResource("web/BoroughWeb.class") != null;
   }
 
-  /** Describes the types for vertx-web, JUnit and the cluster toolkit, whose modules must be on the class path. */
+  /** Describes the types of {@link #COMPANIONS}, whose modules must be on the class path. */
   static Facts companionSignatures(boolean withForeignMembers) throws IOException, ReflectiveOperationException {
     List<Class<?>> types = new ArrayList<>();
     for (String name : COMPANIONS) {
