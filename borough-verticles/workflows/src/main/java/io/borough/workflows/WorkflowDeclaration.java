@@ -1,5 +1,6 @@
 package io.borough.workflows;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import java.time.Duration;
@@ -32,6 +33,11 @@ public final class WorkflowDeclaration<I, R> {
     static <T> Stored<T> of(String name, Class<T> type) {
       return new Stored<>(ValueDeclaration.of(name, type, null), Codec.of(type));
     }
+
+    static <T> Stored<T> of(String name, TypeReference<T> type) {
+      Codec<T> codec = Codec.generic(type);
+      return new Stored<>(ValueDeclaration.of(name, codec, null), codec);
+    }
   }
 
   private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
@@ -58,9 +64,30 @@ public final class WorkflowDeclaration<I, R> {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} for another class
    */
   public static <I, R> WorkflowDeclaration<I, R> of(Class<I> input, Class<R> result, BiFunction<Flow, I, R> method) {
-    return new WorkflowDeclaration<>(Stored.of(Run.INPUT, input),
-        result == Void.class ? null : Stored.of(Run.RESULT, result), Objects.requireNonNull(method, "method"),
-        List.of(), List.of(1), null, DEFAULT_KEEP_FOR);
+    return of(Stored.of(Run.INPUT, input), result == Void.class ? null : Stored.of(Run.RESULT, result), method);
+  }
+
+  /**
+   * Declares a workflow whose input or result has type parameters, as a list has; otherwise as {@link #of(Class, Class,
+   * BiFunction)}.
+   *
+   * @param input such as {@code new TypeReference<List<Item>>() {}}
+   * @param result a type that Jackson can write and read, or {@code Void}
+   * @param method the workflow's method
+   * @param <I> the input
+   * @param <R> the result
+   * @return the declaration
+   * @throws IllegalArgumentException when Jackson cannot read a type
+   */
+  public static <I, R> WorkflowDeclaration<I, R> of(TypeReference<I> input, TypeReference<R> result,
+      BiFunction<Flow, I, R> method) {
+    return of(Stored.of(Run.INPUT, input), result.getType() == Void.class ? null : Stored.of(Run.RESULT, result),
+        method);
+  }
+
+  private static <I, R> WorkflowDeclaration<I, R> of(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method) {
+    return new WorkflowDeclaration<>(input, result, Objects.requireNonNull(method, "method"), List.of(), List.of(1),
+        null, DEFAULT_KEEP_FOR);
   }
 
   /**
