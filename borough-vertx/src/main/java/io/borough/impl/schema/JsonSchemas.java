@@ -80,7 +80,7 @@ final class JsonSchemas {
   /** Returns a schema that also allows null. */
   static JsonObject orNull(JsonObject schema) {
     boolean formatted = schema.containsKey("format"); // some validators would apply the format to null
-    if (!formatted && schema.getValue("type") instanceof String type) {
+    if (!formatted && schema.getValue("type") instanceof String type && !type.equals("null")) {
       return new JsonObject().mergeIn(schema).put("type", JsonArray.of(type, "null"));
     }
     return formatted || schema.containsKey("$ref") || schema.containsKey("anyOf")
@@ -106,6 +106,8 @@ final class JsonSchemas {
     boolean written = direction == Direction.RESULT;
     if (written && writer instanceof RawSerializer<?>) {
       return new JsonObject();
+    } else if (type.hasRawClass(Void.class)) { // a type argument that stands for no value
+      return JsonObject.of("type", "null");
     } else if (shape == Shape.CUSTOM || depthOf(type) > MAX_TYPE_DEPTH || written && isCustom(writer)
         || hasUnseenMarks(type, field)) {
       return open(type, field);
