@@ -121,8 +121,21 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
     }
   }
 
-  private static CommandException unloadable(String flag, String classPath, LinkageError cause) {
-    return refused(flag, "cannot be loaded by --classpath \"" + classPath + "\": " + cause);
+  private static CommandException unloadable(String flag, String classPath, Throwable failure) {
+    return refused(flag, whyUnloadable(classPath, failure));
+  }
+
+  /** Describes the failure of a class that was found, as the rest of a sentence that begins with the class. */
+  static String whyUnloadable(String classPath, Throwable failure) {
+    String why = failure.toString();
+    if (failure.getCause() instanceof ClassNotFoundException missing) {
+      String name = String.valueOf(missing.getMessage());
+      why = "the class " + name + " is missing"
+          + (name.startsWith("io.borough.workflows.") ? "; add the jar of io.borough:borough-workflows" : "");
+    } else if (failure instanceof ExceptionInInitializerError && failure.getCause() != null) {
+      why = "a static initializer failed: " + failure.getCause(); // such as that of a declaration
+    }
+    return "cannot be loaded by --classpath \"" + classPath + "\": " + why;
   }
 
   /**
@@ -140,6 +153,8 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
             actor.constructor, ServiceActor.threadingModelOf(served), ServiceActor.serviceOf(served));
       } catch (RejectedException e) {
         throw refused(flag, e.getMessage());
+      } catch (LinkageError | TypeNotPresentException e) { // a method names a missing class
+        throw unloadable(flag, classPath, e);
       }
     }
     return actor;

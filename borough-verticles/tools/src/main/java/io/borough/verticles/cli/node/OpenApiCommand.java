@@ -45,8 +45,7 @@ public final class OpenApiCommand implements Callable<Integer> {
     } catch (ClassNotFoundException e) {
       throw new CommandException(ExitCodes.FAILED, name + " is not found; --classpath is \"" + classPath + "\"", e);
     } catch (LinkageError | TypeNotPresentException e) { // a missing class, or one compiled for a newer Java
-      throw new CommandException(ExitCodes.FAILED,
-          name + " cannot be loaded by --classpath \"" + classPath + "\": " + e, e);
+      throw new CommandException(ExitCodes.FAILED, name + " " + HandlerClass.whyUnloadable(classPath, e), e);
     } catch (RejectedException | CommandException e) {
       throw new CommandException(ExitCodes.FAILED, e.getMessage(), e);
     }

@@ -9,6 +9,7 @@ import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
 import io.borough.Task;
+import io.borough.ValueDeclaration;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.options.BoroughOptions;
@@ -332,6 +333,29 @@ class NodeCommandTest {
     run("--classpath", folder + ":" + classes, "--handler", "Mine", "--handler", Broken.class.getName());
 
     assertThat(node.done).contains("deploy Mine");
+  }
+
+  /** The distribution lacks the module of workflows, which an application has to bring. */
+  @Test
+  void aMissingClassIsNamedWithTheModuleThatHasIt() throws IOException {
+    Path parent = Files.writeString(folder.resolve("Flow.java"), "package io.borough.workflows; public class Flow {}");
+    Path child = Files.writeString(folder.resolve("Mine.java"), "class Mine extends io.borough.workflows.Flow {}");
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, System.err, "-proc:none", "-cp", folder.toString(),
+        parent.toString(), child.toString())).isZero(); // the parent's class is not in its package's folder
+
+    assertThat(run("--classpath", folder.toString(), "--actor", "run/*=Mine").err()).hasLineCount(1)
+        .contains("--actor run/*=Mine", "io.borough.workflows.Flow is missing", "io.borough:borough-workflows");
+  }
+
+  /** Has a constant that cannot be made. */
+  public static final class Misdeclared extends ServiceActor {
+    static final ValueDeclaration<Long> SUM = ValueDeclaration.of("no name", Long.class, 0L);
+  }
+
+  @Test
+  void theFailureOfAConstantIsShown() {
+    assertThat(run("--actor", "run/*=" + Misdeclared.class.getName()).err()).hasLineCount(1)
+        .contains("a static initializer failed", "no name");
   }
 
   private Run run(String... arguments) {
