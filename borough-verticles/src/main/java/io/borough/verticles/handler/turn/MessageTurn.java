@@ -134,7 +134,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     try {
       letter = goesToUndelivered() ? undelivered() : null;
       payload = letter != null ? letter.message()
-          : hasCallback() ? stored.question().callOf(stored, message.sender())
+          : hasCallback() ? stored.toCallback(message.sender())
           : StoredMessage.decode(isReturned() ? stored.onRefusal() : stored.payload());
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the message cannot be read: " + Failures.messageOf(e), e);
@@ -347,7 +347,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public Answer answer() {
-    return isReturned() && stored.question() != null ? stored.question().answerOf(stored, message.sender()) : null;
+    return isReturned() && stored.question() != null ? stored.toAnswer(message.sender()) : null;
   }
 
   private TriggerFailures.Id trigger() {

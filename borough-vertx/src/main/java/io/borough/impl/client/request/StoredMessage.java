@@ -2,11 +2,13 @@ package io.borough.impl.client.request;
 
 import io.borough.Answer;
 import io.borough.DeadLetter;
+import io.borough.MessageFailure;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
@@ -158,8 +160,7 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
         throw ErrorCode.INVALID_ARGUMENT.failure("it is neither a JSON object nor an array of one value");
       }
     } catch (BoroughException e) {
-      throw new HandlerException(500, Answer.UNUSABLE_RESULT,
-          StoredTimer.shortened("the result cannot be sent back: " + e.getMessage()));
+      throw new HandlerException(500, Answer.UNUSABLE_RESULT, "the result cannot be sent back: " + e.getMessage());
     }
     TaskCallbacks needed = question.callbacks().after(true);
     List<PayloadHeader> headers = onRefusal != null ? result.headers()
@@ -172,6 +173,34 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
   /** Returns whether a reply is one value. More or fewer would shift the bound arguments of a callback. */
   private static boolean isOfMethod(Payload reply) {
     return reply.rawBody() == null || reply.rawBody() instanceof JsonText json && (json.isObject() || json.size() == 1);
+  }
+
+  /**
+   * Returns the answer that a question on its way back brings.
+   *
+   * @param sender the partition whose outbox has the message
+   */
+  public Answer toAnswer(String sender) {
+    if (!isResult()) {
+      return new Answer(sender, null, refusal.toException(), null);
+    } else if (onRefusal != null) {
+      return new Answer(question.answeredBy(), null, null, decode(payload));
+    }
+    JsonText result = (JsonText) decode(payload).rawBody();
+    String json = result == null ? "null" : TaskCallbacks.itemsOf(result.bytes()).toString();
+    return new Answer(question.answeredBy(), json, null, null);
+  }
+
+  /** Returns the request for the {@link StoredQuestion#callback}, with the headers of the question. */
+  public Payload toCallback(String sender) {
+    Payload carried = decode(payload);
+    if (isResult()) {
+      return TaskCallbacks.callOf(question.callback(), (JsonText) carried.rawBody(), carried.headers());
+    }
+    HandlerException why = refusal.toException();
+    MessageFailure failure = new MessageFailure(sender, why.status(), why.reason(), why.getMessage(), why.body());
+    return TaskCallbacks.callOf(question.callback(), JsonValues.toText(failure, MessageFailure.class),
+        carried.headers());
   }
 
   /** Returns the same message with another cause, which may be null. */
