@@ -77,6 +77,7 @@ class HeededHeadersTest {
       write("POST", "/partitions/{p}/dead-letters/{number}/retry", null, 404),
       read("GET", "/partitions/{p}/tasks"), read("HEAD", "/partitions/{p}/tasks"),
       write("DELETE", "/partitions/{p}/tasks/{key}", null, 204),
+      write("POST", "/partitions/{p}/steps/{number}/settle", "{\"result\":null}", 404), // without a run
       read("GET", "/partitions/{p}/export"), write("POST", "/partitions/{p}/import", EXPORT, 200),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       write("POST", "/partitions/{p}/requests/{method}", "{\"n\":1}", 204),

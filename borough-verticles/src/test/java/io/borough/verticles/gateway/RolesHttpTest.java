@@ -136,6 +136,11 @@ class RolesHttpTest {
   }
 
   @Test
+  void noSingleRoleSettles() {
+    assertThat(TOKENS.values()).map(token -> status("POST", "/partitions/p/steps/1/settle", token)).containsOnly(403);
+  }
+
+  @Test
   void noSingleRoleErases() {
     assertThat(TOKENS.values()).map(token -> status("POST", "/partitions/p/erasures", token)).containsOnly(403);
   }

@@ -5,6 +5,7 @@ import io.borough.Timer;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
+import io.borough.verticles.gateway.flow.BodyReader;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -25,6 +26,10 @@ public final class ListRoutes {
 
   TaskRoutes tasks() {
     return new TaskRoutes(node);
+  }
+
+  SettleRoute settlements(BodyReader bodies) {
+    return new SettleRoute(node, bodies);
   }
 
   PatternRoutes patterns() {

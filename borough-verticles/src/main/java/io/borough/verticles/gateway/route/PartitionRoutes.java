@@ -23,7 +23,7 @@ public final class PartitionRoutes {
   private static final int KIND = 2;
   private static final int KEY = 3;
   /** Below these kinds, releases answer an extra slash with {@code NO_SUCH_ROUTE}. */
-  private static final List<String> WITHOUT_HINT = List.of("outbox", "dead-letters", "tasks");
+  private static final List<String> WITHOUT_HINT = List.of("outbox", "dead-letters", "tasks", "steps");
 
   private final BodyReader bodies;
   private final FeedRoutes feeds;
@@ -70,6 +70,8 @@ public final class PartitionRoutes {
     routes.add("/partitions/{p}/tasks").onGet(Permission.READ, Heeds.reading(), lists.tasks()::list);
     routes.add("/partitions/{p}/tasks/{key}")
         .on(HttpMethod.DELETE, Permission.WRITE, Heeds.writing(), lists.tasks()::cancel);
+    routes.add("/partitions/{p}/steps/{number}/settle")
+        .on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(Part.BODY), lists.settlements(bodies)::settle);
     routes.add("/partitions/{p}/export").on(HttpMethod.GET, Permission.READ, Heeds.reading(), transfers::export);
     routes.add("/partitions/{p}/import")
         .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), transfers::importBody);
