@@ -13,6 +13,7 @@ import io.borough.verticles.cli.data.RequestCommand;
 import io.borough.verticles.cli.data.RewindCommand;
 import io.borough.verticles.cli.data.ScanCommand;
 import io.borough.verticles.cli.data.SchedulesCommand;
+import io.borough.verticles.cli.data.StepsCommand;
 import io.borough.verticles.cli.data.TasksCommand;
 import io.borough.verticles.cli.data.WatchCommand;
 import io.borough.verticles.cli.node.ArchiveCommand;
@@ -65,8 +66,8 @@ import picocli.CommandLine.ParseResult;
       "'borough --version' prints the version, and on a second line the highest feature level that it supports.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
-      "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until and the --from of export"
-          + " have no variable."
+      "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until, the --from of export"
+          + " and the own flags of steps have no variable."
     })
 public final class BoroughCommand implements Supplier<Console> {
   private final Console console;
@@ -130,6 +131,7 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new OpenApiCommand(console))
         .addSubcommand(new ListCommands.Timers())
         .addSubcommand(new TasksCommand())
+        .addSubcommand(new StepsCommand())
         .addSubcommand(new SchedulesCommand())
         .addSubcommand(new PatternCommands.Pending())
         .addSubcommand(new PatternCommands.Migrate())
