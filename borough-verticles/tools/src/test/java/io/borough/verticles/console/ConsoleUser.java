@@ -17,7 +17,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.interactions.Actions;
 
 /** The steps that a user takes in the console. */
-final class ConsoleUser {
+public final class ConsoleUser {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String VISIT = """
       return new Promise(shown => {
@@ -28,7 +28,7 @@ final class ConsoleUser {
   private final Browser browser;
   private String signedIn; // the node's URL and the token
 
-  ConsoleUser(Browser browser) {
+  public ConsoleUser(Browser browser) {
     this.browser = browser;
   }
 
@@ -50,7 +50,7 @@ final class ConsoleUser {
   }
 
   /** Goes to a page of the loaded console, and waits until it has its data. */
-  void visit(String page) {
+  public void visit(String page) {
     browser.script(VISIT, Void.class, "#/" + page);
     awaitLoaded();
   }
@@ -60,7 +60,7 @@ final class ConsoleUser {
   }
 
   /** Waits until an expression is true in the page. */
-  void awaitTrue(String expression) {
+  public void awaitTrue(String expression) {
     await(() -> browser.script("return Boolean(" + expression + ")", Boolean.class));
   }
 
@@ -91,7 +91,7 @@ final class ConsoleUser {
   }
 
   /** Answers the open dialog, whose button stays off while the name is wrong. */
-  void confirm(String name) {
+  public void confirm(String name) {
     browser.type("#confirmation", name + "x", Keys.ENTER);
     assertThat(browser.texts("dialog .solid:disabled")).hasSize(1);
     browser.type("#confirmation", name, Keys.ENTER);
@@ -109,7 +109,7 @@ final class ConsoleUser {
   }
 
   /** Returns what the scripts have thrown or logged, and what the page's policy has blocked, since the last call. */
-  List<String> takeScriptErrors() {
+  public List<String> takeScriptErrors() {
     return browser.takeConsoleErrors().stream()
         .filter(error -> !error.contains("Failed to load resource") || error.contains("/console/")).toList();
   }

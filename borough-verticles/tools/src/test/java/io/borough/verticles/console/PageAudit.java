@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds what would keep somebody from using the shown page: with a screen reader, a small screen or weak eyes. */
-final class PageAudit {
+public final class PageAudit {
   private static final String FLAWS = """
       const flaws = []
       const all = selector => [...document.querySelectorAll(selector)].filter(each => each.checkVisibility())
@@ -30,7 +30,7 @@ final class PageAudit {
   private PageAudit() {}
 
   /** Returns the flaws of the page at 1,280 and 400 pixels in both themes. */
-  static List<String> flaws(Browser browser, ConsoleUser user, String name) {
+  public static List<String> flaws(Browser browser, ConsoleUser user, String name) {
     List<String> flaws = new ArrayList<>();
     browser.unnamedControls().forEach(role -> flaws.add(name + " has a " + role + " without a name"));
     for (int width : List.of(400, 1_280)) {

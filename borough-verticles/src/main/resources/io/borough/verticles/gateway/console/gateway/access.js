@@ -18,7 +18,7 @@ export async function identify() {
 
 /** Returns why the user lacks a permission, or null. */
 export function lack(permission) {
-  if (permission === 'erase') {
+  if (permission === 'erase' || permission === 'settle') {
     return lack('write') ?? lack('operate');
   }
   const roles = ROLES[permission];

@@ -1,6 +1,7 @@
 // The page of one partition: where it lives, its parts, and the actions that drop and erase it.
 import { erasuresPart } from '../cluster/erasures.js';
 import { shardName } from '../cluster/replicas.js';
+import { lack } from '../gateway/access.js';
 import { json, request } from '../gateway/api.js';
 import { nameText, visible } from '../text/bytes.js';
 import { sentence } from '../text/format.js';
@@ -13,6 +14,7 @@ import { entriesPart } from './entries.js';
 import { feedPart } from './feed.js';
 import { messagesPart } from './messages.js';
 import { tasksPart, timersPart } from './schedule.js';
+import { readRun, stepsPart } from './steps.js';
 
 /** Each part's label, the permission that it needs, and its content. */
 const PARTS = new Map([
@@ -23,6 +25,7 @@ const PARTS = new Map([
   ['feed', ['Live feed', 'read', feedPart]],
   ['call', ['Call', 'call', callPart]],
   ['erasures', ['Erasures', 'inspect', erasuresPart]],
+  ['steps', ['Steps', 'read', stepsPart]],
 ]);
 
 export function partitionPage(visited) {
@@ -35,11 +38,23 @@ export function partitionPage(visited) {
       h('div', { class: 'actions' },
         actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' }),
         actionButton('Erase partition', 'erase', () => erase(page), { id: 'erase', class: 'danger' }))),
-    tabs('Parts of the partition', [...PARTS].map(([part, [label]]) =>
-      [label, address(['partitions', partition, part]), part === shown])),
+    partTabs(page, shown),
     h('div', {},
       content ? refusal(permission) || content(page) : empty('A partition has no such part. Choose one above.')),
   ];
+}
+
+/** The last tab, Steps, is offered when the partition has a run. A failure to read shows in the part below. */
+function partTabs(page, shown) {
+  const all = tabs('Parts of the partition', [...PARTS].map(([part, [label]]) =>
+    [label, address(['partitions', page.partition, part]), part === shown]));
+  if (shown !== 'steps') {
+    const steps = all.removeChild(all.lastChild);
+    if (!lack('read')) {
+      readRun(page).then(run => run && all.append(steps), () => {});
+    }
+  }
+  return all;
 }
 
 function placement({ partition, signal }) {

@@ -70,9 +70,10 @@ export function changing(box, change, describe = failedChange) {
  * Opens a dialog that runs a destructive change when the user has typed its target's name.
  *
  * @param effect what the change does, in words
+ * @param fields the controls that the change reads, if any
  * @param target the name as it is shown, so that it can be typed
  */
-export function confirmByName(page, { title, effect, target, verb, change, describe }) {
+export function confirmByName(page, { title, effect, fields, target, verb, change, describe }) {
   const outcome = h('div');
   const submit = h('button', { class: 'danger solid', disabled: true }, verb);
   const input = textInput({ id: 'confirmation', oninput: () => { submit.disabled = input.value !== target; } });
@@ -84,6 +85,7 @@ export function confirmByName(page, { title, effect, target, verb, change, descr
     form({}, () => input.value === target && run(),
       h('h2', { id: 'question' }, title),
       h('p', { id: 'effect' }, effect),
+      fields,
       field(['Type ', h('bdi', { class: 'name' }, target), ' to confirm'], input),
       outcome,
       h('div', { class: 'actions' },
