@@ -129,12 +129,17 @@ final class Review {
 
   /**
    * Returns whether a method is replaced in one step, as by a rename. Nodes that still run the previous code then know
-   * only the old method, and may go on calling it.
+   * only the old method, and may go on calling it. Declared timers succeed each other, as the versions of a workflow
+   * do, so one is replaced only if the two codes share none.
    */
   private static boolean isReplaced(String method, ActorSchema last, ActorSchema now) {
+    if (last.isTimer(method)) {
+      List<String> timers = now.methods().keySet().stream().filter(now::isTimer).toList();
+      return !timers.isEmpty() && timers.stream().noneMatch(last::isTimer);
+    }
     return last.methods().containsKey(method) && (now.methods().containsKey(method)
         ? now.methods().get(method).size() >= last.methods().get(method).size()
-        : !last.methods().keySet().containsAll(now.methods().keySet()));
+        : now.methods().keySet().stream().anyMatch(name -> !now.isTimer(name) && !last.methods().containsKey(name)));
   }
 
   /**

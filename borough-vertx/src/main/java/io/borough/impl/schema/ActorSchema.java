@@ -17,8 +17,16 @@ public record ActorSchema(int version, boolean migrates, Map<String, Shape> valu
   /** Of code that declares nothing, such as a function of turns. */
   public static final ActorSchema EMPTY = new ActorSchema(0, false, Map.of(), Map.of(), Map.of(), Map.of());
 
+  /** What a declared timer has in place of a method's overloads. No class has the name of its result. */
+  static final List<Signature> TIMER = List.of(new Signature(List.of(), new Shape.Simple("named timer")));
+
   /** One overload of a method. */
   public record Signature(List<Shape> arguments, Shape result) {}
+
+  /** Returns whether a name among the methods is that of a declared timer. */
+  public boolean isTimer(String name) {
+    return TIMER.equals(methods.get(name));
+  }
 
   /** Returns the type that a reference stands for, and any other shape as it is. */
   public Shape resolve(Shape shape) {

@@ -85,8 +85,7 @@ public final class ActorSchemas {
     for (ActorCalls.ServedMethod method : ActorCalls.methodsOf(actor)) {
       methods.computeIfAbsent(method.name(), name -> new ArrayList<>()).add(signatureOf(method.name(), method));
     }
-    NamedTimers.declaredBy(actor)
-        .forEach(name -> methods.putIfAbsent(name, List.of(new Signature(List.of(), Shape.VOID))));
+    NamedTimers.declaredBy(actor).forEach(name -> methods.putIfAbsent(name, ActorSchema.TIMER));
     return new ActorSchema(version, ActorCalls.migrates(actor), values, tables, methods, types);
   }
 

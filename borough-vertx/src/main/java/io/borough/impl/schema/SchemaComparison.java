@@ -197,6 +197,9 @@ public final class SchemaComparison {
         .filter(each -> each.arguments().size() >= count).findFirst().orElse(null);
     if (!now.methods().containsKey(name) && pattern == null) {
       add(Kind.STRANDS_PENDING, name, method, "it is no longer of an interface", "Keep the interface" + OR_DRAIN);
+    } else if (!now.methods().containsKey(name) && was.isTimer(name)) {
+      add(Kind.STRANDS_PENDING, name, "the timer " + name, "it is no longer declared, so its timers would never run",
+          "Keep its declaration, which for a workflow is that of a version," + OR_DRAIN);
     } else if (!now.methods().containsKey(name)) {
       add(Kind.STRANDS_PENDING, name, method, "it is gone, so its pending timers and messages would never run",
           "Mark a renamed method @MethodName(\"" + name + "\"), or keep the method" + OR_DRAIN);
