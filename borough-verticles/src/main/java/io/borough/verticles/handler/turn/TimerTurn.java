@@ -7,6 +7,7 @@ import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.error.HandlerException;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
@@ -15,6 +16,7 @@ import io.borough.impl.command.Command.Mutation.RemoveTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.spi.NamedTimers;
 import io.borough.impl.topology.NamePattern;
 import io.borough.verticles.handler.turn.queue.RequestQueue;
 import io.borough.verticles.handler.turn.queue.TimerBatch;
@@ -183,7 +185,12 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   @Override
   public void fail(BoroughException failure, RequestQueue queue) {
     if ((TriggeredTurn.isOfTurn(failure) || isFull(failure)) && batched.failure() == null) {
-      call.triggerFailures().failed(trigger(), stored == null ? 1 : stored.failures() + 1, failure, hasCalledActor());
+      int failures = stored == null ? 1 : stored.failures() + 1;
+      if (failure instanceof HandlerException refusal && timer != null && NamedTimers.isNamed(timer.payload())) {
+        call.triggerFailures().blocked(trigger(), failures, refusal);
+      } else {
+        call.triggerFailures().failed(trigger(), failures, failure, hasCalledActor());
+      }
       queue.addFirst(call.request().with(new TimerBatch.Item(batched.batch(), batched.index(), failure.getMessage())));
     } else {
       call.fail(failure);

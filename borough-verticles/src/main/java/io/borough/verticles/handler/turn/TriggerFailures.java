@@ -61,11 +61,20 @@ public final class TriggerFailures {
    * @param failures in a row, with this one
    */
   void failed(Id id, int failures, BoroughException failure, boolean calledActor) {
+    note(id, failures, failure, needsOtherCode(failure, calledActor));
+  }
+
+  /** Notes the refusal of a named timer, by which an actor says that it needs other code or an operator. */
+  void blocked(Id id, int failures, HandlerException refusal) {
+    note(id, failures, refusal, true);
+  }
+
+  private void note(Id id, int failures, BoroughException failure, boolean lasts) {
     if (warn("The turn of " + id + " has failed (failure " + failures + ")", failure)) {
       forgetOverdue(); // as rarely as a line is written, and also when nobody asks for the status
     }
     lasting.remove(id);
-    if (failures < Timer.STUCK_FAILURES && needsOtherCode(failure, calledActor) && lasting.size() < MAX_KEPT) {
+    if (failures < Timer.STUCK_FAILURES && lasts && lasting.size() < MAX_KEPT) {
       // This pause is longer than the one which begins now.
       long keptMs = StoredTimer.pauseMs(failures, ticker.environment().random()) + GRACE_MS;
       lasting.put(id, ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(keptMs));
