@@ -9,11 +9,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,26 +40,49 @@ final class SavedRuns {
     return read.future();
   }
 
-  /** Reads a file that {@code borough export} has written. Throws {@link RuntimeException} for any other. */
+  /** Reads a file that {@code borough export} has written. Throws {@link IllegalArgumentException} for any other. */
   static SortedMap<String, Buffer> read(Path export) throws IOException {
     SortedMap<String, Buffer> entries = new TreeMap<>();
-    String type = null;
-    for (String line : Files.readString(export).replace("\uFEFF", "").strip().split("\\s*\n")) {
-      JsonObject json = new JsonObject(line);
-      type = json.getString("type");
-      if ("entry".equals(type)) {
-        keep(bytesOf(json, "key"), bytesOf(json, "value"), entries);
+    List<String> lines = textOf(Files.readAllBytes(export)).lines().toList();
+    long count = 0; // of the lines that are not blank
+    boolean ended = false;
+    for (int i = 0; i < lines.size(); i++) {
+      if (lines.get(i).isBlank()) {
+        continue;
+      }
+      try {
+        JsonObject line = new JsonObject(lines.get(i));
+        String type = line.getString("type", "");
+        if (ended || type.equals("header") != (count == 0)) {
+          throw new IllegalArgumentException("a file has one export, from its header to its end");
+        } else if (type.equals("entry")) {
+          keep(bytesOf(line, "key"), bytesOf(line, "value"), entries);
+        } else if (type.equals("end") && line.getLong("count", -1L) != count - 1) {
+          throw new IllegalArgumentException("it counts " + line.getLong("count") + " lines, and not " + (count - 1));
+        }
+        ended = type.equals("end");
+        count++;
+      } catch (RuntimeException e) { // also for a field of another type
+        throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
       }
     }
-    if (!"end".equals(type)) {
-      throw new IllegalArgumentException("the export lacks its last line");
+    if (!ended) {
+      throw new IllegalArgumentException("its last line, of the type end, is missing");
     }
     return entries;
   }
 
+  /** Decodes UTF-8, or the UTF-16 with a byte order mark that a redirection in Windows PowerShell writes. */
+  private static String textOf(byte[] bytes) {
+    boolean isWide = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
+    String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
   private static Buffer bytesOf(JsonObject line, String field) {
-    return line.containsKey(field) ? Buffer.buffer(line.getString(field))
-        : Buffer.buffer(Base64.getDecoder().decode(line.getString(field + "Base64")));
+    String text = line.getString(field);
+    return text != null ? Buffer.buffer(text) : Buffer.buffer(Base64.getDecoder()
+        .decode(Objects.requireNonNull(line.getString(field + "Base64"), "the entry has no " + field)));
   }
 
   private static void keep(Buffer key, Buffer value, SortedMap<String, Buffer> entries) {

@@ -72,8 +72,10 @@ public final class Workflows {
     SortedMap<String, Buffer> entries;
     try {
       entries = SavedRuns.read(file);
-    } catch (IOException | RuntimeException e) {
-      return "the file is no export in UTF-8: " + e.getMessage();
+    } catch (IOException e) {
+      return "the file cannot be read: " + e;
+    } catch (IllegalArgumentException e) {
+      return "the file is no whole export: " + e.getMessage();
     }
     if (!entries.containsKey(RunRow.KEY)) {
       return "the exported partition has no run";
