@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Borough;
 import io.borough.examples.cart.Cart;
 import io.borough.examples.cart.CartActor;
+import io.borough.examples.delivery.Delivery;
+import io.borough.examples.delivery.DeliveryActor;
 import io.borough.examples.room.Room;
 import io.borough.examples.room.RoomActor;
 import io.borough.examples.shop.Checkout;
@@ -67,7 +69,7 @@ class TypeScriptClientTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     project = new NodeProject(folder.resolve("project"));
-    for (Class<?> service : List.of(Probe.class, Cart.class, Room.class, Checkout.class)) {
+    for (Class<?> service : List.of(Probe.class, Cart.class, Room.class, Checkout.class, Delivery.class)) {
       project.generate(service);
     }
     Files.writeString(project.file("guide.ts"), guide());
@@ -83,7 +85,8 @@ class TypeScriptClientTest {
     cluster = new ForkedCluster(folder.resolve("cluster"), "--shards", "1",
         "--actor", "probe/*=" + ProbeActor.class.getName(), "--actor", "cart/*=" + CartActor.class.getName(),
         "--actor", "room/*=" + RoomActor.class.getName(), "--actor", "order/*=" + OrderActor.class.getName(),
-        "--actor", "stock/*=" + StockActor.class.getName()).onSockets();
+        "--actor", "stock/*=" + StockActor.class.getName(), "--actor", "delivery/*=" + DeliveryActor.class.getName(),
+        "--tasks", Delivery.Courier.class.getName() + "=" + DeliveryActor.Van.class.getName()).onSockets();
     cluster.start(Stream.generate(() -> cluster.make().askedWith(TOKEN)
         .given(Map.of("BOROUGH_HTTP_TOKEN", TOKEN, "BOROUGH_HTTP_CORS", site))).limit(3).toList());
   }
@@ -156,6 +159,11 @@ class TypeScriptClientTest {
   @Test
   void streamsEndFailAndAreCancelled() throws IOException {
     passes("streams");
+  }
+
+  @Test
+  void aWorkflowIsStartedSignalledCancelledAndWatched() throws IOException {
+    passes("workflows");
   }
 
   @Test
