@@ -55,15 +55,17 @@ class ErasingRecipeTest {
       OrderSearch search = new OrderSearch(borough);
       await(borough.service(Stock.class, "stock/tea", new RequestOptions().setRequestId("delivery")).add(5));
       await(borough.service(Order.class, "order/17", new RequestOptions().setRequestId("click"))
-          .place(new Order.Purchase("tea", 2, markers.of("card"), 900, Duration.ofHours(1))));
-      until(() -> await(borough.service(Order.class, "order/17").status()) == Order.Status.PAYING);
+          .start(new Order.Purchase("tea", 2, markers.of("card"), 900)));
+      Order order = borough.service(Order.class, "order/17");
+      until(() -> Order.Status.of(await(order.status())) == Order.Status.PAYING);
       String backup = await(borough.admin().backup()).id();
 
       next("request", 0);
       assertThat(next("tasks", 0)).contains("charge");
       next("outbox", 0);
       charge.fail(new HandlerException(402, "DECLINED", "the card was declined"));
-      until(() -> await(borough.partition("order/17").tasks(null, 1)).isEmpty()
+      until(() -> await(order.status()).state().hasEnded()
+          && await(borough.partition("order/17").tasks(null, 1)).isEmpty()
           && await(borough.partition("order/17").outbox(null, 1)).isEmpty());
       assertThat(await(search.find("LAPSED", null)).hits()).hasSize(1);
       assertThat(markers.in(data)).isNotEmpty();

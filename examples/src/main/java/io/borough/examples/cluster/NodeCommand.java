@@ -1,6 +1,8 @@
 package io.borough.examples.cluster;
 
 import io.borough.examples.EchoVerticle;
+import io.borough.workflows.Workflow;
+import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ record NodeCommand(List<String> words) {
     }
     List<String> words = new ArrayList<>(List.of(launcher.toString(), "node"));
     words.addAll(HANDLER);
-    words.addAll(List.of("--classpath", ownCode().toString()));
+    words.addAll(List.of("--classpath", codeOf(NodeCommand.class) + File.pathSeparator + codeOf(Workflow.class)));
     return new NodeCommand(List.copyOf(words));
   }
 
@@ -74,10 +76,10 @@ record NodeCommand(List<String> words) {
     return other;
   }
 
-  /** The jar or the folder that this class was loaded from. */
-  private static Path ownCode() {
+  /** The jar or the folder that a class was loaded from. */
+  private static Path codeOf(Class<?> type) {
     try {
-      return Path.of(NodeCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

@@ -11,7 +11,6 @@ import io.borough.examples.shop.StockActor;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -34,8 +33,7 @@ final class ShopLoad {
   private static final int ORDERS = 500; // a name comes again after 100 s, when its order has long been decided
   private static final int FIRST_PIECES = 200;
   private static final long CENTS = 450;
-  private static final Duration PATIENT = Duration.ofMinutes(15);
-  private static final Duration IMPATIENT = Duration.ofSeconds(10); // lapses before a slow card is charged
+  private static final long IMPATIENT_MS = 10_000; // a customer cancels before a slow card is charged
   private static final Buffer SUMMARY = Buffer.buffer(":summary");
 
   private final Driver driver;
@@ -72,9 +70,10 @@ final class ShopLoad {
     long id = number % ORDERS + 1;
     String partition = "order/" + id;
     Order order = borough.service(Order.class, partition);
-    driver.here(borough.partition(partition).drop().compose(dropped -> order.place(purchase(number))))
+    driver.here(borough.partition(partition).drop().compose(dropped -> order.start(purchase(number))))
         .onSuccess(done -> placed++)
-        .compose(done -> look(number, id))
+        .compose(done -> number % 20 == 13
+            ? driver.vertx().timer(IMPATIENT_MS).compose(waited -> driver.here(order.cancel())) : look(number, id))
         .onFailure(cause -> failed++);
   }
 
@@ -91,11 +90,10 @@ final class ShopLoad {
     String product = WarehouseActor.PRODUCTS.get((int) (number % WarehouseActor.PRODUCTS.size()));
     int count = (int) (number % 4 + 1);
     return switch ((int) (number % 20)) {
-      case 1, 11 -> new Purchase(product, count, CardPayment.BAD, CENTS * count, PATIENT);
-      case 2 -> new Purchase("saffron", count, CardPayment.GOOD, CENTS * count, PATIENT); // never in stock
-      case 3 -> new Purchase(product, count, CardPayment.SLOW, CENTS * count, PATIENT);
-      case 13 -> new Purchase(product, count, CardPayment.SLOW, CENTS * count, IMPATIENT);
-      default -> new Purchase(product, count, CardPayment.GOOD, CENTS * count, PATIENT);
+      case 1, 11 -> new Purchase(product, count, CardPayment.BAD, CENTS * count);
+      case 2 -> new Purchase("saffron", count, CardPayment.GOOD, CENTS * count); // never in stock
+      case 3, 13 -> new Purchase(product, count, CardPayment.SLOW, CENTS * count);
+      default -> new Purchase(product, count, CardPayment.GOOD, CENTS * count);
     };
   }
 }

@@ -1,47 +1,20 @@
 package io.borough.examples.shop;
 
-import io.borough.Internal;
-import io.borough.Shared;
 import io.borough.ValueDeclaration;
-import io.vertx.core.Future;
-import java.time.Duration;
+import io.borough.examples.shop.Payments.Receipt;
+import io.borough.workflows.Workflow;
+import io.borough.workflows.WorkflowStatus;
 
-/** An order in the partition {@code order/ID}. */
-public interface Order extends Checkout {
+/** An order in the partition {@code order/ID}. Only its buyer and the token named {@code support} may cancel it. */
+public interface Order extends Workflow<Order.Purchase, Receipt>, Checkout {
   /** The value that the order's actor writes, and that the shop's view and feed read. It is blank at first. */
   ValueDeclaration<Summary> SUMMARY = ValueDeclaration.of("summary", Summary.class, new Summary(null, 0, 0, null));
 
-  /** Places the order. It then reserves its pieces, and charges the card. */
-  Future<Void> place(Purchase purchase);
-
-  /** Returns how far the order has come; null before it is placed. */
-  @Shared
-  Future<Status> status();
-
-  /** Lets an open order lapse now. Only its buyer may do that, and the token named {@code support}. */
-  Future<Void> cancel();
-
-  /** Takes the stock's answer. */
-  @Internal
-  Future<Void> reserved();
-
-  /** Takes the receipt of the charge. */
-  @Internal
-  Future<Void> paid(Payments.Receipt receipt);
-
-  /** Stores the status: the whole step after the stock's refusal, and after a refund. */
-  @Internal
-  Future<Void> become(Status next);
-
-  /** Ends an order that is still open: when its timer is due, and when its card was declined. */
-  @Internal
-  Future<Void> end(Status why);
-
-  /** What a customer buys, and how long the order may take. */
-  record Purchase(String product, int count, String card, long cents, Duration patience) {
+  /** What a customer buys. */
+  record Purchase(String product, int count, String card, long cents) {
     public Purchase {
-      if (product == null || card == null || patience == null || count < 1 || cents < 1) {
-        throw new IllegalArgumentException("a purchase has a product, a count, a card, a price and a patience");
+      if (product == null || card == null || count < 1 || cents < 1) {
+        throw new IllegalArgumentException("a purchase has a product, a count, a card and a price");
       }
     }
   }
@@ -49,6 +22,17 @@ public interface Order extends Checkout {
   /** What the shop's page shows of an order. */
   record Summary(String product, int count, long cents, Status status) {}
 
-  /** The steps of an order. A lapsed one is refunded if its payment succeeds late. */
-  enum Status { RESERVING, PAYING, PAID, SOLD_OUT, DECLINED, LAPSED, REFUNDED }
+  /** How far an order has come. A lapsed one was too slow or was cancelled, and is refunded if it has paid. */
+  enum Status {
+    RESERVING, PAYING, PAID, SOLD_OUT, DECLINED, LAPSED;
+
+    /** Returns a run's status in the shop's words. */
+    public static Status of(WorkflowStatus<Receipt> run) {
+      if (run.failure() != null) {
+        return run.failure().step() == null ? LAPSED : run.failure().step().equals("pay") ? DECLINED : SOLD_OUT;
+      }
+      boolean reserving = run.open().stream().anyMatch(step -> step.name().equals("reserve"));
+      return reserving ? RESERVING : run.result() == null ? PAYING : PAID;
+    }
+  }
 }

@@ -1,15 +1,34 @@
 package io.borough.examples.shop;
 
-import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
+import io.borough.examples.shop.Payments.Receipt;
+import io.borough.workflows.Flow;
+import io.borough.workflows.WorkflowActor;
+import io.borough.workflows.WorkflowDeclaration;
+import io.borough.workflows.WorkflowStatus;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 
-/** An order in its partition. Each turn takes one step, and asks for the next. */
-public final class OrderActor extends ServiceActor implements Order {
-  private final Value<Purchase> purchase = declareValue("purchase", Purchase.class, null);
+/** An order in its partition. */
+// snippet: shop-order
+public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> implements Order {
+  static final WorkflowDeclaration<Purchase, Receipt> ORDER =
+      WorkflowDeclaration.of(Purchase.class, Receipt.class, OrderActor::run).deadline(Duration.ofMinutes(15));
+
+  public OrderActor() {
+    super(ORDER);
+  }
+
+  static Receipt run(Flow flow, Purchase order) {
+    flow.call("reserve", Stock.class, "stock/" + order.product(), stock -> stock.reserve(order.count()))
+        .undo(stock -> stock.add(order.count())).await();
+    return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
+        .undo((bank, receipt) -> bank.refund(receipt)).await();
+  }
+  // end
+
   private final Value<String> buyer = declareValue("buyer", String.class, "");
   private final Value<Summary> summary = declareValue(SUMMARY);
 
@@ -17,81 +36,29 @@ public final class OrderActor extends ServiceActor implements Order {
   public Future<Void> buy(Choice choice) {
     if (!turn().partition().matches("order/\\P{Cc}{1,40}")) {
       throw new HandlerException(400, "BAD_REFERENCE", "a reference is one line of 1 to 40 characters");
-    }
-    long cents = choice.count() * CENTS.get(choice.product());
-    return place(new Purchase(choice.product(), choice.count(), choice.card(), cents, Duration.ofMinutes(15)));
-  }
-
-  // snippet: shop-place
-  @Override
-  public Future<Void> place(Purchase wanted) {
-    if (summary.get().status() != null) {
+    } else if (input() != null) {
       throw new HandlerException(409, "PLACED", "the order was placed before");
     }
-    purchase.set(wanted);
-    buyer.set(caller());
-    turn().send(Stock.class, "stock/" + wanted.product(), stock -> stock.reserve(wanted.count()))
-        .onRefusal(Order.class, order -> order.become(Status.SOLD_OUT));
-    turn().setTimer("lapse", wanted.patience(), Order.class, order -> order.end(Status.LAPSED));
-    return become(Status.RESERVING);
+    long cents = choice.count() * CENTS.get(choice.product());
+    return start(new Purchase(choice.product(), choice.count(), choice.card(), cents));
   }
-  // end
 
-  // snippet: shop-pay
   @Override
-  public Future<Void> reserved() {
-    if (summary.get().status() == Status.LAPSED) {
-      return release(Status.LAPSED);
+  protected void advanced(WorkflowStatus<Receipt> run) {
+    if (run.number() == 1) { // the start
+      buyer.set(caller());
     }
-    turn().callTask("payment", Payments.class, bank -> bank.charge(purchase.get().card(), purchase.get().cents()))
-        .onSuccess(Order.class, Order::paid).onFailure(Order.class, order -> order.end(Status.DECLINED));
-    return become(Status.PAYING);
-  }
-
-  @Override
-  public Future<Void> paid(Payments.Receipt receipt) {
-    if (summary.get().status() != Status.LAPSED) {
-      return become(Status.PAID);
+    if (Status.of(run) != summary.get().status()) { // each write is a line in the page's list of changes
+      summary.set(new Summary(input().product(), input().count(), input().cents(), Status.of(run)));
     }
-    turn().callTask("payment", Payments.class, bank -> bank.refund(receipt))
-        .onSuccess(Order.class, order -> order.become(Status.REFUNDED));
-    return Future.succeededFuture();
-  }
-  // end
-
-  // snippet: shop-lapse
-  @Override
-  public Future<Void> end(Status why) {
-    return switch (summary.get().status()) {
-      case RESERVING -> become(why); // the stock's answer is still to come
-      case PAYING -> release(why); // a running task continues, because it may have charged the card
-      default -> Future.succeededFuture();
-    };
-  }
-
-  private Future<Void> release(Status why) {
-    turn().send(Stock.class, "stock/" + purchase.get().product(), stock -> stock.add(purchase.get().count()));
-    return become(why);
-  }
-  // end
-
-  @Override
-  public Future<Void> become(Status next) {
-    summary.set(new Summary(purchase.get().product(), purchase.get().count(), purchase.get().cents(), next));
-    return Future.succeededFuture();
-  }
-
-  @Override
-  public Future<Status> status() {
-    return Future.succeededFuture(summary.get().status());
   }
 
   @Override
   public Future<Void> cancel() {
-    if (summary.get().status() == null || !List.of(buyer.get(), "support").contains(caller())) {
+    if (input() == null || !List.of(buyer.get(), "support").contains(caller())) {
       throw new HandlerException(404, "NO_ORDER", "you have no such order");
     }
-    return end(Status.LAPSED);
+    return super.cancel();
   }
 
   private String caller() {

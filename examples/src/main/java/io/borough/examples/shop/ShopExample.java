@@ -10,7 +10,6 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 
 /** Places an order that is paid, one whose card is declined and one that is sold out, and prints how they end. */
@@ -52,7 +51,7 @@ public final class ShopExample {
 
   private static Future<Status> buy(Borough borough, int count, String card) {
     Order order = borough.service(Order.class, "order/" + count);
-    return order.place(new Purchase("tea", count, card, 450L * count, Duration.ofMinutes(15))).compose(placed ->
-        Polling.until(order::status, status -> status != Status.RESERVING && status != Status.PAYING));
+    return order.start(new Purchase("tea", count, card, 450L * count))
+        .compose(started -> Polling.until(order::status, run -> run.state().hasEnded())).map(Status::of);
   }
 }

@@ -9,7 +9,7 @@ public interface Stock {
   /** Adds pieces that were delivered, or that an order gives back. */
   Future<Void> add(int count);
 
-  /** Takes pieces for the order that has sent this message, or refuses. */
+  /** Takes pieces, or refuses with {@code SOLD_OUT}. */
   @Internal
   Future<Void> reserve(int count);
 

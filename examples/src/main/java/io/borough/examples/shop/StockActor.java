@@ -18,17 +18,14 @@ public final class StockActor extends ServiceActor implements Stock {
     return Future.succeededFuture();
   }
 
-  // snippet: shop-stock
   @Override
   public Future<Void> reserve(int count) {
     if (left.get() < count) {
       throw new HandlerException(409, "SOLD_OUT", left.get() + " pieces are left");
     }
     left.set(left.get() - count);
-    turn().send(Order.class, turn().sender(), Order::reserved);
     return Future.succeededFuture();
   }
-  // end
 
   @Override
   public Future<Long> left() {

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.error.HandlerException;
 import io.borough.examples.shop.Order;
 import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.shop.Order.Status;
@@ -11,12 +12,13 @@ import io.borough.examples.shop.PaymentProvider;
 import io.borough.examples.shop.Stock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -37,7 +39,7 @@ final class Shop {
     await(stock().add(PIECES));
   }
 
-  /** Returns a provider that declines bad cards, and approves slow ones when their orders have lapsed. */
+  /** Returns a provider that declines bad cards, and approves slow ones when most of their orders are cancelled. */
   static PaymentProvider provider(Vertx vertx) {
     return new PaymentProvider(card ->
         vertx.timer(card.startsWith("slow") ? 1_000 : 1).map(thought -> !card.startsWith("bad")));
@@ -46,16 +48,24 @@ final class Shop {
   Future<?> buy(Random random) {
     String order = "order/" + product + random.nextLong();
     String kind = List.of("good", "bad", "slow", "greedy").get(random.nextInt(4));
-    Purchase purchase = new Purchase(product, kind.equals("greedy") ? PIECES + 1 : 1, kind + order, CENTS,
-        kind.equals("slow") ? Duration.ofMillis(random.nextInt(1_200)) : Duration.ofDays(1));
+    Purchase purchase = new Purchase(product, kind.equals("greedy") ? PIECES + 1 : 1, kind + order, CENTS);
     orders.put(order, purchase);
-    return order(order).place(purchase);
+    Future<Void> started = order(order).start(purchase);
+    if (!kind.equals("slow")) {
+      return started;
+    }
+    long patienceMs = random.nextInt(1_200);
+    return started.compose(done -> Future.fromCompletionStage(
+            new CompletableFuture<Void>().completeOnTimeout(null, patienceMs, TimeUnit.MILLISECONDS)))
+        .compose(waited -> order(order).cancel())
+        .recover(cause -> cause instanceof HandlerException refusal && refusal.reason().equals("RUN_ENDED")
+            ? Future.succeededFuture() : Future.failedFuture(cause));
   }
 
-  /** Waits until no order will change but by messages that are on their way, and returns all partitions. */
+  /** Waits until all orders have ended, and returns all partitions. */
   List<String> awaitDecisions() {
     orders.keySet().forEach(order -> Awaitility.await().atMost(SagasUnderFaultsTest.LIMIT)
-        .untilAsserted(() -> assertThat(await(order(order).status())).isNotIn(Status.RESERVING, Status.PAYING)));
+        .untilAsserted(() -> assertThat(await(order(order).status())).matches(run -> run.state().hasEnded())));
     return Stream.concat(Stream.of("stock/" + product), orders.keySet().stream()).toList();
   }
 
@@ -64,7 +74,7 @@ final class Shop {
     Map<Status, Integer> counts = new EnumMap<>(Status.class);
     orders.forEach((order, purchase) -> {
       SagasUnderFaultsTest.awaitNoTasks(order);
-      Status status = await(order(order).status());
+      Status status = Status.of(await(order(order).status()));
       counts.merge(status, 1, Integer::sum);
       assertThat(provider.taken(purchase.card())).as("%s is %s", order, status)
           .isEqualTo(status == Status.PAID ? CENTS : 0);
@@ -72,7 +82,7 @@ final class Shop {
         case "good" -> List.of(Status.PAID);
         case "bad" -> List.of(Status.DECLINED);
         case "greedy" -> List.of(Status.SOLD_OUT);
-        default -> List.of(Status.LAPSED, Status.REFUNDED, Status.PAID);
+        default -> List.of(Status.LAPSED, Status.PAID);
       });
     });
     System.out.println("orders: " + counts);

@@ -21,7 +21,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -143,8 +142,8 @@ class ShopPageTest {
     assertThat(browser.script(status, Long.class, "/partitions/order%2Fa%0Ab/requests/buy", choice)).isEqualTo(400);
     assertThat(browser.script(status, Long.class, "/partitions/order%2F/requests/buy", choice)).isEqualTo(404);
     assertThat(browser.script(status, Long.class, "/partitions/stock%2Ftea/requests/add", "[1]")).isEqualTo(404);
-    assertThat(browser.script(status, Long.class, order + "place",
-        choice.replace("}", ",\"cents\":1,\"patience\":\"PT1M\"}"))).as("an own price").isEqualTo(501);
+    assertThat(browser.script(status, Long.class, order + "start",
+        choice.replace("}", ",\"cents\":1}"))).as("an own price").isEqualTo(501);
 
     browser.script("return new Promise(open => Object.assign(new EventSource('/changes'), "
         + "{ onopen: () => open(), onmessage: event => document.querySelector('h1').append(event.data) }))",
@@ -248,14 +247,14 @@ class ShopPageTest {
 
   private static Future<Void> place(String reference, String card) {
     return survivor.service(Order.class, "order/" + reference, new RequestOptions(PATIENT).setRequestId("place"))
-        .place(new Purchase("tea", 1, card, 450, Duration.ofMinutes(15)));
+        .start(new Purchase("tea", 1, card, 450));
   }
 
   /** Places orders, and completes when they are paid. */
   private static Future<?> buy(List<String> references) {
     return Future.all(references.stream().map(reference -> place(reference, "good").compose(placed ->
-        Polling.until(survivor.service(Order.class, "order/" + reference, PATIENT)::status, Status.PAID::equals)))
-        .toList());
+        Polling.until(survivor.service(Order.class, "order/" + reference, PATIENT)::status,
+            run -> Status.of(run) == Status.PAID))).toList());
   }
 
   private static List<String> references(String name, int count) {

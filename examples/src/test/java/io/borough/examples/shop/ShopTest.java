@@ -11,9 +11,11 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.TestClock;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import io.borough.workflows.WorkflowState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,8 @@ import org.junit.jupiter.api.Test;
 @SmokeTest
 class ShopTest {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
-  private static final Map<String, SlowCard> SLOW = Map.of("late", new SlowCard(), "crash", new SlowCard());
+  private static final Map<String, SlowCard> SLOW =
+      Map.of("late", new SlowCard(), "crash", new SlowCard(), "ada", new SlowCard());
   private static final PaymentProvider PROVIDER = new PaymentProvider(card ->
       SLOW.containsKey(card) ? SLOW.get(card).ask() : Future.succeededFuture(card.equals("good")));
 
@@ -61,9 +64,15 @@ class ShopTest {
   private static Order paying(Borough borough, String name) {
     borough.service(Stock.class, "stock/" + name).add(10).await();
     Order order = borough.service(Order.class, "order/" + name);
-    order.place(new Purchase(name, 4, name, 1_800, PATIENCE)).await();
+    order.start(new Purchase(name, 4, name, 1_800)).await();
     SLOW.get(name).asked.future().await();
     return order;
+  }
+
+  /** Returns the status that the shop's page shows. */
+  private static Status shown(Borough borough, String name) {
+    return Status.valueOf(borough.partition("order/" + name).get(Buffer.buffer(":summary")).await().toJsonObject()
+        .getString("status"));
   }
 
   private static long left(Borough borough, String product) {
@@ -85,27 +94,32 @@ class ShopTest {
     assertThat(left(borough, "late")).isEqualTo(6);
 
     clock.advance(PATIENCE);
-    assertThat(order.status().await()).isEqualTo(Status.LAPSED);
-    assertThat(left(borough, "late")).isEqualTo(10);
+    assertThat(shown(borough, "late")).isEqualTo(Status.LAPSED);
+    assertThat(order.status().await().state()).isEqualTo(WorkflowState.UNDOING);
 
     SLOW.get("late").approval.complete(true);
     cluster.awaitDrained();
-    assertThat(order.status().await()).isEqualTo(Status.REFUNDED);
+    assertThat(order.status().await().state()).isEqualTo(WorkflowState.FAILED);
     assertThat(PROVIDER.taken("late")).isZero();
     assertThat(left(borough, "late")).isEqualTo(10);
   }
 
   @Test
-  void onlyItsBuyerCancelsAnOrderAndNobodyCallsItsCallbacks(BoroughCluster cluster) {
-    Order own = cluster.as("ada").service(Order.class, "order/ada");
-    own.place(new Purchase("gold", 1, "good", 1, PATIENCE)).await();
+  void onlyItsBuyerCancelsAnOrderAndNobodyCallsItsCallbacks(Borough borough, BoroughCluster cluster) {
+    Order own = paying(cluster.as("ada"), "ada");
+    Order other = cluster.as("bob").service(Order.class, "order/ada");
+    other.start(new Purchase("ada", 4, "ada", 1_800)).await(); // a repetition, which does not make Bob the buyer
+
+    assertThatThrownBy(() -> own.stepEnded(2, 0).await()).hasMessageContaining("has no method stepEnded");
+    assertThatThrownBy(() -> other.cancel().await()).hasMessageContaining("no such order");
+    own.cancel().await();
+    SLOW.get("ada").approval.complete(true);
     cluster.awaitDrained();
 
-    assertThatThrownBy(() -> own.reserved().await()).hasMessageContaining("has no method reserved");
-    assertThatThrownBy(() -> cluster.as("bob").service(Order.class, "order/ada").cancel().await())
-        .hasMessageContaining("no such order");
-    own.cancel().await();
-    assertThat(own.status().await()).isEqualTo(Status.SOLD_OUT);
+    assertThat(own.status().await().state()).isEqualTo(WorkflowState.CANCELLED);
+    assertThat(shown(borough, "ada")).isEqualTo(Status.LAPSED);
+    assertThat(PROVIDER.taken("ada")).isZero();
+    assertThat(left(borough, "ada")).isEqualTo(10);
   }
 
   /** The next leader asks the provider again, with the same key. */
@@ -117,7 +131,8 @@ class ShopTest {
     SLOW.get("crash").approval.complete(true);
     cluster.awaitDrained();
 
-    assertThat(order.status().await()).isEqualTo(Status.PAID);
+    assertThat(order.status().await().result()).isNotNull();
+    assertThat(shown(borough, "crash")).isEqualTo(Status.PAID);
     assertThat(PROVIDER.taken("crash")).isEqualTo(1_800);
     assertThat(left(borough, "crash")).isEqualTo(6);
   }
