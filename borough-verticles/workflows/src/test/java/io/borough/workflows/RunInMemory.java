@@ -1,0 +1,114 @@
+package io.borough.workflows;
+
+import io.borough.error.HandlerException;
+import io.borough.workflows.Replay.NewStep;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/** Gives a run its events without a node, and keeps the entries and the work that its turns would write. */
+final class RunInMemory {
+  static final Signal<String> NOTE = Signal.of("note", String.class);
+  private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+  final SortedMap<String, Buffer> entries = new TreeMap<>();
+  /** All tasks, messages and timers, in the order of their beginning. */
+  final List<NewStep> begun = new ArrayList<>();
+  /** Those that have neither ended nor been cancelled. */
+  final List<StepRow> underWay = new ArrayList<>();
+  Run<String, String> run;
+  private long turns;
+
+  /** Starts a run. */
+  RunInMemory(BiFunction<Flow, String, String> method) {
+    WorkflowDeclaration<String, String> code = declare(method);
+    run = new Run<>(code, () -> "input", Run.rowOfNew(code, "id", START), entries);
+    advance();
+  }
+
+  private static WorkflowDeclaration<String, String> declare(BiFunction<Flow, String, String> method) {
+    return WorkflowDeclaration.of(String.class, String.class, method).signals(NOTE);
+  }
+
+  /** Reads the run from its entries, as an actor with this code does. */
+  void load(BiFunction<Flow, String, String> method) {
+    run = new Run<>(declare(method), run.input, RunRow.read(entries.get(RunRow.KEY)), entries);
+  }
+
+  WorkflowState state() {
+    return run.row.state;
+  }
+
+  /** Ends a step well. The result of a task or a call is its name, and a wait ends by its timer. */
+  void succeed(StepRow step) {
+    succeed(step, step.name);
+  }
+
+  void succeed(StepRow step, String result) {
+    if (step.hasEffect()) {
+      run.succeeded(take(step), Json.encodeToBuffer(result), now());
+    } else {
+      run.timeIsUp(take(step), now());
+    }
+    advance();
+  }
+
+  void refuse(StepRow step) {
+    run.refused(take(step), new HandlerException(409, "NO", "refused"), null, now());
+    advance();
+  }
+
+  private StepRow take(StepRow step) {
+    underWay.remove(step);
+    return run.awaiting(step.number, step.revision);
+  }
+
+  void signal(String text) {
+    Buffer json = Json.encodeToBuffer(text);
+    entries.put(Inbox.KEYS + NOTE.name() + "/" + StepRow.keyOf(run.signal(NOTE.name(), json)), json);
+    advance();
+  }
+
+  void cancel() {
+    if (run.cancel(now())) {
+      advance();
+    }
+  }
+
+  void retry() {
+    write(run.retry(moment()));
+  }
+
+  /** Lets all steps succeed until none is under way. */
+  void finish() {
+    while (!underWay.isEmpty()) {
+      succeed(underWay.get(0));
+    }
+  }
+
+  private Instant now() {
+    return START.plusSeconds(turns);
+  }
+
+  private Run.Moment moment() {
+    return new Run.Moment(now(), turns + 1, step -> { });
+  }
+
+  private void advance() {
+    write(run.advance(moment()));
+  }
+
+  private void write(Run.Changes<String> changes) {
+    turns++;
+    entries.put(RunRow.KEY, run.toBuffer());
+    changes.rows.forEach(step -> entries.put(StepRow.KEYS + StepRow.keyOf(step.number), step.toBuffer()));
+    changes.abandoned.forEach(step -> underWay.removeIf(each -> each.number == step.number));
+    changes.begun.forEach(step -> underWay.add(step.row()));
+    begun.addAll(changes.begun);
+  }
+}

@@ -1,0 +1,368 @@
+package io.borough.workflows;
+
+import static io.borough.workflows.WorkflowState.BLOCKED;
+import static io.borough.workflows.WorkflowState.CANCELLED;
+import static io.borough.workflows.WorkflowState.FAILED;
+import static io.borough.workflows.WorkflowState.SUCCEEDED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.borough.error.HandlerException;
+import io.borough.testing.Trials;
+import io.borough.testing.UnitTest;
+import io.borough.workflows.Program.Statement;
+import io.borough.workflows.Program.Worker;
+import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.StepRow.Kind;
+import io.vertx.core.json.JsonArray;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** The decisions of {@link Run} and {@link Replay}, without nodes. */
+@UnitTest
+class RunTest {
+  /** The schedules of a program grow faster than the factorial of its steps. */
+  private static final int STEPS = 3;
+  private static final int PROGRAMS = 40;
+
+  @Test
+  void inEveryScheduleEachSuccessIsKeptOrUndoneOnceAndTheLastFirst() {
+    Trials.run(PROGRAMS, values -> {
+      Program program = Program.generate(values, STEPS);
+      Map<String, String> paths = new HashMap<>();
+      List<List<Integer>> schedules = new ArrayList<>(List.of(List.of()));
+      while (!schedules.isEmpty()) {
+        Play play = new Play(program, values.bool());
+        try {
+          play.follow(schedules.remove(schedules.size() - 1), schedules);
+          play.checkUndos();
+          play.checkPath(paths);
+        } catch (AssertionError | RuntimeException e) {
+          throw new AssertionError(program + " after " + play.history + ": " + e, e);
+        }
+      }
+    });
+  }
+
+  /** One run of a program, with its own account of what has happened. */
+  private static final class Play {
+    private final Program program;
+    private final boolean evicts;
+    private final RunInMemory memory;
+    private final List<String> history = new ArrayList<>();
+    private final Set<String> succeeded = new HashSet<>(); // tasks and calls, and waits that have got a signal
+    private boolean triedToCancel;
+    private boolean cancelled;
+
+    private record Event(String name, Runnable action) {}
+
+    Play(Program program, boolean evicts) {
+      this.program = program;
+      this.evicts = evicts;
+      this.memory = new RunInMemory(program);
+    }
+
+    /** Makes the given choices and then always the first, and adds each choice that it passes over as a schedule. */
+    void follow(List<Integer> given, List<List<Integer>> schedules) {
+      List<Integer> made = new ArrayList<>();
+      while (!memory.state().hasEnded()) {
+        assertNull(memory.run.row.blockedBy);
+        assertFalse(memory.underWay.isEmpty(), "the run waits for nothing");
+        List<Event> events = possibleEvents();
+        boolean isGiven = made.size() < given.size();
+        for (int other = 1; !isGiven && other < events.size(); other++) {
+          List<Integer> schedule = new ArrayList<>(made);
+          schedule.add(other);
+          schedules.add(schedule);
+        }
+        made.add(isGiven ? given.get(made.size()) : 0);
+        happen(events.get(made.get(made.size() - 1)));
+      }
+      assertEquals(List.of(), memory.underWay);
+    }
+
+    private List<Event> possibleEvents() {
+      List<Event> events = new ArrayList<>();
+      for (StepRow step : memory.underWay) {
+        events.add(new Event(step.name + " ends", () -> {
+          if (step.hasEffect()) {
+            succeeded.add(step.name);
+          }
+          memory.succeed(step);
+          assertNull(memory.run.awaiting(step.number, step.revision), "the step would take a second outcome");
+        }));
+        if (step.hasEffect() && step.undoes == 0) {
+          events.add(new Event(step.name + " is refused", () -> memory.refuse(step)));
+        } else if (step.kind == Kind.SIGNAL) {
+          events.add(new Event(step.name + " arrives", () -> {
+            succeeded.add(step.name);
+            memory.signal("text");
+          }));
+        }
+      }
+      if (!triedToCancel) {
+        events.add(new Event("cancel", this::cancel));
+      }
+      return events;
+    }
+
+    private void cancel() {
+      triedToCancel = true;
+      if (lastCommit() > 0) {
+        assertEquals("RUN_COMMITTED", assertThrows(HandlerException.class, memory::cancel).reason());
+      } else {
+        cancelled = !memory.run.hasStopped();
+        memory.cancel();
+      }
+    }
+
+    private void happen(Event event) {
+      history.add(event.name());
+      if (evicts) {
+        memory.load(program);
+      }
+      boolean hadStopped = memory.run.hasStopped();
+      int before = memory.begun.size();
+      event.action().run();
+      for (NewStep step : memory.begun.subList(before, memory.begun.size())) {
+        if (step.row().undoes == 0) {
+          assertFalse(hadStopped || cancelled, "a run that has stopped has begun a step");
+        } else {
+          assertEquals(List.of(step.row()), memory.underWay, "an undo must run alone");
+        }
+      }
+      assertTrue(!memory.run.hasStopped() || memory.underWay.stream().allMatch(StepRow::hasEffect), "a wait goes on");
+    }
+
+    private int lastCommit() {
+      return memory.run.steps.stream().filter(step -> step.kind == Kind.COMMIT).mapToInt(step -> step.number).max()
+          .orElse(0);
+    }
+
+    /** An undo has its step's result as its argument, and that result is the step's name. */
+    void checkUndos() {
+      assertEquals(cancelled, memory.state() == CANCELLED);
+      List<String> expected = new ArrayList<>();
+      List<String> undone = new ArrayList<>();
+      for (NewStep step : memory.begun) {
+        StepRow row = step.row();
+        if (step.call() != null && step.call().method().equals("revert")) {
+          undone.add(new JsonArray(step.call().arguments()).getString(0));
+        } else if (memory.state() != SUCCEEDED && succeeded.contains(row.name) && row.number > lastCommit()
+            && row.name.startsWith(Program.UNDOABLE)) {
+          expected.add(0, row.name);
+        }
+      }
+      assertEquals(expected, undone);
+    }
+
+    /** The map has what follows each list of outcomes in other schedules, which must follow it in this one too. */
+    void checkPath(Map<String, String> paths) {
+      if (!cancelled) {
+        StringBuilder outcomes = new StringBuilder();
+        for (StepRow step : memory.run.stepsOfMethod()) {
+          assertEquals(paths.computeIfAbsent(outcomes.toString(), absent -> step.toString()), step.toString());
+          outcomes.append(step).append(succeeded.contains(step.name));
+        }
+        String end = memory.state().name();
+        assertEquals(paths.computeIfAbsent(outcomes.toString(), absent -> end), end);
+      }
+    }
+  }
+
+  @Test
+  void insertedRemovedAndSwappedStepsBlockARunUntilItsCodeIsBack() {
+    Trials.run(100, values -> {
+      List<Statement> statements = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        statements.add(Program.effect(values, "-" + i));
+      }
+      RunInMemory memory = new RunInMemory(new Program(statements));
+      for (int i = values.between(0, 4); i > 0; i--) {
+        memory.succeed(memory.underWay.get(values.between(0, memory.underWay.size() - 1)));
+      }
+      int begun = memory.begun.size();
+      int place = values.between(0, begun - 1);
+      List<Statement> changed = new ArrayList<>(statements);
+      switch (values.between(0, 2)) {
+        case 0 -> changed.add(place, Program.effect(values, "-new"));
+        case 1 -> changed.remove(place);
+        default -> Collections.swap(changed, place, (place + values.between(1, 4)) % 5);
+      }
+      boolean cancels = values.bool();
+
+      memory.load(new Program(changed));
+      assertEquals("CHANGED_CODE", memory.run.check().reason());
+      if (cancels) {
+        memory.cancel();
+      }
+      memory.finish();
+      assertBlocked("CHANGED_CODE", begun, memory);
+
+      memory.load(new Program(statements));
+      memory.retry();
+      memory.finish();
+      assertEquals(cancels ? CANCELLED : SUCCEEDED, memory.state());
+    });
+  }
+
+  private static void assertBlocked(String reason, int steps, RunInMemory memory) {
+    assertEquals(BLOCKED, memory.state());
+    assertEquals(reason, memory.run.row.blockedBy.reason());
+    assertEquals(reason, assertThrows(HandlerException.class, memory::retry).reason());
+    assertEquals(steps, memory.begun.size());
+    assertEquals(steps, SavedRuns.stepsIn(memory.entries).size());
+  }
+
+  private static UndoableStep<Worker, String> work(Flow flow, String argument) {
+    return flow.task("work", Worker.class, worker -> worker.work(argument));
+  }
+
+  /** Runs a method that begins with one undoable step, which succeeds. */
+  private static RunInMemory afterOneStep(Consumer<Flow> rest) {
+    RunInMemory memory = new RunInMemory((flow, input) -> {
+      work(flow, input).undo((worker, result) -> worker.revert(result)).await();
+      rest.accept(flow);
+      return "result";
+    });
+    memory.succeed(memory.underWay.get(0));
+    return memory;
+  }
+
+  private static void assertBlocksAndCanBeUndone(String reason, Consumer<Flow> rest) {
+    RunInMemory memory = afterOneStep(rest);
+    assertBlocked(reason, 1, memory);
+    memory.cancel();
+    memory.finish();
+    assertEquals(CANCELLED, memory.state());
+    assertEquals(List.of("work", "work#undo"), memory.begun.stream().map(step -> step.row().name).toList());
+  }
+
+  @Test
+  void aMethodThatCatchesItsSuspensionBeginsNoStep() {
+    List<Consumer<Flow>> handlers = List.of(Flow::id, flow -> work(flow, "instead").await(), flow -> {
+      throw new HandlerException(500, "WRAPPED", "something has failed");
+    });
+    handlers.forEach(handler -> assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> {
+      try {
+        work(flow, "guarded").await();
+      } catch (Throwable e) {
+        handler.accept(flow);
+      }
+    }));
+  }
+
+  @Test
+  void aStepInFinallyBeginsNoStep() {
+    assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> {
+      try {
+        work(flow, "guarded").await();
+      } finally {
+        work(flow, "clean up");
+      }
+    });
+  }
+
+  @Test
+  void aMethodThatThrowsOrMisnamesAStepBeginsNoStep() {
+    assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> {
+      work(flow, "before the bug");
+      throw new IllegalStateException("a bug");
+    });
+    List.of("", "a#2", "a\n", "x".repeat(49))
+        .forEach(name -> assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.sleep(name, Duration.ZERO)));
+    assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.signal(Signal.of("undeclared", String.class)));
+  }
+
+  @Test
+  void aRefusalThatNobodyAwaitsFailsTheRun() {
+    RunInMemory memory = afterOneStep(flow -> work(flow, "forgotten"));
+    memory.refuse(memory.underWay.get(0));
+    memory.finish();
+
+    assertEquals(FAILED, memory.state());
+    assertEquals("work#2", memory.run.row.failure.step());
+  }
+
+  private static Consumer<Flow> times(int count, Consumer<Flow> step) {
+    return flow -> Collections.nCopies(count, flow).forEach(step);
+  }
+
+  @Test
+  void aRunHasAThousandStepsAndAHundredOpenOnes() {
+    assertEquals(SUCCEEDED, afterOneStep(times(999, flow -> flow.commit("step"))).state());
+    assertBlocksAndCanBeUndone("BOUND_PASSED", times(1_000, flow -> flow.commit("step")));
+    assertEquals(100, afterOneStep(times(100, flow -> work(flow, ""))).underWay.size());
+    assertBlocksAndCanBeUndone("BOUND_PASSED", times(101, flow -> work(flow, "")));
+  }
+
+  @Test
+  void theBytesOfArgumentsOutcomesAndTheResultAreBounded() {
+    String large = "x".repeat(60_000);
+    assertBlocksAndCanBeUndone("BOUND_PASSED", times(35, flow -> work(flow, large)));
+    assertBlocked("BOUND_PASSED", 0, new RunInMemory((flow, input) -> large.repeat(5)));
+
+    RunInMemory memory = afterOneStep(times(20, flow -> work(flow, "").await()));
+    while (!memory.underWay.isEmpty()) {
+      memory.succeed(memory.underWay.get(0), large);
+    }
+    assertBlocked("BOUND_PASSED", 1 + 18, memory);
+  }
+
+  @Test
+  void aSignalTooManyIsRefusedAndTheOthersAreTakenInOrder() {
+    List<String> taken = new ArrayList<>();
+    RunInMemory memory = afterOneStep(flow -> {
+      work(flow, "").await();
+      taken.clear();
+      times(3, same -> taken.add(flow.signal(RunInMemory.NOTE).await())).accept(flow);
+      work(flow, "").await();
+    });
+    for (int i = 0; i < 1_000; i++) {
+      memory.signal("s" + i);
+    }
+    assertEquals("TOO_MANY_SIGNALS", assertThrows(HandlerException.class, () -> memory.signal("lost")).reason());
+
+    memory.succeed(memory.underWay.get(0));
+    assertEquals(List.of("s0", "s1", "s2"), taken);
+    memory.signal("fits again");
+  }
+
+  @Test
+  void aRunIsStoredAsTheseBytes() {
+    RunInMemory memory = afterOneStep(flow -> {
+      flow.signal(RunInMemory.NOTE, Duration.ofHours(1)).await();
+      flow.call("ask", Worker.class, "worker/1", worker -> worker.work("")).await();
+    });
+    memory.signal("text");
+    memory.refuse(memory.underWay.get(0));
+
+    assertEquals("""
+        :run {"format":1,"id":"id","version":1,"state":"UNDOING","number":4,"started":"2030-01-01T00:00:00Z",\
+        "open":["work#undo"],"failure":{"step":"ask","status":409,"reason":"NO","message":"refused"}}
+        :signal.note/0001 "text"
+        :steps/0001 {"name":"work","kind":"TASK","method":"Worker.work","state":"SUCCEEDED",\
+        "began":"2030-01-01T00:00:00Z","revision":1,"ended":"2030-01-01T00:00:01Z","undoable":true,"result":"work"}
+        :steps/0002 {"name":"note","kind":"SIGNAL","state":"SUCCEEDED","began":"2030-01-01T00:00:01Z","revision":2,\
+        "until":"2030-01-01T01:00:01Z","ended":"2030-01-01T00:00:02Z","signal":1}
+        :steps/0003 {"name":"ask","kind":"CALL","method":"work","partition":"worker/1","state":"REFUSED",\
+        "began":"2030-01-01T00:00:02Z","revision":3,"ended":"2030-01-01T00:00:03Z",\
+        "failure":{"status":409,"reason":"NO","message":"refused"}}
+        :steps/0004 {"name":"work#undo","kind":"TASK","method":"Worker.revert","state":"OPEN",\
+        "began":"2030-01-01T00:00:03Z","revision":4,"undoes":1}""",
+        memory.entries.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue())
+            .collect(Collectors.joining("\n")));
+  }
+}
