@@ -52,7 +52,7 @@ final class SavedRuns {
       }
       try {
         JsonObject line = new JsonObject(lines.get(i));
-        String type = line.getString("type", "");
+        String type = Objects.requireNonNull(line.getString("type"), "it has no type");
         if (ended || type.equals("header") != (count == 0)) {
           throw new IllegalArgumentException("a file has one export, from its header to its end");
         } else if (type.equals("entry")) {
@@ -109,8 +109,9 @@ final class SavedRuns {
   static <I, R> WorkflowFailure check(WorkflowDeclaration<I, R> declaration, SortedMap<String, Buffer> entries) {
     Run<I, R> run;
     try {
-      run = new Run<>(declaration, () -> declaration.input.codec().decode(entries.get(INPUT_KEY)),
-          RunRow.read(entries.get(RunRow.KEY)), entries);
+      RunRow row = RunRow.read(entries.get(RunRow.KEY));
+      Buffer input = Objects.requireNonNull(entries.get(INPUT_KEY), "it lacks its input");
+      run = new Run<>(declaration, () -> declaration.input.codec().decode(input), row, entries);
     } catch (RuntimeException e) { // also for a field of another type
       return Blockage.UNREADABLE_STATE.at(null, "the run cannot be read: " + e.getMessage());
     }

@@ -65,6 +65,8 @@ class SavedRunsTest {
     assertFails(EXPORT + EXPORT, "line 6: a file has one export");
     assertFails(EXPORT.replace("\"key\"", "\"kay\""), "line 2: the entry has no key");
     assertFails(EXPORT.replace("0001", "0002"), "UNREADABLE_STATE: the run cannot be read: the run lacks its step 1");
+    assertFails(EXPORT.replace("\"entry\"", "null"), "line 2: it has no type");
+    assertFails(EXPORT.replace(":input", ":other"), "UNREADABLE_STATE: the run cannot be read: it lacks its input");
     assertFails(HEADER + END.replace('3', '0'), "the exported partition has no run");
   }
 
