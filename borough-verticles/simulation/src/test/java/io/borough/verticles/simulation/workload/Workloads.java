@@ -30,6 +30,7 @@ import io.borough.verticles.simulation.workload.work.Schedules;
 import io.borough.verticles.simulation.workload.work.Tasks;
 import io.borough.verticles.simulation.workload.work.Timers;
 import io.borough.verticles.simulation.workload.work.Transfers;
+import io.borough.verticles.simulation.workload.workflow.Checkouts;
 import java.util.List;
 
 /** The list of all workloads. */
@@ -43,6 +44,7 @@ public final class Workloads {
     return List.of(
         new Backups(),
         new Blobs(),
+        new Checkouts(),
         new Circles(),
         new Counts(),
         new Crowds(),

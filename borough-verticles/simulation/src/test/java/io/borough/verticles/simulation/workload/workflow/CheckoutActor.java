@@ -1,0 +1,55 @@
+package io.borough.verticles.simulation.workload.workflow;
+
+import io.borough.error.HandlerException;
+import io.borough.verticles.simulation.workload.workflow.Order.Item;
+import io.borough.verticles.simulation.workload.workflow.OutsideBank.Payments;
+import io.borough.workflows.Flow;
+import io.borough.workflows.Signal;
+import io.borough.workflows.Step;
+import io.borough.workflows.WorkflowActor;
+import io.borough.workflows.WorkflowDeclaration;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+/** Reserves the items of an order, waits for its approval, pays, sleeps, commits and ships. */
+final class CheckoutActor extends WorkflowActor<Order, String> implements Checkout {
+  static final String LAPSED = "LAPSED";
+  static final String REJECTED = "REJECTED";
+  private static final Signal<Boolean> APPROVAL = Signal.of("approval", Boolean.class);
+  static final WorkflowDeclaration<Order, String> CHECKOUT =
+      WorkflowDeclaration.of(Order.class, String.class, CheckoutActor::run).signals(APPROVAL);
+
+  CheckoutActor(WorkflowDeclaration<Order, String> declaration) {
+    super(declaration);
+  }
+
+  private static String run(Flow flow, Order order) {
+    IntStream.range(0, order.together()).mapToObj(index -> reserve(flow, order, index)).toList().forEach(Step::await);
+    IntStream.range(order.together(), order.items().size()).forEach(index -> reserve(flow, order, index).await());
+    if (!flow.signal(APPROVAL, Duration.ofMillis(order.waitMs())).await()
+        .orElseThrow(() -> new HandlerException(408, LAPSED, "nobody has decided"))) {
+      throw new HandlerException(403, REJECTED, "the order is not approved");
+    }
+    String receipt = flow.task(Effect.PAY, Payments.class, bank -> bank.charge(flow.id(), order))
+        .undo((bank, charged) -> bank.refund(flow.id(), order, charged)).await();
+    flow.sleep("pack", Duration.ofMillis(order.sleepMs())).await();
+    flow.commit("packed");
+    flow.call(Effect.SHIP, Stock.class, order.items().get(0).stock(),
+        stock -> stock.take(flow.id(), order.number(), Effect.SHIP, 0)).await();
+    return receipt;
+  }
+
+  private static Step<Void> reserve(Flow flow, Order order, int index) {
+    Item item = order.items().get(index);
+    String step = Effect.item(index);
+    return flow.call("reserve", Stock.class, item.stock(),
+            stock -> stock.take(flow.id(), order.number(), step, item.count()))
+        .undo(stock -> stock.take(flow.id(), order.number(), step, -item.count()));
+  }
+
+  @Override
+  public Future<Void> decide(boolean approved) {
+    return deliver(APPROVAL, approved);
+  }
+}
