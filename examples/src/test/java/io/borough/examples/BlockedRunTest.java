@@ -183,6 +183,10 @@ class BlockedRunTest {
     assertFails("steps order/17 --settle pay", 2, "either --result or --failure");
     assertFails("steps order/17 --settle pya --result 1", 1, "its open steps are [\"pay\"]");
     assertFails("steps order/17 --settle pay --result {", 2, "INVALID_ARGUMENT");
+    for (String ambiguous : List.of("{\"result\":{},\"result\":null}",
+        "{\"failure\":{\"status\":402.5,\"reason\":\"NO\"}}", "{\"failure\":{\"status\":402,\"reason\":7}}")) {
+      assertThat(ask("POST", "/partitions/order%2F17/steps/2/settle", ambiguous).status()).as(ambiguous).isEqualTo(400);
+    }
     assertFails("steps order/17 --settle pay --result [1]", 2, "cannot have this result");
     assertThat(out(manual.get(1))).contains("state: BLOCKED", "refused settlement: INVALID_SETTLEMENT at pay");
     assertThat(ask("POST", "/partitions/order%2F17/steps/2/settle?revision=1", "{\"result\":null}").status())

@@ -1,5 +1,8 @@
 package io.borough.verticles.gateway.route;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
@@ -15,6 +18,7 @@ import io.borough.verticles.gateway.syntax.RunJson;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +30,8 @@ import java.util.Objects;
 final class SettleRoute {
   private static final int MAX_BYTES = 63 * 1_024; // a timer has 64 KiB, also for the step's name and revision
   private static final long POLL_MS = 50;
+  private static final JsonFactory WITHOUT_DUPLICATES =
+      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private final GatewayNode node;
   private final BodyReader bodies;
@@ -97,17 +103,23 @@ final class SettleRoute {
         : Future.failedFuture(after.refusal()));
   }
 
+  /** Refuses what the actor would read otherwise than this route, which would then report a settlement as refused. */
   private static JsonObject outcomeOf(Buffer body) {
-    try {
+    try (JsonParser parser = WITHOUT_DUPLICATES.createParser(body.getBytes())) {
+      parser.nextToken();
+      parser.skipChildren();
       JsonObject outcome = Codec.json().decode(body);
+      boolean isFailure = outcome.getValue("failure") instanceof JsonObject failure
+          && failure.getValue("status") instanceof Integer && failure.getValue("reason") instanceof String;
       if (outcome.size() == 1 && body.toString().strip().startsWith("{")
-          && (outcome.containsKey("result") || outcome.getValue("failure") instanceof JsonObject)) {
+          && (outcome.containsKey("result") || isFailure)) {
         return outcome;
       }
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the settlement is no JSON object: " + Failures.messageOf(e));
     }
-    throw ErrorCode.INVALID_ARGUMENT.failure("a settlement has one field: result, or the object failure");
+    throw ErrorCode.INVALID_ARGUMENT.failure(
+        "a settlement has one field: result, or failure with the integer status and the string reason");
   }
 
   private Partition partition(HttpExchange exchange) {
