@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @SmokeTest
 class SimulationTest {
   /** {@link SeedSearchTest} prints such a list. Take a new one when this test needs many further seeds. */
-  static final List<Long> SEEDS = List.of(25L, 33L, 69L, 71L, 31L, 79L, 26L, 80L, 75L, 40L);
+  static final List<Long> SEEDS = List.of(25L, 62L, 33L, 69L, 8L, 17L, 71L, 31L, 79L, 26L, 80L, 75L, 40L, 1L);
   private static final int FURTHER_SEEDS = 200;
   private static final int AT_A_TIME = 2;
 
