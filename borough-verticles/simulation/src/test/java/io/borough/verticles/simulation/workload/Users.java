@@ -36,6 +36,7 @@ public final class Users {
   private static final int MAX_OPEN = 4; // of one activity at one node
   private static final int CALM_MS = 1_000; // an activity ends after the successes of this time
   private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final int MAX_REFUSED_READS = 5;
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Set<ErrorCode> EXPLAINED = // besides an UnavailableException
       EnumSet.of(ErrorCode.TIMEOUT, ErrorCode.LEADERSHIP_LOST, ErrorCode.CONNECTION_LOST, ErrorCode.NOT_STARTED);
@@ -146,8 +147,21 @@ public final class Users {
     scripts.forEach(cluster::await);
   }
 
-  /** Makes a call through a client, which never crashes, and runs the world until the call has succeeded. */
+  /**
+   * Makes a call through a client, which never crashes, and runs the world until the call has succeeded. The work of a
+   * resumed cluster may fill a small queue of reads for a moment, so a read that it refuses is repeated a few times.
+   */
   public <T> T await(Function<Borough, Future<T>> call) {
+    for (int refusals = 0; refusals < MAX_REFUSED_READS; refusals++) {
+      try {
+        return world.await(cluster.clients().get(0).call(call), LIMIT);
+      } catch (UnavailableException e) {
+        if (!e.getMessage().contains("reads are waiting already")) {
+          throw e;
+        }
+        world.runFor(POLL);
+      }
+    }
     return world.await(cluster.clients().get(0).call(call), LIMIT);
   }
 
