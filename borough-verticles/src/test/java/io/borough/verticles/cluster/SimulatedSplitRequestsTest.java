@@ -109,6 +109,7 @@ class SimulatedSplitRequestsTest {
   @CsvSource({"1, 0", "1, 8", "3, 0", "3, 8"})
   void requestsOfSecondsTakeEffectOnceAndDelayNoShortOne(int nodes, int longCallers) {
     start(nodes);
+    cluster.world().setSteady(true); // a short request that a stall keeps open for 100 ms counts as a long one
     List<String> names = new ArrayList<>(List.of(nameIn("short/", 0), nameIn("short/", 7)));
     IntStream.range(0, longCallers).forEach(eighth -> names.add(nameIn("long/", eighth)));
     List<Future<Long>> counts = names.stream().map(name -> caller.call(node ->
