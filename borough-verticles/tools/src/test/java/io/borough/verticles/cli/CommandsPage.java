@@ -1,5 +1,6 @@
 package io.borough.verticles.cli;
 
+import static java.util.Collections.frequency;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 
@@ -9,6 +10,7 @@ import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -35,7 +37,14 @@ final class CommandsPage {
       ## Client flags
       The commands that call a node's gateway share these flags.
 
+      %s
+      ## Common arguments
+      A command that takes one of these names it in its first line.
+
       %s""";
+
+  /** An argument that so many commands describe in the same words is described only once on the page. */
+  private static final int COMMON_FROM = 3;
   private static final Set<Class<?>> SHARED = Set.of(ClientCommand.class, GatewayAccess.class);
   private static final Pattern QUOTED = Pattern.compile("(?<!\\w)'([^']+)'(?!\\w)");
 
@@ -52,9 +61,11 @@ final class CommandsPage {
         .collect(joining(",\n", "", "\n"));
     String exitCodes = Stream.of(client.usageMessage().footer())
         .map(line -> "| " + line.strip().replaceFirst(" +", " | ") + " |\n").collect(joining());
+    List<String> rows = commands.stream().flatMap(command -> own(command).stream()).map(CommandsPage::row).toList();
+    List<String> common = rows.stream().distinct().filter(row -> frequency(rows, row) >= COMMON_FROM).toList();
     return HEAD.formatted(contents, wrap(markdown(root.usageMessage().footer())), exitCodes,
-        table(client.args().stream().filter(CommandsPage::isShared).toList()))
-        + commands.stream().map(CommandsPage::section).collect(joining());
+        table(client.args().stream().filter(CommandsPage::isShared).map(CommandsPage::row).toList()), table(common))
+        + commands.stream().map(command -> section(command, common)).collect(joining());
   }
 
   private static Stream<CommandSpec> below(CommandSpec command) {
@@ -66,29 +77,43 @@ final class CommandsPage {
     return "[" + command.qualifiedName().replaceFirst("borough ", "") + "](#" + command.qualifiedName("-") + ")";
   }
 
-  private static String section(CommandSpec command) {
-    boolean isClient = command.userObject() instanceof ClientCommand;
+  /** Returns the arguments of a command, without the client flags and the flags of its help. */
+  private static List<ArgSpec> own(CommandSpec command) {
     List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
     command.options().stream().filter(flag -> !flag.usageHelp() && !flag.versionHelp() && !isShared(flag))
         .forEach(own::add);
+    return own;
+  }
+
+  private static String section(CommandSpec command, List<String> common) {
+    boolean isClient = command.userObject() instanceof ClientCommand;
+    List<String> rows = own(command).stream().filter(each -> !setsOption(each)).map(CommandsPage::row)
+        .filter(row -> !common.contains(row)).toList();
     String text = markdown(command.usageMessage().description());
     List<String> shared = command.options().stream().filter(CommandsPage::isShared)
         .map(flag -> "`" + flag.longestName() + "`").toList();
     if (!isClient && !shared.isEmpty()) {
       text += " Of the client flags it takes " + String.join(", ", shared) + ".";
     }
-    return "\n## " + command.qualifiedName() + "\n`" + synopsis(command, own) + "`"
-        + (isClient ? " with [client flags](#client-flags)" : "") + "\n\n" + wrap(text)
-        + (own.isEmpty() ? "" : "\n" + table(own));
+    List<String> options = own(command).stream().filter(CommandsPage::setsOption).map(OptionSpec.class::cast)
+        .map(flag -> "`" + flag.longestName() + "`").toList();
+    if (!options.isEmpty()) {
+      text += " These flags set [options](options.md): " + String.join(", ", options) + ".";
+    }
+    return "\n## " + command.qualifiedName() + "\n"
+        + wrap("`" + synopsis(command, common) + "`" + (isClient ? " with [client flags](#client-flags)" : ""))
+        + "\n" + wrap(text) + (rows.isEmpty() ? "" : "\n" + table(rows));
   }
 
-  /** Returns the command with its parameters and required flags. Optional flags are only in the table. */
-  private static String synopsis(CommandSpec command, List<ArgSpec> own) {
+  /** Returns the command with its parameters, and its required and common flags. Others are only in the table. */
+  private static String synopsis(CommandSpec command, List<String> common) {
+    List<ArgSpec> own = own(command);
+    Predicate<ArgSpec> isNamed = each -> each.isPositional() || each.required() || common.contains(row(each));
     List<String> words = new ArrayList<>(List.of(command.qualifiedName()));
-    own.stream().filter(each -> each.group() == null && (each.isPositional() || each.required()))
+    own.stream().filter(each -> each.group() == null && isNamed.test(each))
         .forEach(each -> words.add(each.required() ? label(each) : "[" + label(each) + "]"));
     command.argGroups().forEach(group -> words.add(group.synopsis().replace('=', ' ')));
-    if (own.stream().anyMatch(each -> each.isOption() && !each.required())) {
+    if (!own.stream().allMatch(isNamed)) {
       words.add("[FLAGS]");
     } else if (own.isEmpty() && !command.subcommands().isEmpty()) {
       words.add(String.join("|", command.subcommands().keySet()));
@@ -100,11 +125,19 @@ final class CommandsPage {
     return argument.userObject() instanceof Member member && SHARED.contains(member.getDeclaringClass());
   }
 
-  private static String table(List<ArgSpec> arguments) {
-    return arguments.stream()
-        .map(each -> Stream.of("`" + label(each) + "`", markdown(each.description()))
-            .map(cell -> cell.replace("|", "\\|")).collect(joining(" | ", "| ", " |\n")))
-        .collect(joining("", "| argument | meaning |\n| --- | --- |\n", ""));
+  /** Says whether this is a flag of the node that the page of the options describes. */
+  private static boolean setsOption(ArgSpec argument) {
+    return argument.userObject() instanceof Member member
+        && member.getDeclaringClass().getSimpleName().equals("NodeFlags");
+  }
+
+  private static String table(List<String> rows) {
+    return "| argument | meaning |\n| --- | --- |\n" + String.join("", rows);
+  }
+
+  private static String row(ArgSpec argument) {
+    return Stream.of("`" + label(argument) + "`", markdown(argument.description()))
+        .map(cell -> cell.replace("|", "\\|")).collect(joining(" | ", "| ", " |\n"));
   }
 
   private static String label(ArgSpec argument) {
