@@ -1,5 +1,5 @@
-# Three nodes of Borough, each with a volume of its own. docs/operating/kubernetes.md explains the choices and says what
-# to change. To install it into the current namespace:
+# Three nodes of Borough, each with a volume of its own. docs/operating/kubernetes.md says what to change.
+# To install it into the current namespace:
 #
 #   kubectl apply -f deploy/kubernetes/borough.yaml
 
