@@ -105,6 +105,32 @@ class SimulatedWaitsTest {
     assertThat(arrivalsMs(300, 3, i -> "account/0")).isLessThan(TURN_MS + COMMIT_MS / 3.0 + NOISE_MS);
   }
 
+  @Test
+  void theSecondAndThirdTurnOfAPartitionDoNotWaitForTheCommitBeforeThem() {
+    arrivalsMs(300, COMMIT_MS, accounts(true)::get); // the leader learns how long its entries take
+
+    assertThat(medianMs(() -> arrivalsMs(3, COMMIT_MS * 3 / 5, i -> "account/0"))).isCloseTo(TURN_MS, within(NOISE_MS));
+    assertThat(medianMs(() -> arrivalsMs(3, 3, i -> "account/0"))).as("in a burst, which shares the second entry")
+        .isLessThan(TURN_MS + COMMIT_MS / 3.0);
+  }
+
+  @Test
+  void aDirectWriteBetweenOverlappingTurnsWaitsForOneCommitAtMost() {
+    arrivalsMs(300, COMMIT_MS, accounts(true)::get);
+
+    assertThat(medianMs(() -> {
+      turn("account/0", null);
+      cluster.runFor(Duration.ofMillis(SYNC_MS));
+      long began = scenario.nanos();
+      Future<Double> put = client
+          .call(borough -> borough.partition("account/0").put(Buffer.buffer("k"), Buffer.buffer()))
+          .map(revision -> (scenario.nanos() - began) / 1e6);
+      cluster.runFor(Duration.ofMillis(SYNC_MS));
+      arrivalsMs(10, COMMIT_MS * 3 / 5, i -> "account/0");
+      return scenario.await(put);
+    })).isLessThan(TURN_MS + COMMIT_MS);
+  }
+
   /** Returns accounts in the shard of the first one, or with another leader. */
   private List<String> accounts(boolean near) {
     return IntStream.range(0, 2_000).mapToObj(i -> "account/" + i).filter(name -> near

@@ -13,6 +13,9 @@ public interface GateLease {
   /** Returns false when no turn will begin by this lease any more. */
   boolean isHeld();
 
+  /** Returns whether the shard's entries mostly wait for the network, while its processors have time. */
+  boolean isNetworkSlow();
+
   /**
    * Begins a turn as {@link BeginTurn} does. The caller must know that the writes of its former turns are applied.
    *

@@ -41,6 +41,7 @@ import java.util.function.Supplier;
  * <p>A turn that writes does not wait for the log: while other requests are queued, the next turn begins on the state
  * that the writes will leave. {@link TurnChain} says why that is sound. The chain of a busy partition <i>lingers</i>:
  * it stays open without a queued request until its writes are applied, so that the next request need not wait for them.
+ * On a slow network that wait costs more than a link, so every chain lingers for which no direct write waits.
  *
  * <p>An actor is deactivated when its node leads in another term, when one of its turns fails, and when a write of its
  * turns was not applied: its fields may then differ from the store.
@@ -414,11 +415,15 @@ final class ActorTurns {
   /** Returns how long the partition is kept for the next turn; 0 when the next write ends the chain. */
   private long nextMs(TurnRequest writing) {
     TurnRequest following = queue.peekExclusive();
-    int busyWrites = Probes.limit("the writes of a busy partition", BUSY_WRITES, 1);
-    if (following == null && peakUnapplied < busyWrites || chain.isFull()) {
+    if (following == null && !mayLinger() || chain.isFull()) {
       return 0;
     }
     return (following == null ? writing : following).openMs();
+  }
+
+  private boolean mayLinger() {
+    return peakUnapplied >= Probes.limit("the writes of a busy partition", BUSY_WRITES, 1)
+        || lease != null && lease.isNetworkSlow() && lease.isHeld();
   }
 
   /** Notes a turn's write, whose outcome decides about the turns after it. */

@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -82,6 +83,7 @@ public final class CommandBatcher {
   private int riders; // among the queued writes
   private int riderSweeps; // the calls of expire since there were none
   private boolean hurried;
+  private boolean overlapTimed; // a timer will flush
 
   /** Makes a batcher without writes, whose entries never wait for more writes. */
   public CommandBatcher(RaftOptions options, FeatureLevel features, IntPredicate clockAllows,
@@ -113,7 +115,7 @@ public final class CommandBatcher {
         Math.max(options.getMaxEntryBytes(), MemoryPlan.ofJvm().queuedWriteBytes()));
     maxEntriesInFlight = options.getMaxEntriesInFlight();
     shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
-    gates = new PartitionGates(shares, ticker);
+    gates = new PartitionGates(shares, overlap::isNetworkSlow, ticker);
     this.features = features;
     this.clockAllows = clockAllows;
     this.awaitsTime = awaitsTime;
@@ -330,6 +332,21 @@ public final class CommandBatcher {
         openEntries.add(flight);
         proposer.accept(flight);
       }
+    }
+    if (!overlapTimed && queue.size() > riders && overlap.isNetworkSlow() && openEntries.size() < maxEntriesInFlight) {
+      flushWhenOverlapIsDue();
+    }
+  }
+
+  /** Sets a timer, because no further write may come that would take the queued ones along. */
+  private void flushWhenOverlapIsDue() {
+    long leftNanos = overlap.dueInNanos(ticker.nanos() - oldestFlightNanos(), openEntries.size(), maxEntriesInFlight);
+    if (leftNanos > 0 && !openEntries.isEmpty()) {
+      overlapTimed = true;
+      gathering.scheduler().after(TimeUnit.NANOSECONDS.toMillis(leftNanos - 1) + 1, () -> {
+        overlapTimed = false;
+        flush();
+      });
     }
   }
 

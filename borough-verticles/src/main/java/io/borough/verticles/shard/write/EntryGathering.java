@@ -106,6 +106,10 @@ public final class EntryGathering {
     return wanted > 0;
   }
 
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
   boolean isNodeBusy() {
     return load.isBusy();
   }

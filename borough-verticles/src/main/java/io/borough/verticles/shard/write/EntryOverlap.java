@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * and the round trip to a majority must be half of the last one's time. The entries are then spread over that time,
  * because one that followed at once would carry only the second write of a burst.
  *
- * <p>Thread: the event loop.
+ * <p>Thread: the event loop, except {@link #isNetworkSlow}.
  *
  * @see "docs/internals/decisions/0003-group-commit.md"
  */
@@ -22,7 +22,7 @@ public final class EntryOverlap {
   private final long farNanos = Probes.limit("the time of an entry that others overlap", FAR_MS, 0) * 1_000_000;
   private final LongSupplier roundTripNanos;
   private long leastNanos; // falls to an entry's time at once, and rises slowly
-  private long lastNanos; // the time of the last entry; 0 when no entry is to overlap
+  private volatile long lastNanos; // the time of the last entry; 0 when no entry is to overlap
 
   /** Creates the decision of one shard, given its round trip, which a busy or cold node overestimates. */
   public EntryOverlap(LongSupplier roundTripNanos) {
@@ -36,6 +36,11 @@ public final class EntryOverlap {
     lastNanos = pays ? tookNanos : 0;
   }
 
+  /** Returns whether entries may overlap. */
+  boolean isNetworkSlow() {
+    return lastNanos > 0;
+  }
+
   /**
    * Returns whether a further entry is due. None follows an overdue entry, since a write that stays queued for want of
    * a quorum fails with a known outcome.
@@ -43,6 +48,11 @@ public final class EntryOverlap {
    * @param oldestNanos for how long the oldest entry has been in flight
    */
   boolean isDue(long oldestNanos, int inFlight, int maxInFlight) {
-    return oldestNanos >= lastNanos * inFlight / (maxInFlight + 1) && oldestNanos < 2 * lastNanos;
+    return dueInNanos(oldestNanos, inFlight, maxInFlight) <= 0 && oldestNanos < 2 * lastNanos;
+  }
+
+  /** Returns the time until a further entry {@linkplain #isDue is due}; 0 or less when waiting does not make it due. */
+  long dueInNanos(long oldestNanos, int inFlight, int maxInFlight) {
+    return lastNanos * inFlight / (maxInFlight + 1) - oldestNanos;
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,13 +22,15 @@ import java.util.function.LongSupplier;
  * releases it when it is evicted.
  */
 final class GateLeases {
+  private final BooleanSupplier slowNetwork;
   private final Ticker ticker;
   private final Map<String, Lease> byPartition;
 
   /** A turn that has begun by a lease. */
   record Taken(long turn, long term, boolean takesMessages, long deadlineNanos) {}
 
-  GateLeases(Ticker ticker) {
+  GateLeases(BooleanSupplier slowNetwork, Ticker ticker) {
+    this.slowNetwork = slowNetwork;
     this.ticker = ticker;
     this.byPartition = ticker.environment().newConcurrentMap();
   }
@@ -93,6 +96,11 @@ final class GateLeases {
     @Override
     public boolean isHeld() {
       return byPartition.get(partition) == this;
+    }
+
+    @Override
+    public boolean isNetworkSlow() {
+      return slowNetwork.getAsBoolean();
     }
 
     @Override

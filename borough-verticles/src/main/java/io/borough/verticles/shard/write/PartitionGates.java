@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -96,9 +97,10 @@ final class PartitionGates {
    * Creates the gates of a shard without turns.
    *
    * @param shares counts the writes that are held back
+   * @param slowNetwork answers {@link GateLease#isNetworkSlow}, on any thread
    */
-  PartitionGates(WriteShares shares, Ticker ticker) {
-    this.leases = new GateLeases(ticker);
+  PartitionGates(WriteShares shares, BooleanSupplier slowNetwork, Ticker ticker) {
+    this.leases = new GateLeases(slowNetwork, ticker);
     this.shares = shares;
     this.ticker = ticker;
   }
@@ -141,6 +143,7 @@ final class PartitionGates {
           maxHeld + " writes wait for a turn of partition " + command.partition()));
     } else {
       Probes.reached("a direct write waits for a turn");
+      leases.revoke(gate.partition); // so the actor learns that it should not keep the gate for a slow network
       gate.writes.add(write);
       count(gate, write, 1);
     }

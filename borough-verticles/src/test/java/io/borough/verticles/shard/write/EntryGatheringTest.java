@@ -112,6 +112,7 @@ class EntryGatheringTest {
     add(1);
     boolean overlaps = proposed.size() == 2;
     proposed.clear();
+    timers.clear();
     batcher = newBatcher();
     return overlaps;
   }
