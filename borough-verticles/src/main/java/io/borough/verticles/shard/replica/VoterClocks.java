@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class VoterClocks {
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RETIME_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long TIMEOUT_MS = 1_000; // the answer's way is an error of the clock
   private static final long MS = 1_000_000;
   private static final long MAX_DIFFERENCE_MS = 1_000; // healthy clocks differ by less
@@ -34,11 +35,13 @@ public final class VoterClocks {
   private final Map<String, Long> distances = new ConcurrentHashMap<>(); // in ms
   private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
   private final Map<String, Long> roundTrips = new ConcurrentHashMap<>(); // the shortest, in nanoseconds
+  private long retimedNanos;
 
   public VoterClocks(Messenger messenger, PeerDirectory peers, NodeClock node) {
     this.messenger = messenger;
     this.peers = peers;
     this.node = node;
+    this.retimedNanos = messenger.ticker().nanos();
   }
 
   /** Asks the voters of these groups for their clocks, each once in a while. */
@@ -74,10 +77,28 @@ public final class VoterClocks {
     });
   }
 
-  /** Returns the shortest time in which a majority, with this node, has answered. An unknown time counts as 0. */
+  /**
+   * Returns the shortest time in which a majority, with this node, has answered. An unknown time counts as 0.
+   *
+   * <p>The few answers to {@link #poll} may all have waited for a cold or busy node, so that a fast network seems slow.
+   * While this is called, round trips of a millisecond or more are therefore timed again at short intervals.
+   */
   long roundTripNanos(Collection<String> voters) {
+    long nanos = messenger.ticker().nanos();
+    if (nanos - retimedNanos >= RETIME_NANOS) {
+      retimedNanos = nanos;
+      voters.forEach(voter -> retime(voter, nanos));
+    }
     return voters.stream().mapToLong(voter -> roundTrips.getOrDefault(voter, 0L)).sorted().skip(voters.size() / 2)
         .findFirst().orElse(0);
+  }
+
+  private void retime(String voter, long sentNanos) {
+    BusId busId = roundTrips.getOrDefault(voter, 0L) < MS ? null : peers.busIdOf(voter);
+    if (busId != null) {
+      messenger.request(busId, new ConfirmTerms(List.of()), TIMEOUT_MS).onSuccess(reply ->
+          roundTrips.computeIfPresent(voter, (same, least) -> Math.min(least, messenger.ticker().nanos() - sentNanos)));
+    }
   }
 
   /** Returns a clock's distance. The known one stays if the answer fits it, because a slow answer tells less. */

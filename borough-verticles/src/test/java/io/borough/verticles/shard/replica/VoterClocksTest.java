@@ -2,11 +2,18 @@ package io.borough.verticles.shard.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.RaftMessages.ConfirmTerms;
+import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.impl.topology.BusId;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.raft.ManualLoop;
+import io.borough.verticles.raft.ManualMessenger;
+import io.borough.verticles.raft.group.FakeReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which time of day a majority of clocks tells. */
+/** Which time of day a majority of clocks tells, and how far away that majority is. */
 @UnitTest
 class VoterClocksTest {
   private static final long NOON = 1_700_000_000_000L;
@@ -32,6 +39,37 @@ class VoterClocksTest {
     assertThat(VoterClocks.distanceOf(NOON, NOON + 890, 0, 900)).isEqualTo(NOON);
     assertThat(VoterClocks.distanceOf(NOON, NOON + 950, 0, 900)).isEqualTo(NOON + 500);
     assertThat(VoterClocks.distanceOf(NOON + 440, NOON + 1, 0, 2)).isEqualTo(NOON);
+  }
+
+  @Test
+  void aRoundTripThatAColdNodeHasOverestimatedIsTimedAgainUntilItIsShort() {
+    ManualLoop loop = new ManualLoop();
+    ManualMessenger bus = new ManualMessenger(loop);
+    VoterClocks clocks = new VoterClocks(bus, BusId::new, new NodeClock() {
+      @Override
+      public long wallMs() {
+        return NOON;
+      }
+
+      @Override
+      public long nanos() {
+        return loop.ticker().nanos();
+      }
+    });
+    Replica replica = new FakeReplica(loop, "abc").replica();
+    TermsConfirmed answer = new TermsConfirmed(List.of(), NOON);
+    clocks.poll(List.of(replica));
+    loop.advanceMs(30);
+    bus.calls(ConfirmTerms.class).forEach(call -> call.reply(answer));
+    assertThat(clocks.roundTripNanos(replica.peers())).isEqualTo(30_000_000);
+    assertThat(bus.calls(ConfirmTerms.class)).as("not at every call").hasSize(2);
+
+    bus.onCall(call -> call.reply(answer));
+    for (int i = 0; i < 3; i++) {
+      loop.advanceMs(100);
+      assertThat(clocks.roundTripNanos(replica.peers())).isZero();
+    }
+    assertThat(bus.calls(ConfirmTerms.class)).hasSize(4);
   }
 
   @Test
