@@ -15,18 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Pauses the requests of shards, so that open requests can end before this node ends a shard's term.
  *
  * <p>While a pause waits for long requests, it refuses only their partitions, so that short calls to the others do not
- * wait for seconds. If the others begin long requests too, it refuses all.
+ * wait for seconds. If the others begin long requests too, it refuses all. A long request may be a short one that has
+ * stalled, so its refusals end with it, unless it has lasted a second: its caller's next one would then take long too.
  *
  * <p>Thread: the dispatcher's event loop. Has at most one pause for each shard.
  */
 final class RequestGate {
   private static final long POLL_MS = 5;
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(100); // from this age on a request is long
+  private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(1);
   /** A caller of long requests may be between two of them when a pause begins. So those of this time are tolerated. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -39,13 +42,22 @@ final class RequestGate {
   private static final class Pause {
     private final long beganNanos;
     private final long forNanos;
-    private final Set<String> slowPartitions = new HashSet<>(); // which have had a long request during the pause
-    private boolean overtaken; // a request that was admitted during the pause has become long
+    private final Set<String> lastingPartitions = new HashSet<>(); // which have had a lasting request during the pause
+    private Set<String> slowPartitions = Set.of(); // which have an open long request
+    private boolean overtaken; // a late request has become a lasting one
     private boolean refusesAll;
 
     Pause(long beganNanos, long forMs) {
       this.beganNanos = beganNanos;
       this.forNanos = TimeUnit.MILLISECONDS.toNanos(forMs);
+    }
+
+    boolean isLate(OpenRequest request) {
+      return request.beganNanos() - beganNanos > GRACE_NANOS;
+    }
+
+    boolean refuses(String partition) {
+      return refusesAll || slowPartitions.contains(partition) || lastingPartitions.contains(partition);
     }
   }
 
@@ -62,7 +74,7 @@ final class RequestGate {
       pauses.remove(shard);
       return false;
     }
-    return pause != null && (pause.refusesAll || pause.slowPartitions.contains(partition));
+    return pause != null && pause.refuses(partition);
   }
 
   /** Begins or ends a pause. Replies when the awaited requests have ended, or fails after half the pause. */
@@ -84,10 +96,15 @@ final class RequestGate {
     List<OpenRequest> open = requests.all().filter(request -> shardOf(request).equals(asked.shard())).toList();
     List<OpenRequest> slow = open.stream().filter(request -> now - request.beganNanos() >= LONG_NANOS).toList();
     for (OpenRequest request : slow) {
-      pause.slowPartitions.add(request.partition());
-      pause.overtaken |= request.beganNanos() - pause.beganNanos > GRACE_NANOS;
+      if (now - request.beganNanos() >= LASTING_NANOS) {
+        pause.lastingPartitions.add(request.partition());
+        pause.overtaken |= pause.isLate(request);
+      }
     }
-    pause.refusesAll = !asked.awaitsLong() || slow.isEmpty() || pause.overtaken;
+    pause.slowPartitions = slow.stream().map(OpenRequest::partition).collect(Collectors.toSet());
+    // Requests are admitted only while an early one is open, so late ones cannot prolong the pause one after another.
+    pause.refusesAll =
+        !asked.awaitsLong() || slow.isEmpty() || pause.overtaken || slow.stream().anyMatch(pause::isLate);
     if (open.size() == (asked.awaitsLong() ? 0 : slow.size())) {
       inbound.reply(new Ack());
     } else if (now - pause.beganNanos >= pause.forNanos / 2) {

@@ -10,6 +10,8 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.message.Ack;
+import io.borough.impl.message.RaftMessages.TransferLeader;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard splits while requests to its handlers are open. They get their results, and delay no short call. */
 @NodeTest
@@ -109,7 +112,6 @@ class SimulatedSplitRequestsTest {
   @CsvSource({"1, 0", "1, 8", "3, 0", "3, 8"})
   void requestsOfSecondsTakeEffectOnceAndDelayNoShortOne(int nodes, int longCallers) {
     start(nodes);
-    cluster.world().setSteady(true); // a short request that a stall keeps open for 100 ms counts as a long one
     List<String> names = new ArrayList<>(List.of(nameIn("short/", 0), nameIn("short/", 7)));
     IntStream.range(0, longCallers).forEach(eighth -> names.add(nameIn("long/", eighth)));
     List<Future<Long>> counts = names.stream().map(name -> caller.call(node ->
@@ -130,6 +132,45 @@ class SimulatedSplitRequestsTest {
     assertThat(names).map(this::stored).isEqualTo(counts.stream().map(Future::result).toList());
     assertThat(longestShortMs).isLessThan(1_000);
     assertThat(cluster.leaderOf(PARENT) == cluster.leaderOf(split.child())).isEqualTo(nodes == 1);
+  }
+
+  /** Begins a request of five seconds, and then a transfer, which waits for that request. */
+  private Future<Void> transferBehindALongRequest() {
+    start(3);
+    cluster.awaitSettled();
+    cluster.world().setSteady(true);
+    scenario.await(ask("long", 1));
+    ask("long", 5_000);
+    cluster.runFor(Duration.ofMillis(200));
+    SimulatedNode leader = cluster.leaderOf(PARENT);
+    SimulatedNode next = cluster.node((cluster.nodes().indexOf(leader) + 1) % 3);
+    TransferLeader transfer = new TransferLeader(PARENT, next.nodeId());
+    // Placement may give the leadership back before the former leader has seen its successor.
+    return leader.call(node -> leader.messenger().<Ack>request(leader.messenger().busId(), transfer, 15_000)
+        .transform(ended -> ended.failed() && !ended.cause().getMessage().contains("has not taken the leadership over")
+            ? Future.<Void>failedFuture(ended.cause()) : Future.<Void>succeededFuture()));
+  }
+
+  @Test
+  void aRequestThatHasStalledDuringATransferDelaysNoneAfterItsEnd() {
+    Future<Void> transfer = transferBehindALongRequest();
+    cluster.runFor(Duration.ofSeconds(1));
+    scenario.await(ask("stalled", 300));
+
+    scenario.await(Future.all(ask("stalled", 1), ask("other", 1)));
+    assertThat(stored("long")).as("the ended requests of the long one's partition").isEqualTo(1);
+    cluster.await(transfer);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {300, 3_000})
+  void longRequestsToEverNewPartitionsDoNotPreventATransfer(int ms) {
+    Future<Void> transfer = transferBehindALongRequest();
+    for (int number = 0; !transfer.isComplete(); number++) {
+      ask("new/" + number, ms);
+      cluster.runFor(Duration.ofMillis(90));
+    }
+    cluster.await(transfer);
   }
 
   @Test
