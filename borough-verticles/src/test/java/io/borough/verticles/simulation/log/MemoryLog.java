@@ -247,7 +247,8 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   @Override
   public boolean linkEntries(long first, long last, Path folder) throws IOException {
-    boolean hasAll = files.writeEntries((int) first, (int) last, folder, host.logs.keepsPurged);
+    boolean hasAll =
+        !host.logs.lacksEntries && files.writeEntries((int) first, (int) last, folder, host.logs.keepsPurged);
     host.logs.hasLackedEntries |= !hasAll;
     return hasAll;
   }

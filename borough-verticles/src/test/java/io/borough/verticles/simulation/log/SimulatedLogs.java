@@ -43,6 +43,7 @@ public final class SimulatedLogs {
   private double refusals;
   boolean hasLackedEntries;
   boolean keepsPurged = true;
+  boolean lacksEntries;
   boolean failsPurges;
 
   /** Carries Raft's messages. */
@@ -116,6 +117,11 @@ public final class SimulatedLogs {
   /** Sets whether replicas keep the entries that they purge for the backup of the log, as within its limit of bytes. */
   public void setKeepsPurged(boolean keeps) {
     keepsPurged = keeps;
+  }
+
+  /** Sets whether all replicas lack the entries that the backup of the log wants, as beyond its limit of bytes. */
+  public void setLacksEntries(boolean lacks) {
+    lacksEntries = lacks;
   }
 
   /** Returns whether a replica has lacked entries that the backup of the log wanted, which may make a gap. */

@@ -6,22 +6,24 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
 import io.borough.testing.SmokeTest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The default seeds, which are the same in every build: a chosen few, and as many of the numbers from 1 on as it takes
- * to reach every probe. {@code -Dborough.seed} runs another seed in their place.
+ * The default seeds, which are the same in every build: a chosen few, and then those that {@link Aims} finds for
+ * what is not reached yet. {@code -Dborough.seed} runs another seed in their place.
  */
 @NodeTest
 @SmokeTest
 class SimulationTest {
-  /** {@link SeedSearchTest} prints such a list. Take a new one when this test needs many further seeds. */
-  static final List<Long> SEEDS = List.of(25L, 62L, 33L, 69L, 8L, 17L, 71L, 31L, 79L, 26L, 80L, 75L, 40L, 1L);
+  /** Together they have most workloads and faults. {@link SeedSearchTest} prints such a list. */
+  static final List<Long> SEEDS = List.of(25L, 33L, 69L, 71L, 31L, 79L, 26L, 80L, 75L, 40L);
   private static final int FURTHER_SEEDS = 200;
   private static final int AT_A_TIME = 2;
 
@@ -33,11 +35,20 @@ class SimulationTest {
       return;
     }
     Set<String> wanted = Reach.all();
+    assertThat(wanted).as("the probes").containsAll(Aims.NEEDS.keySet());
     List<RandomRun> runs = new ArrayList<>(Search.run(SEEDS.stream().mapToLong(Long::longValue)));
     Set<String> missing = new Reach(runs).missing(wanted);
-    for (int next = 1; next <= FURTHER_SEEDS && !missing.isEmpty(); next += AT_A_TIME) {
-      System.out.println("Further seeds run for " + missing);
-      runs.addAll(Search.run(LongStream.range(next, next + AT_A_TIME)));
+    Map<String, Long> lastSeeds = new HashMap<>(); // by the name at which they were aimed
+    while (!missing.isEmpty() && runs.size() < SEEDS.size() + FURTHER_SEEDS) {
+      Set<Long> seeds = new TreeSet<>();
+      while (seeds.size() < AT_A_TIME) {
+        for (String name : missing) {
+          seeds.add(lastSeeds.compute(name, (same, last) -> Aims.seedAfter(last == null ? 0 : last, name)));
+        }
+        runs.forEach(run -> seeds.remove(run.seed()));
+      }
+      System.out.println("The seeds " + seeds + " run for " + missing + ". List what a rare probe needs in Aims.");
+      runs.addAll(Search.run(seeds.stream().mapToLong(Long::longValue)));
       missing = new Reach(runs).missing(wanted);
     }
     System.out.println(new Reach(runs).table());

@@ -16,6 +16,7 @@ import io.borough.verticles.cli.data.HistoryCommand;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.offline.BackupChoice;
 import io.borough.verticles.cli.shell.TimeFlag;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
@@ -162,6 +163,11 @@ public final class Histories implements Workload {
       checkExport(partition, truth, listed);
       checkBounds(partition, listed);
     }
+    if (users.cluster().world().choices().isOn("a gap in the log", 0.3)) {
+      makeGap();
+      List<BackupSpan> parted = spans();
+      checkGap(partition, parted.get(parted.size() - 2));
+    }
     return listed.size() + " listed of " + truth.size() + " writes, in " + spans.size() + " spans";
   }
 
@@ -238,6 +244,17 @@ public final class Histories implements Workload {
   private static List<String> keysOf(List<Listed> history, String kind) {
     return history.stream().flatMap(each -> each.steps().stream()).filter(step -> step.kind().equals(kind))
         .map(Step::subject).toList();
+  }
+
+  /** Faults rarely take an entry from all replicas before the backup of the log has it. */
+  private void makeGap() {
+    SimulatedCluster cluster = users.cluster();
+    long first = cluster.ring().moments().first();
+    cluster.logs().setLacksEntries(true);
+    users.await(node -> node.partition(PREFIX + "/gap").put(Buffer.buffer("lost"), Buffer.buffer()));
+    cluster.runUntil("a gap in the log", () -> cluster.ring().moments().first() != first);
+    cluster.logs().setLacksEntries(false);
+    Diaries.backUpLog(users);
   }
 
   private void checkGap(String partition, BackupSpan before) {

@@ -97,14 +97,18 @@ public final class Rewinds implements Workload {
     users.finishAfter(operator.begin(() -> {
       for (int count = 0; count < BESIDE_FAULTS; count++) {
         operator.sleep(users.random().nextInt(4_000));
-        try {
-          new Repair(Sequel.values()[users.random().nextInt(Sequel.values().length)]).run();
-        } catch (BoroughException e) {
-          assertThat(isExplained(e)).as("a fault explains %s", e).isTrue();
-        }
-        held = null;
+        repair(Sequel.values()[users.random().nextInt(Sequel.values().length)]);
       }
     }));
+  }
+
+  private void repair(Sequel sequel) {
+    try {
+      new Repair(sequel).run();
+    } catch (BoroughException e) {
+      assertThat(isExplained(e)).as("a fault explains %s", e).isTrue();
+    }
+    held = null;
   }
 
   static boolean isExplained(BoroughException failure) {
@@ -118,6 +122,10 @@ public final class Rewinds implements Workload {
       // The last faults may leave a gap in the log's backup. Each rewind checks whether a split may be its cause.
       for (int attempt = 1; !new Repair(Sequel.NOTHING).keepsTimer(); attempt++) {
         assertThat(attempt).as("the rewinds that have failed without faults").isLessThan(10);
+      }
+      if (users.cluster().world().choices().isOn("calm rewinds with sequels", 0.3)) { // faults end most stories early
+        repair(Sequel.LATE_WRITE);
+        repair(Sequel.SENT_MESSAGE);
       }
     }));
     partitions.forEach(partition -> users.await(node -> node.partition(partition).drop()));
