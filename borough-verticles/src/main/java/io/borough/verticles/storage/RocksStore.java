@@ -41,6 +41,7 @@ import io.borough.verticles.storage.feed.FeedWindows;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
+import io.borough.verticles.storage.format.SharedReplies;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.MultiGet;
 import io.borough.verticles.storage.rocks.ReadBounds;
@@ -645,7 +646,11 @@ final class RocksStore implements ShardStore {
   private ReadResult sessionReply(GeneratedId request, long index) {
     return onCurrent(current -> current.use("read a reply of shard " + shard, db -> {
       byte[] record = db.get(KeyLayout.replySession(request.session(), index));
-      return record == null ? null : ReplyRecord.read(record).find(request.sequence());
+      if (record != null) {
+        return ReplyRecord.read(record).find(request.sequence());
+      }
+      byte[] shared = db.get(SharedReplies.key(index));
+      return shared == null ? null : SharedReplies.read(shared).find(request);
     }));
   }
 

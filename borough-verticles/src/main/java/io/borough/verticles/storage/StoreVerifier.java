@@ -122,7 +122,7 @@ public final class StoreVerifier {
           });
           entries += space == KeySpace.ENTRY ? records : 0;
         }
-        ErasureTable.load(db, ReplyTable.load(db));
+        ErasureTable.load(db, ReplyTable.load(db, applied.timeMs()));
         for (JournalLayout journal : JournalLayout.values()) { // without it, the records are those of an earlier entry
           Journal.load(db, journal);
         }

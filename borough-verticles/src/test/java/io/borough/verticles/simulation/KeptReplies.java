@@ -6,6 +6,7 @@ import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.ReplyRecord;
+import io.borough.verticles.storage.format.SharedReplies;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -23,14 +24,25 @@ final class KeptReplies {
   static void verify(Map<String, String> content) {
     Map<UUID, List<ReplyRecord>> sessions = new LinkedHashMap<>(); // the oldest record first
     String prefix = HEX.formatHex(KeySpace.SESSION_REPLY.prefix());
+    Map<Long, SharedReplies> shared = new LinkedHashMap<>();
     content.forEach((key, value) -> {
-      if (key.startsWith(prefix)) {
+      if (key.startsWith(prefix) && SharedReplies.isKey(HEX.parseHex(key))) {
+        shared.put(SharedReplies.index(HEX.parseHex(key)), SharedReplies.read(HEX.parseHex(value)));
+      } else if (key.startsWith(prefix)) {
         sessions.computeIfAbsent(KeyLayout.session(HEX.parseHex(key)), first -> new ArrayList<>())
             .add(ReplyRecord.read(HEX.parseHex(value)));
       }
     });
+    Map<UUID, Long> oldest = new LinkedHashMap<>();
+    shared.values().forEach(each -> each.parts().forEach(part -> oldest.put(part.session(), part.oldestIndex())));
+    shared.forEach((index, each) -> {
+      List<SharedReplies.Part> kept = each.parts().stream()
+          .filter(part -> index >= oldest.get(part.session()) && part.record().expiresMs() > timeMs(content)).toList();
+      assertThat(kept).as("the parts that keep the replies of entry %d", index).isNotEmpty();
+      kept.forEach(part -> sessions.computeIfAbsent(part.session(), first -> new ArrayList<>()).add(part.record()));
+    });
     sessions.forEach((id, records) -> {
-      long timeMs = AppliedState.read(HEX.parseHex(content.get(HEX.formatHex(KeyLayout.APPLIED_KEY)))).timeMs();
+      long timeMs = timeMs(content);
       assertThat(records).map(ReplyRecord::expiresMs).as("the expiries of session %s at %d", id, timeMs).isSorted()
           .allMatch(expiresMs -> expiresMs > timeMs);
       assertThat(records).map(ReplyRecord::firstOpen).as("the first open numbers of session %s", id).isSorted();
@@ -44,5 +56,9 @@ final class KeptReplies {
             .as("the oldest replies of session %s, open from %d", id, firstOpen).anyMatch(each -> each >= firstOpen);
       }
     });
+  }
+
+  private static long timeMs(Map<String, String> content) {
+    return AppliedState.read(HEX.parseHex(content.get(HEX.formatHex(KeyLayout.APPLIED_KEY)))).timeMs();
   }
 }

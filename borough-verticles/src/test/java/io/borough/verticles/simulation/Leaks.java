@@ -41,7 +41,7 @@ final class Leaks {
       "HandlerPool.(instances|next)", "RequestDispatcherVerticle.functionRunners", "ShardTasks.names",
       "TaskDriver.slots", "TaskSlots.free",
       // What mirrors a store or the target of backups.
-      "ReplyTable.(byId|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
+      "ReplyTable.(byId|shared|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
       "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "AppliedDigestChain",
       "EntryApplier.format", "Feed(Log|Segment)", "BackupLister", "MomentCoordinator.rows",
       "Journal.(unwritten|entries)",

@@ -9,6 +9,7 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.GeneratedId;
@@ -22,6 +23,7 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.SharedReplies;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -59,6 +62,11 @@ class ReplyTableTest extends OpenStore {
 
   private static Command after(UUID session, long sequence, Command next) {
     return next.with(new Condition(id(session, sequence), Condition.REPLIED));
+  }
+
+  private void applyAtLevel11(Command... commands) {
+    apply(new CommandBatch(1_000, Stream.of(commands).map(each -> new CommandBatch.Item(null, each.toBytes())).toList())
+        .toBytes(11));
   }
 
   private ReadResult found(UUID session, long sequence) {
@@ -105,6 +113,44 @@ class ReplyTableTest extends OpenStore {
     assertThat(found(A, 2)).isEqualTo(new ReadResult(bytes("b"), 1));
     assertThat(found(A, 3).value()).isNull();
     assertThat(found(B, 1).value()).isNull();
+  }
+
+  @Test
+  void theSessionsOfOneEntryShareOneRecordOfTheseBytes() throws RocksDBException {
+    apply(1_000, turn(A, 1, 1, "a"), turn(B, 1, 1, "b"));
+
+    String header = "0000000000000001" + "01" + "0000000000000001" + "0000000000004268" + "00000001";
+    assertThat(records()).containsOnly(Map.entry("0d" + "0000000000000001", "01" + "00000002"
+        + "00000000000000010000000000000002" + header + "0000000000000001" + "0000000000000001" + "0000000161"
+        + "00000000000000030000000000000004" + header + "0000000000000001" + "0000000000000002" + "0000000162"));
+    reopen();
+    assertThat(found(A, 1)).isEqualTo(new ReadResult(bytes("a"), 1));
+    assertThat(found(B, 1)).isEqualTo(new ReadResult(bytes("b"), 2));
+  }
+
+  @Test
+  void anEntryOfLevel11BeginsNoSharedRecordButReleasesPartsOfOne() throws RocksDBException {
+    applyAtLevel11(reply(A, 1, 1), reply(B, 1, 1));
+    assertThat(records()).hasSize(2);
+    apply(1_000, reply(A, 2, 2), reply(B, 2, 2));
+    assertThat(records()).hasSize(1);
+
+    applyAtLevel11(reply(A, 3, 3));
+    ReloadedState.verify(store);
+    applyAtLevel11(reply(B, 3, 3));
+    assertThat(records()).hasSize(2).doesNotContainKey("0d" + "0000000000000002");
+  }
+
+  @Test
+  void anExpiredPartOfASharedRecordStaysRemovedAfterARestart() throws RocksDBException {
+    apply(1_000, reply(A, 5, 5), Command.of("p", new Mutation.StoreReply(id(B, 1), bytes("r"), 600_000, 1)));
+    apply(17_000, StoreFixture.put("p", "x", "y"));
+    reopen();
+
+    assertThat(List.of(found(A, 4), found(A, 5))).allMatch(each -> each.value() == null);
+    assertThat(found(B, 1).value()).hasToString("r");
+    apply(602_000, StoreFixture.put("p", "x", "y"));
+    assertThat(records()).isEmpty();
   }
 
   @Test
@@ -242,6 +288,7 @@ class ReplyTableTest extends OpenStore {
       }
       byte[] entry = StoreFixture.entry(timeMs, commands.toArray(Command[]::new));
       assertThat(apply(entry)).as("seed %d", seed).isEqualTo(steady.apply(1, index, entry));
+      ReloadedState.verify(steady);
       if (i % 50 == 49) {
         store.install(checkpoint());
       }
@@ -261,5 +308,11 @@ class ReplyTableTest extends OpenStore {
       db.put(KeyLayout.replySession(A, 1), new byte[] {1, 0});
     }
     assertThat(OutboxStoreTest.problemsOf(folder)).singleElement().asString().contains("session's replies");
+
+    try (RocksDB db = RocksDB.open(folder.toString())) {
+      db.delete(KeyLayout.replySession(A, 1));
+      db.put(SharedReplies.key(1), new byte[] {1, 0});
+    }
+    assertThat(OutboxStoreTest.problemsOf(folder)).singleElement().asString().contains("entry's replies");
   }
 }

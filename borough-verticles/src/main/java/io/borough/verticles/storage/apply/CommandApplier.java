@@ -297,7 +297,6 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   /** Adds the changed sessions, outboxes and tasks to the {@link #batch}; the latter two perhaps in their journals. */
   void finish(boolean mayDeferOutboxes, boolean mayDeferTasks) {
     sessions.finish(batch);
-    sessionReplies.finish(batch);
     if (outboxes != null) {
       outboxes.finish(mayDeferOutboxes);
     }

@@ -92,7 +92,8 @@ public final class EntryApplier {
 
   /** Reads what a database says of itself. */
   public static EntryApplier of(GuardedRocksDb database, RocksSettings settings, SessionTable.Bounds bounds) {
-    ReplyTable replies = database.use("read the replies in sessions", ReplyTable::load);
+    long timeMs = database.applied().timeMs();
+    ReplyTable replies = database.use("read the replies in sessions", db -> ReplyTable.load(db, timeMs));
     ArcApplier arcs = new ArcApplier(database.arc(),
         Untrimmed.read(database.use("read the state of the split", db -> db.get(KeyLayout.UNTRIMMED_KEY))));
     EntryApplier loaded = new EntryApplier(settings.writes(), database.format(), database.applied(), arcs,
@@ -317,6 +318,7 @@ public final class EntryApplier {
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
     AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
     boolean mayDefer = decoded.level() >= FeatureLevel.LEVEL_12 && !(decoded instanceof LogEntry.Trim);
+    replies.finish(changes, decoded.level() >= FeatureLevel.LEVEL_12);
     applier.finish(mayDefer, mayDefer && !runsTasks);
     changes.put(KeyLayout.APPLIED_KEY, next.toBytes());
     if (next.revision() > before) {

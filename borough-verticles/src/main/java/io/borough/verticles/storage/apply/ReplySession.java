@@ -1,6 +1,5 @@
 package io.borough.verticles.storage.apply;
 
-import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -125,8 +124,8 @@ final class ReplySession {
     return records.getFirst().index;
   }
 
-  /** Removes the oldest record, which is closed, and returns its key. */
-  byte[] removeOldest() {
+  /** Removes the oldest record, which is closed, and returns its log index. */
+  long removeOldest() {
     Stored oldest = records.removeFirst();
     mostReplies = Math.max(mostReplies, byNumber.size());
     for (long sequence : oldest.numbers) {
@@ -136,6 +135,6 @@ final class ReplySession {
       byNumber = new HashMap<>(byNumber); // a map keeps its largest table, and a session lives as long as its node
       mostReplies = 0;
     }
-    return KeyLayout.replySession(id, oldest.index);
+    return oldest.index;
   }
 }

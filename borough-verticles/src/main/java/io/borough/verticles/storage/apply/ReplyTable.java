@@ -5,6 +5,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.ReplyRecord;
+import io.borough.verticles.storage.format.SharedReplies;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,9 @@ import org.rocksdb.RocksDBException;
  * <p>A record is removed when its caller has released all its replies, or when they have expired by the log's clock.
  * None is evicted. A reply that is large, or that finds the table full, is not taken, and gets a record of its own. The
  * table is the same on every replica, because only the log decides; other bounds need a feature level of their own.
+ *
+ * <p>The records of an entry with several sessions are stored as one {@link SharedReplies}, so that the entry's writes
+ * do not grow with its callers.
  *
  * <p>Threads: one at a time changes it, and readers call {@link #find} and {@link #nextExpiryMs}. The table must not be
  * used after a failed write.
@@ -46,6 +50,7 @@ public final class ReplyTable {
   private static final long EXPIRY_STEP_MS = 1_000; // so that expire walks the sessions at most once a second
 
   private final Map<UUID, ReplySession> byId = new HashMap<>();
+  private final Map<Long, Integer> shared = new HashMap<>(); // by log index, how many of its parts are not removed
   private final List<ReplySession> opened = new ArrayList<>(); // by the entry that is being applied
   private final List<byte[]> removed = new ArrayList<>(); // likewise, the keys of records
   private int replies;
@@ -58,24 +63,56 @@ public final class ReplyTable {
   /**
    * Reads the sessions of a store.
    *
+   * @param timeMs the log's clock at the store's last entry
    * @throws io.borough.error.StorageException {@code CORRUPT_DATA} when a record cannot be read
    */
-  public static ReplyTable load(RocksDB db) throws RocksDBException {
+  public static ReplyTable load(RocksDB db, long timeMs) throws RocksDBException {
     ReplyTable table = new ReplyTable();
-    RangeIterator.forEach(db, KeySpace.SESSION_REPLY.prefix(),
-        each -> table.restore(each.key(), ReplyRecord.read(each.value())));
+    RangeIterator.forEach(db, KeySpace.SESSION_REPLY.prefix(), each -> {
+      byte[] key = each.key();
+      if (!SharedReplies.isKey(key)) {
+        table.restore(KeyLayout.session(key), KeyLayout.sessionIndex(key), 0, ReplyRecord.read(each.value()));
+      }
+    });
+    RangeIterator.forEach(db, KeySpace.SESSION_REPLY.prefix(), each -> { // shared records are the later ones
+      if (SharedReplies.isKey(each.key())) {
+        table.restore(SharedReplies.index(each.key()), SharedReplies.read(each.value()), timeMs);
+      }
+    });
+    table.nextExpiryMs =
+        table.byId.values().stream().mapToLong(ReplySession::nextExpiryMs).min().orElse(ExpiryIndex.NEVER);
     return table;
   }
 
-  private void restore(byte[] key, ReplyRecord record) {
-    ReplySession session = byId.computeIfAbsent(KeyLayout.session(key), ReplySession::new);
+  private void restore(long entryIndex, SharedReplies stored, long timeMs) {
+    for (SharedReplies.Part part : stored.parts()) {
+      if (part.record().expiresMs() > timeMs) {
+        shared.merge(entryIndex, 1, Integer::sum);
+        restore(part.session(), entryIndex, Math.min(part.oldestIndex(), entryIndex), part.record());
+      }
+    }
+  }
+
+  private void restore(UUID id, long entryIndex, long oldestIndex, ReplyRecord record) {
+    ReplySession session = byId.computeIfAbsent(id, ReplySession::new);
     count(session, -1);
-    session.open(KeyLayout.sessionIndex(key));
+    session.open(entryIndex);
+    while (session.oldestIndex() < oldestIndex) {
+      removeOldest(session);
+    }
     session.advance(record.firstOpen(), record.expiresMs());
     record.replies().forEach(session::add);
     session.close();
     count(session, 1);
-    nextExpiryMs = Math.min(nextExpiryMs, record.expiresMs());
+  }
+
+  private void removeOldest(ReplySession session) {
+    long oldest = session.removeOldest();
+    if (!shared.containsKey(oldest)) {
+      removed.add(KeyLayout.replySession(session.id(), oldest));
+    } else if (shared.compute(oldest, (key, parts) -> parts == 1 ? null : parts - 1) == null) {
+      removed.add(SharedReplies.key(oldest));
+    }
   }
 
   private void count(ReplySession session, int sign) {
@@ -126,7 +163,7 @@ public final class ReplyTable {
     for (ReplySession session : byId.values()) {
       count(session, -1);
       while (session.records() > 0 && session.nextExpiryMs() <= timeMs) {
-        removed.add(session.removeOldest());
+        removeOldest(session);
       }
       count(session, 1);
       nextMs = Math.min(nextMs, session.nextExpiryMs());
@@ -157,7 +194,7 @@ public final class ReplyTable {
     count(session, -1);
     session.advance(firstOpen, (expiresMs / EXPIRY_STEP_MS + 1) * EXPIRY_STEP_MS);
     while (session.releasesOldest(firstOpen)) {
-      removed.add(session.removeOldest());
+      removeOldest(session);
     }
     count(session, 1);
     if (!takes(reply)) {
@@ -171,10 +208,22 @@ public final class ReplyTable {
     return reply.length() <= MAX_REPLY_BYTES && replies < Probes.limit("the replies of a table", MAX_REPLIES, 3);
   }
 
-  /** Ends an entry: adds the new records to its batch, and the deletions of those that were removed. */
-  void finish(RawWriteBatch batch) {
+  /**
+   * Ends an entry: adds the new records to its batch, and the deletions of those that were removed. While the store has
+   * shared records, each new record is shared too, because only those say which earlier parts are removed.
+   *
+   * @param mayShare whether the entry's feature level has {@link SharedReplies}
+   */
+  void finish(RawWriteBatch batch, boolean mayShare) {
+    if (mayShare && opened.size() > 1 || !shared.isEmpty() && !opened.isEmpty()) {
+      List<SharedReplies.Part> parts = new ArrayList<>(opened.size());
+      opened.forEach(each -> parts.add(new SharedReplies.Part(each.id(), each.oldestIndex(), each.close())));
+      batch.put(SharedReplies.key(index), new SharedReplies(parts).toBytes());
+      shared.put(index, parts.size());
+    } else {
+      opened.forEach(each -> batch.put(KeyLayout.replySession(each.id(), index), each.close().toBytes()));
+    }
     for (ReplySession session : opened) {
-      batch.put(KeyLayout.replySession(session.id(), index), session.close().toBytes());
       nextExpiryMs = Math.min(nextExpiryMs, session.nextExpiryMs());
     }
     opened.clear();

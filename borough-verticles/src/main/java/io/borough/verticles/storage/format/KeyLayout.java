@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
  * 05 to 0A, and 15                    messages between partitions: see {@link OutboxLayout}
  * 0B, 0C, 16 and 17                   durable tasks: see {@link TaskLayout}
  * 0D | 16 bytes of a session's id | int64 index -> {@link ReplyRecord}; since feature level 10
+ * 0D | int64 index                    -> {@link SharedReplies}; since feature level 12
  * 0E and 0F                           erasures: see {@link ErasureLayout}
  * 10                                  changes of outboxes and tasks: see {@link JournalLayout}
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3

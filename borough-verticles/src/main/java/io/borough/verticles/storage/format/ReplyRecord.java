@@ -28,14 +28,21 @@ public record ReplyRecord(long firstOpen, long expiresMs, List<Reply> replies) {
   public record Reply(long sequence, long revision, byte[] bytes, int from, int length) {}
 
   public byte[] toBytes() {
+    return write(new WireWriter(size())).takeBytes();
+  }
+
+  int size() {
     int size = HEADER_BYTES;
     for (Reply reply : replies) {
       size += REPLY_HEADER_BYTES + reply.length;
     }
-    return new WireWriter(size).int8(VERSION).int64(firstOpen).int64(expiresMs)
+    return size;
+  }
+
+  WireWriter write(WireWriter out) {
+    return out.int8(VERSION).int64(firstOpen).int64(expiresMs)
         .list(replies, (wire, reply) -> wire.int64(reply.sequence).int64(reply.revision).int32(reply.length)
-            .raw(reply.bytes, reply.from, reply.length))
-        .takeBytes();
+            .raw(reply.bytes, reply.from, reply.length));
   }
 
   /**
@@ -46,13 +53,17 @@ public record ReplyRecord(long firstOpen, long expiresMs, List<Reply> replies) {
   public static ReplyRecord read(byte[] stored) {
     try {
       WireReader wire = new WireReader(stored);
-      wire.version(VERSION);
-      ReplyRecord read = new ReplyRecord(wire.int64(), wire.int64(), wire.list(in -> readReply(in, stored)));
+      ReplyRecord read = read(wire, stored);
       wire.end();
       return read;
     } catch (WireFormatException | RejectedException e) {
       throw ErrorCode.CORRUPT_DATA.failure("a record with a session's replies is unreadable: " + e.getMessage(), e);
     }
+  }
+
+  static ReplyRecord read(WireReader wire, byte[] stored) {
+    wire.version(VERSION);
+    return new ReplyRecord(wire.int64(), wire.int64(), wire.list(in -> readReply(in, stored)));
   }
 
   private static Reply readReply(WireReader wire, byte[] stored) {
