@@ -199,6 +199,7 @@ public final class ShardService implements MetricSource {
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
     tasks = new TaskDriver(messenger, functions, scheduler, eventLoop, pollMs);
     duties = duties(electionTimeoutMs);
+    messenger.gatherWhile(resources.load()::isSaturated);
   }
 
   /** Begins the polls. */

@@ -7,6 +7,7 @@ import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Sends messages to the services of this node and of other nodes, and delivers the messages that arrive.
@@ -57,4 +58,11 @@ public interface Messenger {
    * Calls back on the current context when a node has left the bus or fallen silent; calls to it have failed by then.
    */
   void onPeerLost(Handler<BusId> handler);
+
+  /**
+   * Allows frequent requests to actors to wait a moment, so that they share frames.
+   *
+   * @param isSaturated whether this node's processors have hardly any idle time; any thread may call it
+   */
+  default void gatherWhile(BooleanSupplier isSaturated) {}
 }

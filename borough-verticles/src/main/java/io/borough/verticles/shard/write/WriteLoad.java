@@ -74,8 +74,8 @@ public final class WriteLoad {
     return manyWrites && usedProcessors >= BUSY_PROCESSORS;
   }
 
-  /** Returns whether the processors have hardly any idle time. It is known only while many writes are in flight. */
-  boolean isSaturated() {
+  /** Returns whether the processors have hardly any idle time, which is known only with many writes. Any thread. */
+  public boolean isSaturated() {
     return usedProcessors >= SATURATED_PROCESSORS;
   }
 
