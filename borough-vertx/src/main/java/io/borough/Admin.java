@@ -7,15 +7,17 @@ import io.borough.info.ErasureInfo;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
 import io.borough.info.ScheduleInfo;
+import io.borough.info.TaskLimits;
 import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
  * Makes and lists the backups of a cluster, resumes one that was restored, finds out which code its stored state still
- * needs, erases partitions, and splits shards. From {@link Borough#admin}.
+ * needs, erases partitions, splits shards, and pauses or limits tasks. From {@link Borough#admin}.
  *
  * <p>The target is the data nodes' option {@link io.borough.options.BackupOptions#setTo backup.to}; without it the
  * calls for backups fail with {@code INVALID_OPTION}. They need feature level 10, and fail with {@code UNSUPPORTED}
@@ -215,5 +217,75 @@ public interface Admin {
    */
   default Future<Void> removeSchedule(String name) {
     return Unimplemented.future(this, "removeSchedule");
+  }
+
+  /**
+   * Lists each name of tasks that has a function, a task or an operator's setting. The counts are the sums over the
+   * data nodes that answer within three seconds.
+   *
+   * @return the names in their order. Fails with {@code UNSUPPORTED} below feature level 12, and as a read does
+   */
+  default Future<List<TaskLimits>> taskLimits() {
+    return Unimplemented.future(this, "taskLimits");
+  }
+
+  /**
+   * Begins no further attempt of a name until {@link #resumeTasks} or {@link #resetTaskLimits}. Running attempts end,
+   * and their results are delivered. The other tasks wait and use no attempts, and turns go on starting tasks.
+   *
+   * <p>Like the limits below, a pause is stored in the cluster, so it survives restarts, and backups have it.
+   *
+   * @param name as {@link #taskLimits} lists it
+   * @return completes when the setting is stored, and in force on each data node that has answered within three
+   *     seconds. Any other node follows within seconds of reaching the cluster. Fails with {@code NOT_FOUND} for a name
+   *     that is not listed, with {@code INVALID_ARGUMENT} for a malformed one, with {@code UNSUPPORTED} below feature
+   *     level 12, and as a write does; the call may then be repeated
+   */
+  default Future<Void> pauseTasks(String name) {
+    return Unimplemented.future(this, "pauseTasks");
+  }
+
+  /**
+   * Ends the pause of a name, and keeps its limits. Does nothing to a name that is not paused.
+   *
+   * @param name as {@link #taskLimits} lists it
+   * @return completes and fails as {@link #pauseTasks} does
+   */
+  default Future<Void> resumeTasks(String name) {
+    return Unimplemented.future(this, "resumeTasks");
+  }
+
+  /**
+   * Sets how many attempts of a name the whole cluster begins in a period, in place of the rate in the code.
+   *
+   * @param name as {@link #taskLimits} lists it
+   * @param attempts at least 1
+   * @param per a millisecond to a day
+   * @return completes and fails as {@link #pauseTasks} does; fails with {@code INVALID_ARGUMENT} out of these ranges
+   */
+  default Future<Void> limitTaskRate(String name, int attempts, Duration per) {
+    return Unimplemented.future(this, "limitTaskRate");
+  }
+
+  /**
+   * Sets how many attempts of a name run at once in the whole cluster, in place of that limit in the code. Each node's
+   * {@link io.borough.options.TaskOptions#setMaxRunning maxRunning} still holds.
+   *
+   * @param name as {@link #taskLimits} lists it
+   * @param attempts at least 1
+   * @return completes and fails as {@link #pauseTasks} does; fails with {@code INVALID_ARGUMENT} below 1
+   */
+  default Future<Void> limitRunningTasks(String name, int attempts) {
+    return Unimplemented.future(this, "limitRunningTasks");
+  }
+
+  /**
+   * Removes the pause and the limits that operators have set for a name, so that the limits in the code apply.
+   *
+   * @param name as {@link #taskLimits} lists it; the code need not have it any more
+   * @return completes and fails as {@link #pauseTasks} does
+   */
+  default Future<Void> resetTaskLimits(String name) {
+    return Unimplemented.future(this, "resetTaskLimits");
   }
 }
