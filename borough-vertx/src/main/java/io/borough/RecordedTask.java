@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
+import io.borough.error.BoroughException;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.vertx.core.Future;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Records the call that starts a task, and those of its callbacks. Thread: the actor's context. */
 final class RecordedTask<R> implements StartedTask<R> {
@@ -39,6 +41,49 @@ final class RecordedTask<R> implements StartedTask<R> {
     }
     Start start = record(writes, tasks, call);
     return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
+  }
+
+  /** Starts the task of a call that a function describes. */
+  static <R> StartedTask<R> start(Turn turn, String key, Supplier<ServiceCall<R>> describing) {
+    return RecordedCall.refusing(turn instanceof TurnWrites writes ? writes : null, () -> {
+      ServiceCall<R> call = describing.get();
+      call.request(); // arguments without a JSON form fail the turn too
+      return call;
+    }).startTask(turn, key);
+  }
+
+  /** Records a call of a method that returns no future, and checks that the function returns that method's result. */
+  static <T> RecordedCall recordBlocking(Class<T> tasks, BlockingCall<T, ?> call) {
+    AtomicReference<Object> returned = new AtomicReference<>();
+    RecordedCall recorded = RecordedCall.record(tasks, call == null ? null : each -> {
+      try {
+        returned.set(call.call(each));
+      } catch (BoroughException e) {
+        throw e;
+      } catch (Exception e) { // above all when the function uses a stand-in that is null
+        throw RecordedCall.refused("the function runs before the task, and must only call a method of "
+            + tasks.getSimpleName() + " and return its result as it is. It has thrown " + e);
+      }
+    }, method -> method.getReturnType() == Future.class ? null
+        : STAND_INS.get(boxed(ServiceInterface.of(tasks).servedMethod(method).result())));
+    if (recorded.called().getReturnType() == Future.class) {
+      throw RecordedCall.refused(recorded.name() + " returns a Future, so it is not started as a blocking task");
+    } else if (!Objects.equals(returned.get(), recorded.returned())) { // the result might not have the checked type
+      throw RecordedCall.refused("the function must return the result of " + recorded.name() + " as it is");
+    }
+    return recorded;
+  }
+
+  /** Records a call of a {@code void} method. */
+  static <T> RecordedCall recordBlockingRun(Class<T> tasks, BlockingRun<T> call) {
+    RecordedCall recorded = recordBlocking(tasks, call == null ? null : each -> {
+      call.run(each);
+      return null;
+    });
+    if (recorded.method().result() != Void.class) {
+      throw RecordedCall.refused("the function must return the result of " + recorded.name() + " as it is");
+    }
+    return recorded;
   }
 
   /** A call, with the type of its result. */
@@ -99,7 +144,7 @@ final class RecordedTask<R> implements StartedTask<R> {
     return callback(recorded, true);
   }
 
-  private static Type boxed(Type type) {
+  static Type boxed(Type type) {
     return type instanceof Class<?> plain ? MethodType.methodType(plain).wrap().returnType() : type;
   }
 

@@ -34,7 +34,7 @@ public final class ServiceCall<R> {
     ActorCalls.ServedMethod served = recorded.method();
     this.recorded = recorded;
     this.method = served.name();
-    this.result = served.result();
+    this.result = RecordedTask.boxed(served.result());
   }
 
   /**
@@ -57,6 +57,31 @@ public final class ServiceCall<R> {
     return new ServiceCall<>(recorded);
   }
 
+  /**
+   * Describes a call of a method with a plain result; otherwise as {@link #of}.
+   *
+   * @param service the interface
+   * @param call as for {@link Turn#callBlockingTask}
+   * @param <S> the interface
+   * @param <R> the method's result
+   * @return the description
+   */
+  public static <S, R> ServiceCall<R> ofBlocking(Class<S> service, BlockingCall<S, R> call) {
+    return new ServiceCall<>(RecordedTask.recordBlocking(service, call));
+  }
+
+  /**
+   * Describes a call of a {@code void} method; otherwise as {@link #of}.
+   *
+   * @param service the interface
+   * @param call as for {@link Turn#runBlockingTask}
+   * @param <S> the interface
+   * @return the description
+   */
+  public static <S> ServiceCall<Void> ofBlockingRun(Class<S> service, BlockingRun<S> call) {
+    return new ServiceCall<>(RecordedTask.recordBlockingRun(service, call));
+  }
+
   /** {@return the method's {@link MethodName stored name}} */
   public String method() {
     return method;
@@ -72,7 +97,7 @@ public final class ServiceCall<R> {
     return request().rawBody() instanceof JsonText json ? json.bytes().copy() : Buffer.buffer();
   }
 
-  private Payload request() {
+  Payload request() {
     if (encoded == null) {
       encoded = recorded.request(0);
     }
@@ -163,7 +188,7 @@ public final class ServiceCall<R> {
    * @return a new object, or null
    * @throws IllegalArgumentException when the method's result type cannot hold the value
    */
-  @SuppressWarnings("unchecked") // the function has returned the method's own future
+  @SuppressWarnings("unchecked") // the function has returned the method's own future or result
   public R readResult(Buffer json) {
     JsonText text = JsonText.of(json);
     return (R) JsonValues.fromValue(text.size() == 0 && text.tree() == null ? null : text, result);

@@ -401,8 +401,41 @@ public interface Turn extends ReadTurn {
   }
 
   /**
+   * Starts a durable task whose method returns a plain result, and {@link Borough#tasks(Class, Function,
+   * io.borough.options.TaskOptions) may block}; otherwise as {@link #callTask}. The turn does not wait for it.
+   *
+   * <pre>{@code
+   * turn().callBlockingTask("payment", Billing.class, billing -> billing.charge(cents))
+   *     .onSuccess(Invoice.class, Invoice::paid);
+   * }</pre>
+   *
+   * @param key 1 to 64 bytes of UTF-8
+   * @param tasks an interface that this node has registered
+   * @param call is called at once, calls exactly one method of its argument, and returns that method's result as it is
+   * @param <T> the interface
+   * @param <R> the task's result
+   * @return the task, which can be told which methods to call at its end
+   */
+  default <T, R> StartedTask<R> callBlockingTask(String key, Class<T> tasks, BlockingCall<T, R> call) {
+    return RecordedTask.start(this, key, () -> ServiceCall.ofBlocking(tasks, call));
+  }
+
+  /**
+   * Starts a durable task whose method is {@code void}; otherwise as {@link #callBlockingTask}.
+   *
+   * @param key 1 to 64 bytes of UTF-8
+   * @param tasks an interface that this node has registered
+   * @param call is called at once, and calls exactly one method of its argument
+   * @param <T> the interface
+   * @return the task, which can be told which methods to call at its end
+   */
+  default <T> StartedTask<Void> runBlockingTask(String key, Class<T> tasks, BlockingRun<T> call) {
+    return RecordedTask.start(this, key, () -> ServiceCall.ofBlockingRun(tasks, call));
+  }
+
+  /**
    * Cancels a task when the turn succeeds; absent is no error. Its result runs no turn. An attempt that is running or
-   * about to begin is not stopped, and may have its effect outside.
+   * about to begin may have its effect outside. It is interrupted if it blocks, and otherwise not stopped.
    *
    * @param key 1 to 64 bytes of UTF-8
    * @return this

@@ -18,7 +18,8 @@
  *   <dd>{@link OutgoingMessage}, {@link OutboxMessage}, {@link OutboxSummary}, {@link DeadLetter}, {@link Question},
  *       {@link Answer}, {@link MessageFailure}</dd>
  *   <dt>Tasks</dt>
- *   <dd>{@link Task}, {@link StartedTask}, {@link TaskFailure}, {@link TaskResult}, {@link TaskInfo}</dd>
+ *   <dd>{@link Task}, {@link StartedTask}, {@link TaskFailure}, {@link TaskResult}, {@link TaskInfo},
+ *       {@link BlockingCall}, {@link BlockingRun}</dd>
  *   <dt>Subscriptions</dt>
  *   <dd>{@link Subscribers}, {@link Subscription}</dd>
  *   <dt>Change feeds</dt>

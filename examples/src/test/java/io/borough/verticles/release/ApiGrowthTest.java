@@ -23,7 +23,7 @@ class ApiGrowthTest {
       "workflows.Flow", "workflows.ReplayReport", "workflows.Settlement", "workflows.Signal", "workflows.Step",
       "workflows.UndoableStep", "workflows.Workflow", "workflows.WorkflowActor", "workflows.WorkflowDeclaration",
       "workflows.WorkflowFailure", "workflows.WorkflowState", "workflows.WorkflowStatus",
-      "workflows.WorkflowStatus$OpenStep", "workflows.Workflows");
+      "workflows.WorkflowStatus$OpenStep", "workflows.Workflows", "BlockingCall", "BlockingRun");
 
   /** These use package-private constructors, so they cannot be elsewhere. The next record empties this list. */
   private static final List<String> COPIES_OF_FAILURES = List.of(

@@ -1,0 +1,21 @@
+package io.borough;
+
+/**
+ * Names a call of a task's method that blocks, as in {@code billing -> billing.charge(cents)}. The method is only
+ * noted here, and runs later, so the checked exceptions that it declares need no handling.
+ *
+ * @param <T> the interface of tasks
+ * @param <R> the method's result
+ * @see Turn#callBlockingTask
+ */
+@FunctionalInterface
+public interface BlockingCall<T, R> {
+  /**
+   * Calls exactly one method.
+   *
+   * @param tasks notes the call, and returns a stand-in for its result
+   * @return that stand-in, as it is
+   * @throws Exception never; declared so that the method may declare any
+   */
+  R call(T tasks) throws Exception;
+}
