@@ -2,9 +2,10 @@ package io.borough.options;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import java.time.Duration;
 
 /**
- * The limits of the durable tasks of one name on one node, for {@link io.borough.Borough#task}.
+ * The limits of the durable tasks of one name, for {@link io.borough.Borough#task}.
  *
  * <p>Not thread-safe; the node keeps a copy. A setter refuses a value out of its range with {@code INVALID_OPTION}.
  */
@@ -24,6 +25,9 @@ public final class TaskOptions {
   private static final long DAY_MS = 86_400_000;
 
   private int maxRunning = DEFAULT_MAX_RUNNING;
+  private int clusterRunning;
+  private int clusterRate;
+  private Duration clusterRatePeriod = Duration.ZERO;
   private int maxAttempts = DEFAULT_MAX_ATTEMPTS;
   private long timeoutMs = DEFAULT_TIMEOUT_MS;
   private long firstPauseMs = DEFAULT_FIRST_PAUSE_MS;
@@ -39,6 +43,9 @@ public final class TaskOptions {
    */
   public TaskOptions(TaskOptions other) {
     maxRunning = other.maxRunning;
+    clusterRunning = other.clusterRunning;
+    clusterRate = other.clusterRate;
+    clusterRatePeriod = other.clusterRatePeriod;
     maxAttempts = other.maxAttempts;
     timeoutMs = other.timeoutMs;
     firstPauseMs = other.firstPauseMs;
@@ -59,6 +66,54 @@ public final class TaskOptions {
    */
   public TaskOptions setMaxRunning(int count) {
     maxRunning = (int) ActorOptions.within("maxRunning", count, MOST_RUNNING);
+    return this;
+  }
+
+  /** {@return how many attempts run in the whole cluster at once, or 0 without such a limit} */
+  public int getClusterRunning() {
+    return clusterRunning;
+  }
+
+  /**
+   * Sets how many attempts run in the whole cluster at once; by default only {@link #setMaxRunning maxRunning} limits
+   * them, which holds too. Each node gets the share of the ring that it leads, rounded down, but at least one slot.
+   * Attempts that have begun go on after an election, beside those of the new leader, so this limit is no lock.
+   *
+   * @param count 1 or more
+   * @return this
+   */
+  public TaskOptions setClusterRunning(int count) {
+    clusterRunning = (int) ActorOptions.within("clusterRunning", count, Integer.MAX_VALUE);
+    return this;
+  }
+
+  /** {@return how many attempts the whole cluster begins in each period, or 0 without such a limit} */
+  public int getClusterRate() {
+    return clusterRate;
+  }
+
+  /** {@return the period of the cluster's rate, or zero without a rate} */
+  public Duration getClusterRatePeriod() {
+    return clusterRatePeriod;
+  }
+
+  /**
+   * Sets how many attempts the whole cluster begins in a period, evenly spread; by default there is no such limit.
+   * Retries count too. Each node gets the share of the ring that it leads, and lends none of it. A node saves up at
+   * most a second of its share, or one attempt if that is more, so the cluster may exceed the rate by as much.
+   *
+   * @param attempts 1 or more
+   * @param per a millisecond to a day, rounded up to milliseconds
+   * @return this
+   */
+  public TaskOptions setClusterRate(int attempts, Duration per) {
+    ActorOptions.within("clusterRate", attempts, Integer.MAX_VALUE);
+    if (per == null || per.compareTo(Duration.ofMillis(1)) < 0 || per.compareTo(Duration.ofMillis(DAY_MS)) > 0) {
+      throw Failures.received(ErrorCode.INVALID_OPTION.failure(
+          "clusterRate: the period " + per + " is not within a millisecond to a day"));
+    }
+    clusterRate = attempts;
+    clusterRatePeriod = Duration.ofMillis(per.plusNanos(999_999).toMillis());
     return this;
   }
 

@@ -55,6 +55,7 @@ import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.task.TaskFunctions;
+import io.borough.verticles.shard.task.TaskSetting;
 import io.borough.verticles.status.ClusterSurvey;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
@@ -287,7 +288,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     TaskRegistry tasks = application.registry().tasks();
     return new TaskFunctions(tasks::optionsOf,
         new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx), options.getMaxBatchBytes())::call,
-        application.registry()::isHeld);
+        application.registry()::isHeld, name -> TaskSetting.NONE);
   }
 
   /** Creates a context for a function of the application, on another event loop than the node's own. */

@@ -79,6 +79,7 @@ import io.borough.verticles.shard.split.SeedHandler;
 import io.borough.verticles.shard.split.SplitDriver;
 import io.borough.verticles.shard.task.TaskDriver;
 import io.borough.verticles.shard.task.TaskFunctions;
+import io.borough.verticles.shard.task.TaskLoad;
 import io.borough.verticles.shard.time.ClockLagProposer;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.shard.time.ExpiryDriver;
@@ -90,6 +91,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -197,7 +199,7 @@ public final class ShardService implements MetricSource {
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
-    tasks = new TaskDriver(messenger, functions, scheduler, eventLoop, pollMs);
+    tasks = new TaskDriver(messenger, functions, scheduler, eventLoop, pollMs, setup);
     duties = duties(electionTimeoutMs);
     messenger.gatherWhile(resources.load()::isSaturated);
   }
@@ -370,6 +372,15 @@ public final class ShardService implements MetricSource {
   /** Returns the stuck tasks of the shards that this node leads. Any thread. */
   public Affected stuckTasks() {
     return tasks.stuck();
+  }
+
+  /**
+   * Measures the tasks on this node, by their stored names. A name without tasks may be absent. Any thread.
+   *
+   * @return completes on the shards' event loop, unless that has stopped
+   */
+  public Future<Map<String, TaskLoad>> taskLoads() {
+    return Future.future(loads -> context.runOnContext(now -> loads.complete(tasks.loads())));
   }
 
   /** Returns the stuck queues of the shards that this node leads. Any thread. */

@@ -51,6 +51,7 @@ import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.task.TaskFunctions;
+import io.borough.verticles.shard.task.TaskSetting;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.RocksStores;
@@ -222,7 +223,8 @@ public final class TestNode implements PeerDirectory {
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
         messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
-        new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here"), () -> false));
+        new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here"), () -> false,
+            name -> TaskSetting.NONE));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

@@ -39,7 +39,7 @@ final class Leaks {
       // What the application has deployed.
       "Deployment", "DeploymentRegistry", "TaskRegistry", "ScheduleRegistry", "ViewSourceCheck", "TaskCaller.contexts",
       "HandlerPool.(instances|next)", "RequestDispatcherVerticle.functionRunners", "ShardTasks.names",
-      "TaskDriver.slots", "TaskSlots.free",
+      "TaskDriver.slots", "TaskSlots.size",
       // What mirrors a store or the target of backups.
       "ReplyTable.(byId|shared|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
       "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "AppliedDigestChain",
@@ -73,7 +73,6 @@ final class Leaks {
       "ValueCaches.caches = IdleActors.all",
       "RequestQueue.bytes = 0",
       "ValueCaches.bytes = ValueCache.bytes",
-      "TaskSlots.size = TaskSlots.free",
       "FeedServer.open = OpenPoll",
       "FeedWindows.bytes = FeedWindow.bytes",
       "ScanRegistry.maxOpen = ScanRegistry.places + ScanRegistry.open",

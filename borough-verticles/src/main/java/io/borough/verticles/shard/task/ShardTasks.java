@@ -4,6 +4,7 @@ import io.borough.TaskInfo;
 import io.borough.impl.message.TaskMessages;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.impl.topology.Arc;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.statemachine.TaskTotals;
@@ -24,6 +25,7 @@ final class ShardTasks implements TermDriver.Work {
   private final TaskFunctions functions;
   private final Function<String, TaskSlots> slots;
   private final TaskMetrics metrics;
+  private final Runnable ended;
   private final OutcomeTurns outcomes;
   private final Map<String, TaskAttempts> names = new HashMap<>();
 
@@ -31,13 +33,15 @@ final class ShardTasks implements TermDriver.Work {
    * Begins a term.
    *
    * @param slots returns the node's slots of a name that has a function
+   * @param ended called when the term has ended
    */
   ShardTasks(LedTerm led, TaskFunctions functions, Function<String, TaskSlots> slots, TaskMetrics metrics,
-      Executor eventLoop) {
+      Executor eventLoop, Runnable ended) {
     this.led = led;
     this.functions = functions;
     this.slots = slots;
     this.metrics = metrics;
+    this.ended = ended;
     this.outcomes = new OutcomeTurns(led, metrics);
     led.store().onTasks(added -> eventLoop.execute(() -> added.forEach(this::added))); // before the first read
   }
@@ -52,6 +56,13 @@ final class ShardTasks implements TermDriver.Work {
     led.store().onTasks(null);
     names.values().forEach(TaskAttempts::end);
     outcomes.end();
+    ended.run();
+  }
+
+  /** Returns the fraction of the ring that the shard holds. The store knows of a split before the node's ring does. */
+  double share() {
+    Arc arc = led.store().arc();
+    return arc == null ? 0 : Math.scalb((double) ((arc.last() - arc.first()) >>> 1), -63);
   }
 
   @Override
@@ -96,9 +107,23 @@ final class ShardTasks implements TermDriver.Work {
         metrics.lacksFunction(queue.getKey());
       }
       sum = sum.plus(attempts != null
-          ? new TaskMetrics.Gauges(Math.max(0, tasks - attempts.running()), stuck, 0, attempts.cursor().lateMs())
+          ? new TaskMetrics.Gauges(Math.max(0, tasks - attempts.running()), stuck, 0,
+              attempts.isPaused() ? 0 : attempts.cursor().lateMs())
           : new TaskMetrics.Gauges(tasks, stuck, queue.getKey().equals(TaskMessages.OUTCOMES) ? 0 : tasks, 0));
     }
     return sum;
+  }
+
+  /** Adds the tasks that wait to the load of each name. */
+  void addTo(Map<String, TaskLoad> loads) {
+    led.store().taskTotals().forEach((name, totals) -> {
+      TaskAttempts attempts = attemptsOf(name);
+      if (attempts != null) {
+        loads.put(name, loads.getOrDefault(name, slots.apply(name).load())
+            .plus(Math.max(0, totals.tasks() - attempts.running()), attempts.cursor().lateMs()));
+      } else if (totals.tasks() > 0 && !name.equals(TaskMessages.OUTCOMES)) {
+        loads.put(name, loads.getOrDefault(name, TaskLoad.NONE).plus(totals.tasks(), 0));
+      }
+    });
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.shard.task;
 
 import io.borough.TaskResult;
 import io.borough.error.Failures;
+import io.borough.error.RetryLater;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.TaskOutcome;
@@ -16,6 +17,8 @@ import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -27,6 +30,7 @@ import org.slf4j.event.Level;
  */
 final class TaskAttempts implements TaskSlots.Taker {
   private static final Logger LOG = EscapingLogger.of(TaskAttempts.class);
+  private static final int MAX_WRAPPERS = 8; // causes may form a cycle
 
   private final LedTerm led;
   private final TaskOptions options;
@@ -61,6 +65,10 @@ final class TaskAttempts implements TaskSlots.Taker {
     return open.size();
   }
 
+  boolean isPaused() {
+    return slots.restraint() == TaskLoad.Restraint.PAUSED;
+  }
+
   /** Asks for slots if tasks are due. */
   void proceed() {
     if (cursor.isDue()) {
@@ -81,8 +89,14 @@ final class TaskAttempts implements TaskSlots.Taker {
       List<DueTask> due = page == null ? List.of() : page.stream()
           .filter(each -> !isRunning(each.task()) && !endedWhileReading.contains(each.task().position())).toList();
       endedWhileReading.clear();
-      due.forEach(this::attempt);
-      slots.release(count - due.size());
+      for (DueTask each : due) {
+        if (slots.begin()) {
+          attempt(each);
+        } else { // the name was paused, held back or limited during the read
+          cursor.include(each.task().position());
+        }
+      }
+      slots.giveBack(count);
       if (page != null) { // otherwise at the next poll
         proceed();
       }
@@ -96,6 +110,9 @@ final class TaskAttempts implements TaskSlots.Taker {
     metrics.attemptBegun();
     functions.caller().apply(due, led::isCurrent).transform(done -> {
       metrics.attemptEnded();
+      if (done.failed()) { // the hold is the node's, and so outlasts the term
+        slots.hold(Math.min(askedPauseMs(done.cause()), TaskOptions.MAX_PAUSE_MS));
+      }
       return !led.isCurrent() ? Future.succeededFuture()
           : done.succeeded() ? outcomes.add(task, done.result()) : failed(due, done.cause());
     }).onComplete(stored -> {
@@ -103,7 +120,7 @@ final class TaskAttempts implements TaskSlots.Taker {
       if (cursor.isReading()) {
         endedWhileReading.add(task.position());
       }
-      slots.release(1);
+      slots.release();
     });
   }
 
@@ -118,9 +135,20 @@ final class TaskAttempts implements TaskSlots.Taker {
       return outcomes.add(task,
           TaskOutcome.ofFailure(failures, TaskResult.TOO_MANY_FAILURES, text).inheriting(due.input()).toBuffer());
     }
-    long pauseMs = StoredTimer.pauseMs(
+    long askedMs = askedPauseMs(cause);
+    long pauseMs = askedMs > 0 ? askedMs : StoredTimer.pauseMs(
         new Backoff(options.getFirstPauseMs(), TaskOptions.MAX_PAUSE_MS), task.failures(), led.random());
     return led.writeUntilApplied(task.partition(),
         List.of(new TaskChange.NoteFailure(task.key(), task.started(), false, failures, text, pauseMs)));
+  }
+
+  /** Returns the delay of a {@link RetryLater}, or 0 for another failure. */
+  private static long askedPauseMs(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_WRAPPERS && (cause instanceof CompletionException || cause instanceof ExecutionException);
+        i++) {
+      cause = cause.getCause();
+    }
+    return cause instanceof RetryLater later ? later.delay().plusNanos(999_999).toMillis() : 0;
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.shard.task;
 
 import io.borough.error.BoroughException;
 import io.borough.error.Failures;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.memory.ByteBudget;
@@ -12,19 +13,26 @@ import io.borough.impl.message.TaskMessages.StoredTasks;
 import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.message.TaskMessages.TasksPage;
 import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
+import io.borough.options.TaskOptions;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
+import io.borough.verticles.shard.time.DueAlarm;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
 
 /**
  * Has a {@link ShardTasks} for each term in which this node leads a shard, and the slots that they share.
@@ -32,24 +40,35 @@ import java.util.concurrent.Executor;
  * <p>Thread: the event loop; the metrics may be read from any.
  */
 public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSource {
+  private static final Logger LOG = EscapingLogger.of(TaskDriver.class);
+
   private final Messenger messenger;
   private final TaskFunctions functions;
   private final Executor eventLoop;
+  private final NodeClock clock;
+  private final FeatureLevel features;
+  private final DueAlarm<TaskSlots> alarm;
   private final TaskMetrics metrics = new TaskMetrics();
   private final Map<String, TaskSlots> slots = new HashMap<>();
+  private TaskSlots.Share share;
 
   public TaskDriver(Messenger messenger, TaskFunctions functions, Scheduler scheduler, Executor eventLoop,
-      long pollMs) {
+      long pollMs, RaftConfig setup) {
     super(messenger, scheduler, pollMs);
     this.messenger = messenger;
     this.functions = functions;
     this.eventLoop = eventLoop;
+    this.clock = setup.clock();
+    this.features = setup.features();
+    this.alarm = new DueAlarm<>(scheduler, pollMs);
+    this.share = new TaskSlots.Share(0, clock.nanos());
   }
 
   /** Attempts that have begun go on after their term. Their outcomes are ignored, but they release their slots. */
   @Override
   protected ShardTasks begin(Replica replica, long term) {
-    return new ShardTasks(ledTerm(replica, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop);
+    return new ShardTasks(ledTerm(replica, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop,
+        this::followShare);
   }
 
   @Override
@@ -58,7 +77,28 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   }
 
   private TaskSlots slotsOf(String name) {
-    return slots.computeIfAbsent(name, any -> new TaskSlots(functions.options().apply(name).getMaxRunning()));
+    return slots.computeIfAbsent(name, this::newSlots);
+  }
+
+  private TaskSlots newSlots(String name) {
+    TaskOptions options = functions.options().apply(name);
+    if ((options.getClusterRate() > 0 || options.getClusterRunning() > 0) && features.level() < FeatureLevel.LEVEL_12) {
+      LOG.warn("The cluster has feature level {}. This node keeps to its share of the cluster's limits for the tasks"
+          + " {}, but nodes of a version before level {} do not", features.level(), name, FeatureLevel.LEVEL_12);
+    }
+    return new TaskSlots(options, () -> functions.settings().apply(name), share, clock, alarm, metrics);
+  }
+
+  /** Gives the slots the share of the ring that this node leads: when a term ends, and at each poll. */
+  private void followShare() {
+    double fraction = 0;
+    for (ShardTasks each : allWork()) {
+      fraction += each.share();
+    }
+    if (fraction != share.fraction()) {
+      share = new TaskSlots.Share(fraction, clock.nanos());
+      slots.values().forEach(each -> each.setShare(share));
+    }
   }
 
   /** Lists tasks of a partition. Only the leader answers, because it knows which run and which have a function. */
@@ -91,8 +131,17 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
     return messenger.request(messenger.busId(), request, Math.max(1, inbound.remainingMs()));
   }
 
-  /** Measures the tasks of the shards that this node leads. */
+  /** Returns the load of each stored name that has tasks in the shards that this node leads, or has had some. */
+  public Map<String, TaskLoad> loads() {
+    Map<String, TaskLoad> loads = new TreeMap<>();
+    slots.forEach((name, each) -> loads.put(name, each.load()));
+    allWork().forEach(each -> each.addTo(loads));
+    return loads;
+  }
+
+  /** Measures the tasks of the shards that this node leads, and its share of the ring. */
   public void measure() {
+    followShare();
     metrics.set(allWork().stream().map(ShardTasks::measure)
         .reduce(TaskMetrics.Gauges.NONE, TaskMetrics.Gauges::plus));
   }

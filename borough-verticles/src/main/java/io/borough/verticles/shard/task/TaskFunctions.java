@@ -15,6 +15,10 @@ import java.util.function.Function;
  * @param caller makes an attempt unless its second argument says that the leadership has ended. Its future completes
  *     on the caller's context within the name's time limit, with the encoded outcome or the attempt's failure
  * @param held whether the application's code must not run yet
+ * @param settings returns an operator's setting for a stored name, {@link TaskSetting#NONE} if there is none, or null
+ *     while the node has not read the settings; then no attempt begins. It is asked before each attempt and at each
+ *     poll, on the shards' event loop
  */
 public record TaskFunctions(Function<String, TaskOptions> options,
-    BiFunction<DueTask, BooleanSupplier, Future<Buffer>> caller, BooleanSupplier held) {}
+    BiFunction<DueTask, BooleanSupplier, Future<Buffer>> caller, BooleanSupplier held,
+    Function<String, TaskSetting> settings) {}

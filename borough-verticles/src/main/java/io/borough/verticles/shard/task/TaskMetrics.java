@@ -24,6 +24,7 @@ final class TaskMetrics implements MetricSource {
   private volatile long running;
   private volatile long ended;
   private volatile long failures;
+  private volatile long throttledNanos;
 
   private record Id(String partition, String key) {}
 
@@ -51,6 +52,9 @@ final class TaskMetrics implements MetricSource {
     metrics.register("borough.tasks.ended.total", "Results of tasks whose turns have taken effect", () -> ended);
     metrics.register("borough.tasks.failures.total", "Failed attempts of tasks, and failed turns of their results",
         () -> failures);
+    metrics.registerSeconds("borough.tasks.throttled.seconds.total",
+        "Time for which due tasks have waited for the cluster's rate, summed over their names",
+        () -> TimeUnit.NANOSECONDS.toMillis(throttledNanos));
   }
 
   void set(Gauges next) {
@@ -87,6 +91,10 @@ final class TaskMetrics implements MetricSource {
   boolean attemptFailed() {
     failures = failures + 1;
     return warnings.allows();
+  }
+
+  void throttled(long nanos) {
+    throttledNanos = throttledNanos + nanos;
   }
 
   void turnEnded(boolean tookEffect) {
