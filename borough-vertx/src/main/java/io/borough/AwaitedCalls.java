@@ -22,7 +22,8 @@ final class AwaitedCalls {
   static <T> T await(String method, Supplier<Future<T>> send) {
     if (Context.isOnEventLoopThread()) {
       throw new IllegalStateException(method + " returns no Future, and an event loop must not wait for it; nothing was"
-          + " sent. Call it on a virtual thread, or by an interface whose method of that name returns a Future");
+          + " sent. Get a Future from call(Service.class, partition, service -> ...) of Borough or of the turn, or from"
+          + " run(...) for a void method");
     }
     try {
       return Context.isOnWorkerThread() ? blockWorker(send) : awaitHere(send.get());

@@ -18,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
  * <pre>{@code
  * Borough borough = Borough.create(vertx, new BoroughOptions().setDataDir("data"));
  * borough.start(() -> borough.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions()))
- *     .compose(started -> borough.service(Counter.class, "counter/visitors").add(1));
+ *     .compose(started -> borough.call(Counter.class, "counter/visitors", counter -> counter.add(1)));
  * }</pre>
  *
  * <p>Thread: any. Futures complete on the caller's context; every failure is a {@link
@@ -552,13 +553,13 @@ public interface Borough {
   /**
    * Deploys the actors of a typed service, as {@link #deployActor} deploys actors.
    *
-   * <p>The interface's methods return a {@link Future} of their result, and overloads differ in their number of
+   * <p>The interface's methods return their result or a {@link Future} of it, and overloads differ in their number of
    * parameters. Arguments and results are anything that Jackson writes and reads with the modules that the mapper of
    * Vert.x has by now, such as records, or an {@code Optional} or a class of {@code java.time}; a result may also be a
    * {@code ReadStream} of such. Static and default methods run where they are called.
    *
-   * <p>With {@link io.vertx.core.ThreadingModel#VIRTUAL_THREAD} a method may return its result without a future, or be
-   * {@code void}. In another threading model such an interface is refused.
+   * <p>The turn of a method without a future ends when the method returns, so that method can wait for something only
+   * with {@link io.vertx.core.ThreadingModel#VIRTUAL_THREAD}. Requests and replies are the same in both forms.
    *
    * @param partitions the partitions' names, as in {@link #turns}
    * @param service the interface
@@ -572,8 +573,7 @@ public interface Borough {
       Supplier<A> actor, DeploymentOptions options) {
     ServiceInterface served;
     try {
-      served = ServiceInterface.of(service);
-      served.checkThreads(options == null ? null : options.getThreadingModel()).checkTypes();
+      served = ServiceInterface.of(service).checkTypes();
     } catch (RejectedException e) {
       return Future.failedFuture(e);
     }
@@ -589,7 +589,7 @@ public interface Borough {
    * @param <S> the interface
    * @return an object that may be kept, and used by any thread. Its methods send requests, and fail as {@link
    *     #request(String, Payload, RequestOptions)} does. A method that returns no future waits for the reply and throws
-   *     the failure; on an event loop it sends nothing and throws {@link IllegalStateException}
+   *     the failure; on an event loop it sends nothing and throws {@link IllegalStateException}: use {@link #call}
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
    */
   default <S> S service(Class<S> service, String partition) {
@@ -609,6 +609,68 @@ public interface Borough {
    */
   default <S> S service(Class<S> service, String partition, RequestOptions options) {
     return service.cast(ServiceInterface.of(service).proxy(this::request, partition, options));
+  }
+
+  /**
+   * Calls a service's method that has a plain result, and does not wait for it, so that an event loop may call this.
+   *
+   * <pre>{@code
+   * Future<Long> count = borough.call(Counter.class, "counter/visitors", counter -> counter.add(1));
+   * }</pre>
+   *
+   * @param service the interface that {@link #deployService} has deployed for the partition
+   * @param partition the partition's name
+   * @param call is called at once, calls exactly one method of its argument, which only notes the call, and returns
+   *     that method's result as it is
+   * @param <S> the interface
+   * @param <R> the result
+   * @return the result. Fails as {@link #request(String, Payload, RequestOptions)} does. Nothing is sent when it fails
+   *     with what {@code call} has thrown, or with {@code INVALID_ARGUMENT} because {@code call} breaks these rules
+   */
+  default <S, R> Future<R> call(Class<S> service, String partition, Function<S, R> call) {
+    return call(service, partition, new RequestOptions(), call);
+  }
+
+  /**
+   * Calls a method as {@link #call(Class, String, Function)} does, with options such as a request id.
+   *
+   * @param service the interface
+   * @param partition the partition's name
+   * @param options of the request
+   * @param call calls one method of its argument, and returns its result
+   * @param <S> the interface
+   * @param <R> the result
+   * @return the result
+   */
+  default <S, R> Future<R> call(Class<S> service, String partition, RequestOptions options, Function<S, R> call) {
+    return ResultCalls.call(this::request, service, partition, options, call);
+  }
+
+  /**
+   * Calls a {@code void} method as {@link #call(Class, String, Function)} does. Another method's result is discarded.
+   *
+   * @param service the interface
+   * @param partition the partition's name
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return completes when the method has taken effect
+   */
+  default <S> Future<Void> run(Class<S> service, String partition, Consumer<S> call) {
+    return run(service, partition, new RequestOptions(), call);
+  }
+
+  /**
+   * Calls a method as {@link #run(Class, String, Consumer)} does, with options such as a request id.
+   *
+   * @param service the interface
+   * @param partition the partition's name
+   * @param options of the request
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return completes when the method has taken effect
+   */
+  default <S> Future<Void> run(Class<S> service, String partition, RequestOptions options, Consumer<S> call) {
+    return ResultCalls.run(this::request, service, partition, options, call);
   }
 
   /**

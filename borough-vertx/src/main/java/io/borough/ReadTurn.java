@@ -6,6 +6,8 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A partition as a {@link PartitionActor} reads it: as it was at one moment, with all that was acknowledged before.
@@ -138,6 +140,36 @@ public interface ReadTurn extends Call {
    */
   default <S> S service(Class<S> service, String otherPartition, RequestOptions options) {
     return service.cast(ServiceInterface.of(service).proxy(this::request, otherPartition, options));
+  }
+
+  /**
+   * Calls another partition's method that has a plain result, as {@link Borough#call(Class, String, Function)} does,
+   * but by {@link #request}.
+   *
+   * @param service the interface that {@link Borough#deployService} has deployed for the other partition
+   * @param otherPartition the partition's name
+   * @param options of the request
+   * @param call calls one method of its argument, and returns its result
+   * @param <S> the interface
+   * @param <R> the result
+   * @return the result
+   */
+  default <S, R> Future<R> call(Class<S> service, String otherPartition, RequestOptions options, Function<S, R> call) {
+    return ResultCalls.call(this::request, service, otherPartition, options, call);
+  }
+
+  /**
+   * Calls another partition's {@code void} method, as {@link #call} does. Another method's result is discarded.
+   *
+   * @param service the interface that {@link Borough#deployService} has deployed for the other partition
+   * @param otherPartition the partition's name
+   * @param options of the request
+   * @param call calls one method of its argument
+   * @param <S> the interface
+   * @return completes when the method has taken effect
+   */
+  default <S> Future<Void> run(Class<S> service, String otherPartition, RequestOptions options, Consumer<S> call) {
+    return ResultCalls.run(this::request, service, otherPartition, options, call);
   }
 
   /**

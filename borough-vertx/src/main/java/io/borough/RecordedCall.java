@@ -53,15 +53,22 @@ record RecordedCall(ServiceInterface service, Method called, Object[] arguments,
 
   /** Returns the one call that a function makes, which gets a placeholder for the method's result. */
   static <S> RecordedCall record(Class<S> service, Consumer<S> call, Function<Method, Object> placeholder) {
+    return recordAny(service, call, method -> {
+      if (method.isAnnotationPresent(Shared.class)) {
+        throw refused(method.getName() + " is marked @Shared, and nobody would get what it reads");
+      }
+      return placeholder.apply(method);
+    });
+  }
+
+  /** Records as {@link #record(Class, Consumer, Function)} does, also a {@link Shared} method. */
+  static <S> RecordedCall recordAny(Class<S> service, Consumer<S> call, Function<Method, Object> placeholder) {
     ServiceInterface served = ServiceInterface.of(service);
     if (call == null) {
       throw refused("the call of " + service.getSimpleName() + " is null");
     }
     List<RecordedCall> calls = new ArrayList<>(1);
     call.accept(service.cast(served.recorder((method, arguments) -> {
-      if (method.isAnnotationPresent(Shared.class)) {
-        throw refused(method.getName() + " is marked @Shared, and nobody would get what it reads");
-      }
       Object returned = placeholder.apply(method);
       calls.add(new RecordedCall(served, method, arguments == null ? new Object[0] : arguments, returned));
       return returned;

@@ -8,6 +8,7 @@ import io.borough.impl.spi.TypedTasks.Callback;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Objects;
@@ -64,8 +65,7 @@ final class RecordedTask<R> implements StartedTask<R> {
         throw RecordedCall.refused("the function runs before the task, and must only call a method of "
             + tasks.getSimpleName() + " and return its result as it is. It has thrown " + e);
       }
-    }, method -> method.getReturnType() == Future.class ? null
-        : STAND_INS.get(boxed(ServiceInterface.of(tasks).servedMethod(method).result())));
+    }, method -> method.getReturnType() == Future.class ? null : standIn(tasks, method));
     if (recorded.called().getReturnType() == Future.class) {
       throw RecordedCall.refused(recorded.name() + " returns a Future, so it is not started as a blocking task");
     } else if (!Objects.equals(returned.get(), recorded.returned())) { // the result might not have the checked type
@@ -92,12 +92,8 @@ final class RecordedTask<R> implements StartedTask<R> {
   /** Records a call whose result a callback may take. */
   static <T, R> Start record(TurnWrites writes, Class<T> tasks, Function<T, Future<R>> call) {
     return RecordedCall.refusing(writes, () -> {
-      AtomicReference<Future<R>> returned = new AtomicReference<>();
-      RecordedCall recorded = RecordedCall.record(tasks, call == null ? null : each -> returned.set(call.apply(each)));
-      if (returned.get() != recorded.returned()) { // the callback would get another type than the compiler has checked
-        throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is");
-      }
-      return new Start(recorded.method().result(), recorded.request(0));
+      RecordedCall recorded = ResultCalls.record(tasks, call, RecordedCall::noResult);
+      return new Start(boxed(recorded.method().result()), recorded.request(0));
     });
   }
 
@@ -142,6 +138,11 @@ final class RecordedTask<R> implements StartedTask<R> {
       throw RecordedCall.refused(rule + recorded.name() + " does not get it so");
     }
     return callback(recorded, true);
+  }
+
+  /** Returns what a function gets for the result of a method that returns no future. */
+  static Object standIn(Class<?> service, Method method) {
+    return STAND_INS.get(boxed(ServiceInterface.of(service).servedMethod(method).result()));
   }
 
   static Type boxed(Type type) {

@@ -5,7 +5,6 @@ import io.borough.error.RejectedException;
 import io.borough.impl.spi.NamedTimers;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
-import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,18 +13,19 @@ import java.util.stream.Stream;
  *
  * <pre>{@code
  * interface Counter {
- *   Future<Long> add(long amount);
+ *   long add(long amount);
  * }
  *
  * class CounterActor extends ServiceActor implements Counter {
- *   public Future<Long> add(long amount) {
- *     return turn().as(Codec.string(), Codec.int64())
- *         .update("count", count -> count == null ? amount : count + amount);
+ *   private final Value<Long> count = declareValue("count", Long.class, 0L);
+ *
+ *   public long add(long amount) {
+ *     return count.update(before -> before + amount);
  *   }
  * }
  *
  * borough.deployService("counter/*", Counter.class, CounterActor::new, new DeploymentOptions());
- * borough.service(Counter.class, "counter/visitors").add(1);
+ * Future<Long> count = borough.call(Counter.class, "counter/visitors", counter -> counter.add(1));
  * }</pre>
  *
  * <p>{@link Borough#deployActor} deploys it too, as {@code borough node --actor} does, if {@link #serviceOf} finds
@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  * the reason {@code UNSENDABLE_ITEM}, and one that the caller cannot read with {@code INTERNAL}. A {@code
  * ReadStream<Buffer>} has the bytes as they are. Over HTTP the stream is the body of the response.
  *
- * <p>Deployed with {@link ThreadingModel#VIRTUAL_THREAD}, a method may also return a plain value or nothing, and
- * {@link Future#await await} what it needs.
+ * <p>A method that waits for something returns a {@link Future}, and any other may return a plain value or nothing.
+ * Deployed with {@link ThreadingModel#VIRTUAL_THREAD}, a method may also {@link Future#await await} what it needs.
  *
  * <p>Each method is a turn, with all that {@link PartitionActor} says of turns, of fields and of threads.
  */
@@ -77,14 +77,13 @@ public abstract class ServiceActor extends PartitionActor {
    * Returns the threading model in which to deploy an actor by its class alone.
    *
    * @param actor the actor's class
-   * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future, and otherwise
-   *     {@code EVENT_LOOP}
-   * @throws RejectedException as {@link #serviceOf} does, also when this Java lacks the virtual
-   *     threads that the interface needs
+   * @return {@code VIRTUAL_THREAD} when a method of its {@link #serviceOf interface} returns no future and this Java
+   *     has virtual threads, because the method may await; otherwise {@code EVENT_LOOP}
+   * @throws RejectedException as {@link #serviceOf} does
    */
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
-    return ServiceInterface.ofActor(actor).checkActor(actor).checkThreads(ThreadingModel.VIRTUAL_THREAD).checkTypes()
-        .needsVirtualThreads() ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
+    boolean mayAwait = ServiceInterface.ofActor(actor).checkActor(actor).checkTypes().hasPlainResults();
+    return mayAwait && Runtime.version().feature() >= 21 ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
   }
 
   /**
@@ -187,7 +186,7 @@ public abstract class ServiceActor extends PartitionActor {
 
   private ServiceInterface served() {
     if (service == null) {
-      service = ServiceInterface.ofActor(getClass()).checkThreads(Vertx.currentContext().threadingModel());
+      service = ServiceInterface.ofActor(getClass());
     }
     if (!checked) { // a deployment may have had no actor to look at
       checkInternalMarks();

@@ -8,7 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import java.lang.reflect.Type;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -48,13 +48,38 @@ public final class ServiceCall<R> {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the call breaks those rules
    */
   public static <S, R> ServiceCall<R> of(Class<S> service, Function<S, Future<R>> call) {
-    AtomicReference<Future<R>> returned = new AtomicReference<>();
-    RecordedCall recorded = RecordedCall.record(service, call == null ? null : each -> returned.set(call.apply(each)),
-        method -> method.getReturnType() == Future.class ? NO_RESULT : RecordedCall.noResult(method));
-    if (returned.get() != NO_RESULT || recorded.returned() != NO_RESULT) { // the result would not be an R
-      throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is");
-    }
-    return new ServiceCall<>(recorded);
+    return new ServiceCall<>(ResultCalls.record(service, call, method -> NO_RESULT));
+  }
+
+  /**
+   * Adapts the call of a method with a plain result for whatever takes a function that returns the method's future,
+   * such as {@link Turn#ask} and a workflow's call of a service.
+   *
+   * <pre>{@code
+   * turn().ask(Stock.class, "stock/tea", plain(stock -> stock.reserve(2))).onSuccess(Order.class, Order::reserved);
+   * }</pre>
+   *
+   * @param call calls exactly one method of its argument, and returns that method's result as it is
+   * @param <S> the interface
+   * @param <R> the method's result
+   * @return a function that returns the result as a succeeded future; null for null
+   */
+  public static <S, R> Function<S, Future<R>> plain(Function<S, R> call) {
+    return call == null ? null : service -> Future.succeededFuture(call.apply(service));
+  }
+
+  /**
+   * Adapts the call of a {@code void} method, as {@link #plain} does.
+   *
+   * @param call calls exactly one method of its argument
+   * @param <S> the interface
+   * @return a function that returns a succeeded future; null for null
+   */
+  public static <S> Function<S, Future<Void>> plainVoid(Consumer<S> call) {
+    return call == null ? null : service -> {
+      call.accept(service);
+      return ResultCalls.VOID;
+    };
   }
 
   /**

@@ -10,7 +10,6 @@ import io.borough.error.RejectedException;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.ThreadingModel;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
@@ -180,28 +179,9 @@ final class ServiceInterface {
     return type;
   }
 
-  /** Returns the name of a method that returns no future, or null when there is none. */
-  private String awaitedMethod() {
-    return operations.values().stream().flatMap(overloads -> overloads.values().stream()).filter(Operation::awaited)
-        .map(operation -> operation.method().getName()).findFirst().orElse(null);
-  }
-
-  /** Returns whether a method returns no future, so that it has to await what it needs. */
-  boolean needsVirtualThreads() {
-    return awaitedMethod() != null;
-  }
-
-  /**
-   * Checks that the methods can run in a threading model.
-   *
-   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} with the method and the remedies
-   */
-  ServiceInterface checkThreads(ThreadingModel model) {
-    if (needsVirtualThreads() && (model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() < 21)) {
-      throw refused("has a method that does not return a Future of its result: " + awaitedMethod() + ". Let it return"
-          + " one, or run on Java 21 or later and deploy the service with ThreadingModel.VIRTUAL_THREAD");
-    }
-    return this;
+  /** Returns whether a method returns no future. */
+  boolean hasPlainResults() {
+    return byMethod.values().stream().anyMatch(Operation::awaited);
   }
 
   /**
@@ -308,7 +288,7 @@ final class ServiceInterface {
     for (Class<?> each : found) {
       try {
         ServiceInterface service = of(each);
-        if (service.needsVirtualThreads() && PLATFORM.stream().anyMatch(each.getName()::startsWith)) {
+        if (service.hasPlainResults() && PLATFORM.stream().anyMatch(each.getName()::startsWith)) {
           throw service.refused("belongs to Java or Vert.x");
         }
         services.add(service);
@@ -316,8 +296,8 @@ final class ServiceInterface {
         refusals.add(e.getMessage());
       }
     }
-    if (!services.stream().allMatch(ServiceInterface::needsVirtualThreads)) {
-      services.removeIf(ServiceInterface::needsVirtualThreads);
+    if (!services.stream().allMatch(ServiceInterface::hasPlainResults)) {
+      services.removeIf(ServiceInterface::hasPlainResults);
     }
     if (services.stream().anyMatch(ServiceInterface::isPlain)) {
       services.removeIf(service -> !service.isPlain());
@@ -520,6 +500,11 @@ final class ServiceInterface {
   /** Returns the request of a call that a {@link #recorder} has passed on, without some first arguments. */
   Payload request(Method method, Object[] arguments, int skipped) {
     return request(byMethod.get(method), arguments, skipped);
+  }
+
+  /** Sends a call that a {@link #recorder} has passed on, as a proxy does, and does not wait for it. */
+  Future<?> send(Sender sender, String partition, RequestOptions options, Method method, Object[] arguments) {
+    return send(sender, partition, new RequestOptions(options), byMethod.get(method), arguments);
   }
 
   private Object proxy(Supplier<String> description, BiFunction<Operation, Object[], Object> call) {

@@ -279,7 +279,7 @@ public interface Turn extends ReadTurn {
    * @param service the interface of the receiver's service
    * @param partition the receiver
    * @param call is called at once, calls exactly one method of its argument, which only notes the call, and returns
-   *     that method's future
+   *     that method's future. {@link ServiceCall#plain} and {@link ServiceCall#plainVoid} adapt a method without one
    * @param <S> the interface
    * @param <R> the result
    * @return the question, which can be told which methods its answer calls

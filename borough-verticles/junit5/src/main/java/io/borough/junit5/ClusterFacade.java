@@ -86,7 +86,7 @@ final class ClusterFacade implements InvocationHandler {
   }
 
   @Override
-  public Object invoke(Object facade, Method method, Object[] arguments) {
+  public Object invoke(Object facade, Method method, Object[] arguments) throws Throwable {
     if (method.getName().equals("equals")) {
       return facade == arguments[0];
     } else if (LIFECYCLE.contains(method.getName())) {
@@ -96,6 +96,8 @@ final class ClusterFacade implements InvocationHandler {
       return client.request((String) arguments[0], (Payload) arguments[1], requests);
     } else if (method.getName().equals("service") && arguments.length == 2) {
       return client.service((Class<?>) arguments[0], (String) arguments[1], requests);
+    } else if (method.getName().equals("call") || method.getName().equals("run")) {
+      return sendThrough(facade, method, arguments);
     } else if (method.getName().equals("view") && arguments.length > 1) {
       Object view = call(client, method, arguments); // so that the test's own calls wait for this version
       deploy(new Deployment(method, arguments));
@@ -109,6 +111,16 @@ final class ClusterFacade implements InvocationHandler {
     }
     Object result = call(client, method, arguments);
     return result == client ? facade : result;
+  }
+
+  /** Lets the facade's own {@code request} send a call, so that the call has the facade's deadline and principal. */
+  private Object sendThrough(Object facade, Method method, Object[] arguments) throws Throwable {
+    if (arguments.length == 4) {
+      return InvocationHandler.invokeDefault(facade, method, arguments);
+    }
+    Method withOptions = Borough.class.getMethod(method.getName(), Class.class, String.class, RequestOptions.class,
+        method.getParameterTypes()[2]);
+    return InvocationHandler.invokeDefault(facade, withOptions, arguments[0], arguments[1], requests, arguments[2]);
   }
 
   /** Completes with the result of the first running node, when all have deployed. */

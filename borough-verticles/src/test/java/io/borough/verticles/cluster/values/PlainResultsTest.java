@@ -1,35 +1,50 @@
 package io.borough.verticles.cluster.values;
 
+import static io.borough.ServiceCall.plain;
+import static io.borough.ServiceCall.plainVoid;
 import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ServiceActor;
+import io.borough.ServiceCall;
 import io.borough.Shared;
 import io.borough.Table;
+import io.borough.Turn;
 import io.borough.Value;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.schema.ActorSchema;
+import io.borough.impl.schema.ActorSchemas;
+import io.borough.impl.schema.AppSchema;
+import io.borough.impl.schema.Difference;
+import io.borough.impl.schema.SchemaComparison;
+import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Services whose methods return no futures. Their callers need no virtual threads, so these also run on Java 17. */
+/** Services whose methods return no futures. Only methods that await need virtual threads. */
 @NodeTest
 public class PlainResultsTest {
   @RegisterExtension
@@ -120,6 +135,7 @@ public class PlainResultsTest {
   @BeforeAll
   static void deploy() {
     await(NODE.borough().deployService("twin/*", Twin.class, TwinActor::new, new DeploymentOptions()));
+    await(NODE.borough().deployService("till/*", Till.class, TillActor::new, new DeploymentOptions()));
   }
 
   private static Account account(String name) {
@@ -143,13 +159,155 @@ public class PlainResultsTest {
     return result.future().result();
   }
 
-  @Test
-  void anotherThreadingModelIsRefusedWithTheRemedy() {
-    for (ThreadingModel model : List.of(ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER)) {
-      assertThat(failure(NODE.borough().deployService("refused/*", Account.class, AccountActor::new, on(model))))
-          .matches(refusal -> refusal.code() == ErrorCode.INVALID_ARGUMENT)
-          .hasMessageContainingAll("Account", ": add", "ThreadingModel.VIRTUAL_THREAD");
+  /** Has the methods of {@link Twin} too, and none of them waits. */
+  interface Till {
+    long add(long cents);
+
+    void pay(String to, long cents);
+
+    @Shared
+    List<Long> history();
+
+    void note(long cents);
+
+    void start(String other);
+
+    Future<Long> forward(String other);
+
+    long awaiting();
+  }
+
+  private static final class TillActor extends ServiceActor implements Till {
+    private final Value<Long> balance = declareValue("balance", Long.class, 0L);
+    private final Table<Long, Long> notes = declareTable("notes", Long.class, Long.class);
+
+    @Override
+    public long add(long cents) {
+      return balance.update(before -> before + cents);
     }
+
+    @Override
+    public void pay(String to, long cents) {
+      if (add(-cents) < 0) {
+        throw new HandlerException(402, "NO_FUNDS", "no");
+      }
+      turn().send(Till.class, to, other -> other.add(cents));
+    }
+
+    @Override
+    public List<Long> history() {
+      return List.of(balance.get());
+    }
+
+    @Override
+    public void note(long cents) {
+      notes.update(cents, before -> add(cents)); // the turn waits for the update, although the method does not
+    }
+
+    @Override
+    public void start(String other) {
+      turn().ask(Till.class, other, plain(till -> till.add(100))).onSuccess(Till.class, Till::note);
+      turn().ask(Till.class, other, plainVoid(till -> till.note(1))).onSuccess(Till.class, till -> till.add(20));
+      turn().setTimer("later", Duration.ofMillis(1), Till.class, till -> till.note(3));
+    }
+
+    @Override
+    public Future<Long> forward(String other) {
+      Turn turn = turn();
+      return turn.run(Till.class, other, new RequestOptions(), till -> till.note(5))
+          .compose(noted -> turn.call(Till.class, other, new RequestOptions(), till -> till.add(1)));
+    }
+
+    @Override
+    public long awaiting() {
+      add(1);
+      return Promise.<Long>promise().future().await();
+    }
+  }
+
+  private static <R> Future<R> call(String partition, Function<Till, R> call) {
+    return NODE.borough().call(Till.class, partition, patient(), call);
+  }
+
+  private static RequestOptions patient() {
+    return new RequestOptions().setTimeoutMs(30_000);
+  }
+
+  private static Till till(String name) {
+    return NODE.borough().service(Till.class, name, patient());
+  }
+
+  @Test
+  void anEventLoopGetsFuturesOfPlainResultsAndOfRefusals() {
+    Future<Long> added = in(ThreadingModel.EVENT_LOOP, () -> call("till/loop", till -> till.add(7)));
+    assertThat(await(added)).isEqualTo(7);
+    assertThat(await(call("till/loop", Till::history))).containsExactly(7L);
+    assertThat(failure(NODE.borough().run(Till.class, "till/loop", patient(), till -> till.pay("till/none", 8))))
+        .isExactlyInstanceOf(HandlerException.class).hasMessage("no");
+    assertThat(await(NODE.borough().run(Till.class, "till/loop", patient(), till -> till.add(1)))).isNull();
+    assertThat(till("till/loop").history()).containsExactly(8L);
+  }
+
+  @Test
+  void aCallWithARequestIdTakesEffectOnce() {
+    RequestOptions once = patient().setRequestId("click");
+    for (int click = 0; click < 2; click++) {
+      Future<Long> added = NODE.borough().call(Till.class, "till/once", once, till -> till.add(2));
+      assertThat(await(added)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aFunctionThatDoesNotReturnOneResultAsItIsSendsNothing() {
+    List<Function<Till, ?>> wrong = Arrays.asList(null, till -> 1, till -> till.add(1) + 1, till -> till.add(1) > 0,
+        till -> till.add(till.add(1)), till -> till.history().size(), till -> till.forward("till/wrong"));
+    for (Function<Till, ?> each : wrong) {
+      assertThat(failure(call("till/wrong", each)).code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
+    assertThat(till("till/wrong").add(0)).isZero();
+    assertThatThrownBy(() -> ServiceCall.of(Till.class, plain(till -> till.add(1) + 1)))
+        .hasMessageContaining("result of Till.add as it is");
+    assertThatThrownBy(() -> ServiceCall.of(Till.class, plainVoid(till -> till.add(1))))
+        .hasMessageContaining("result of Till.add as it is");
+  }
+
+  @Test
+  void messagesQuestionsCallbacksTimersAndTurnsCallPlainMethods() {
+    till("till/asking").start("till/asked");
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> till("till/asking").history().get(0) == 123);
+    assertThat(await(till("till/asking").forward("till/asked"))).isEqualTo(107);
+    till("till/asking").pay("till/asked", 3);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> till("till/asked").history().get(0) == 110);
+  }
+
+  /** In a rolling upgrade, callers of either form meet actors of either form. */
+  @Test
+  void bothFormsOfAMethodAreTheSameOnTheWire() {
+    Twin twin = NODE.borough().service(Twin.class, "till/wire", patient());
+    Future<Long> added = call("twin/wire", till -> till.add(4));
+    assertThat(await(twin.add(4))).isEqualTo(await(added)).isEqualTo(4);
+    assertThat(await(twin.pay("till/none", 0))).isNull();
+    assertThat(await(twin.history())).isEqualTo(await(call("twin/wire", Till::history)));
+    assertThat(addOverHttp("till%2Fwire", 1)).isEqualTo("[5]").isEqualTo(addOverHttp("twin%2Fwire", 1));
+  }
+
+  @Test
+  void theSchemaCheckLetsAResultGainOrLoseItsFuture() {
+    ActorSchema futures = ActorSchemas.of(TwinActor::new, new ActorOptions());
+    ActorSchema plain = ActorSchemas.of(TillActor::new, new ActorOptions());
+    assertThat(changes(futures, plain)).extracting(Difference::kind).containsOnly(Difference.Kind.WARNING); // for long
+    assertThat(changes(plain, futures)).noneMatch(each -> each.place().startsWith("the result"));
+  }
+
+  private static List<Difference> changes(ActorSchema was, ActorSchema now) {
+    return SchemaComparison.ofApp(new AppSchema(Map.of("twin/*", was), Set.of(), ActorSchema.EMPTY),
+        new AppSchema(Map.of("twin/*", now), Set.of(), ActorSchema.EMPTY));
+  }
+
+  @Test
+  void aMethodThatAwaitsOnAnEventLoopFailsAndWritesNothing() {
+    assertThat(failure(call("till/awaiting", Till::awaiting))).hasMessageContaining("event-loop");
+    assertThat(till("till/awaiting").add(0)).isZero();
   }
 
   interface Greeter {
@@ -164,9 +322,12 @@ public class PlainResultsTest {
   }
 
   @Test
-  void anActorThatWasDeployedWithoutItsInterfaceRefusesItsCallsOnAnEventLoop() {
-    await(NODE.borough().deployActor("greeter", GreeterActor::new, new DeploymentOptions()));
-    assertThat(failure(NODE.borough().request("greeter", Payload.of(null)))).hasMessageContaining("VIRTUAL_THREAD");
+  void anActorThatWasDeployedWithoutItsInterfaceServesOnAnEventLoopAndOnAWorker() {
+    for (ThreadingModel model : List.of(ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER)) {
+      await(NODE.borough().deployActor("greeter/" + model, GreeterActor::new, on(model)));
+      assertThat(await(NODE.borough().call(Greeter.class, "greeter/" + model, patient(), Greeter::greet)))
+          .isEqualTo("hello");
+    }
   }
 
   @Test
@@ -185,7 +346,8 @@ public class PlainResultsTest {
   void anEventLoopIsRefusedBeforeAnythingIsSent() {
     Account account = account("twin/loop");
     assertThat(in(ThreadingModel.EVENT_LOOP, () -> catchThrowable(() -> account.add(1))))
-        .isInstanceOf(IllegalStateException.class).hasMessageContainingAll("Account.add", "nothing was sent");
+        .isInstanceOf(IllegalStateException.class).hasMessageContainingAll(
+            "Account.add", "nothing was sent", "call(", "run(");
     assertThat(account.add(0)).isZero();
   }
 
@@ -217,7 +379,7 @@ public class PlainResultsTest {
 
   @Test
   @EnabledForJreRange(max = JRE.JAVA_20)
-  void aJavaWithoutVirtualThreadsRefusesTheClass() {
-    assertThatThrownBy(() -> ServiceActor.threadingModelOf(AccountActor.class)).hasMessageContaining("Java 21");
+  void aJavaWithoutVirtualThreadsGivesTheClassAnEventLoop() {
+    assertThat(ServiceActor.threadingModelOf(TillActor.class)).isEqualTo(ThreadingModel.EVENT_LOOP);
   }
 }

@@ -291,7 +291,7 @@ class NodeCommandTest {
     String greet();
   }
 
-  /** Needs virtual threads. */
+  /** Could await in its method. */
   public static final class GreeterActor extends ServiceActor implements Greeter {
     @Override
     public String greet() {
@@ -301,12 +301,9 @@ class NodeCommandTest {
 
   @Test
   @EnabledForJreRange(max = JRE.JAVA_20)
-  void anActorWithPlainResultsIsRefusedWithoutVirtualThreads() {
-    Run run = run("--actor", "room/*=" + GreeterActor.class.getName());
-
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.err()).contains("--actor room/*=", "greet", "Java 21").hasLineCount(1);
-    assertThat(node.done).isEmpty();
+  void anActorWithPlainResultsGetsAnEventLoopWithoutVirtualThreads() throws CommandException {
+    assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
+        .options().getThreadingModel()).isEqualTo(ThreadingModel.EVENT_LOOP);
   }
 
   @Test
