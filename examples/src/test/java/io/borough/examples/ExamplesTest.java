@@ -122,9 +122,9 @@ class ExamplesTest {
     assertThat(TransferExample.run(borough).await()).isEqualTo(Map.of("ada", 70L, "bob", 130L));
     Account ada = borough.service(Account.class, "account/ada");
     Map.of(71L, "NO_FUNDS", -1L, "BAD_AMOUNT").forEach((cents, reason) ->
-        assertThatThrownBy(() -> ada.transfer("bob", cents).await())
+        assertThatThrownBy(() -> ada.transfer("bob", cents))
             .isInstanceOfSatisfying(HandlerException.class, e -> assertThat(e.reason()).isEqualTo(reason)));
-    assertThat(ada.balance().await()).isEqualTo(70);
+    assertThat(ada.balance()).isEqualTo(70);
   }
 
   @Test

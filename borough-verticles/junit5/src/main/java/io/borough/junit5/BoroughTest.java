@@ -25,9 +25,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *   &#64;Test
  *   void aCartSurvivesItsLeader(Borough borough, BoroughCluster cluster) {
  *     Cart cart = borough.service(Cart.class, "cart/ada");
- *     cart.add(new Item("tea", 2)).await();
+ *     cart.add(new Item("tea", 2));
  *     cluster.leaderOf("cart/ada").crash();
- *     assertEquals(Map.of("tea", 2), cart.content().await().items());
+ *     assertEquals(Map.of("tea", 2), cart.content().items());
  *   }
  * }
  * </pre>

@@ -1,5 +1,6 @@
 package io.borough.examples.cart;
 
+import io.borough.Internal;
 import io.borough.Shared;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -8,14 +9,18 @@ import java.util.Map;
 /** One customer's shopping cart. */
 public interface Cart {
   /** Adds an item, and returns what the cart has now. */
-  Future<Content> add(Item item);
+  Content add(Item item);
 
   /** Returns what the cart has. */
   @Shared
-  Future<Content> content();
+  Content content();
 
   /** Empties the cart into an order. The same order may be asked for again, and is returned again. */
   Future<Order> checkOut(String orderId);
+
+  /** Empties the cart. */
+  @Internal // no request can call it
+  void abandon();
 
   /** So many pieces of a product. */
   record Item(String product, int count) {

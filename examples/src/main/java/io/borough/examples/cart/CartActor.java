@@ -2,7 +2,6 @@ package io.borough.examples.cart;
 
 import io.borough.ServiceActor;
 import io.borough.Table;
-import io.borough.Timer;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.vertx.core.Future;
@@ -19,20 +18,20 @@ public final class CartActor extends ServiceActor implements Cart {
   private final Table<String, Order> orders = declareTable("orders", String.class, Order.class);
 
   @Override
-  public Future<Content> add(Item item) {
+  public Content add(Item item) {
     Map<String, Integer> items = new TreeMap<>(content.get().items());
     items.merge(item.product(), item.count(), Integer::sum);
     if (items.size() > MAX_PRODUCTS) {
       throw new HandlerException(409, "CART_FULL", "a cart has at most " + MAX_PRODUCTS + " products");
     }
     content.set(new Content(items));
-    turn().setTimer("abandoned", Duration.ofDays(1), null); // in place of the one that the last call has set
+    turn().setTimer("abandoned", Duration.ofDays(1), Cart.class, Cart::abandon); // replaces the last call's timer
     return content();
   }
 
   @Override
-  public Future<Content> content() {
-    return Future.succeededFuture(content.get());
+  public Content content() {
+    return content.get();
   }
 
   @Override
@@ -51,9 +50,8 @@ public final class CartActor extends ServiceActor implements Cart {
 
   // snippet: timer
   @Override
-  protected Future<Void> timer(Timer timer) { // a day after the last item
+  public void abandon() { // a day after the last item
     content.delete();
-    return Future.succeededFuture();
   }
   // end
 }

@@ -30,12 +30,9 @@ public final class CartExample {
   public static Future<Order> run(Borough borough) {
     // snippet: cart-calls
     return borough.start(() -> borough.deployService("cart/*", Cart.class, CartActor::new, new ActorOptions()))
-        .compose(started -> {
-          Cart cart = borough.service(Cart.class, "cart/ada"); // on any node, also on a CLIENT
-          return cart.add(new Item("tea", 2))
-              .compose(content -> cart.add(new Item("milk", 1)))
-              .compose(content -> cart.checkOut("order-17"));
-        });
+        .compose(started -> borough.call(Cart.class, "cart/ada", cart -> cart.add(new Item("tea", 2))))
+        .compose(content -> borough.call(Cart.class, "cart/ada", cart -> cart.add(new Item("milk", 1))))
+        .compose(content -> borough.service(Cart.class, "cart/ada").checkOut("order-17"));
     // end
   }
 }

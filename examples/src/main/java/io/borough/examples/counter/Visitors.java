@@ -7,13 +7,12 @@ import io.borough.Value;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
-import io.vertx.core.Future;
 
 /** Prints 1, and at its next start 2. */
 public class Visitors {
   /** The service. */
   public interface Counter {
-    Future<Long> add(long amount);
+    long add(long amount);
   }
 
   /** Implements the service for one partition. */
@@ -21,8 +20,8 @@ public class Visitors {
     private final Value<Long> count = declareValue("count", Long.class, 0L);
 
     @Override
-    public Future<Long> add(long amount) {
-      return Future.succeededFuture(count.update(before -> before + amount));
+    public long add(long amount) {
+      return count.update(before -> before + amount);
     }
   }
 
@@ -30,7 +29,7 @@ public class Visitors {
     Borough node = Borough.create(new BoroughOptions().setTransport(Transport.SOCKETS));
     try {
       node.start(() -> node.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions())).await();
-      long count = node.service(Counter.class, "counter/visitors").add(1).await();
+      long count = node.service(Counter.class, "counter/visitors").add(1);
       node.stop().await();
       System.out.println(count);
     } catch (Exception e) {

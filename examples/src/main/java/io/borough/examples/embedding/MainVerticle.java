@@ -40,9 +40,12 @@ public final class MainVerticle extends VerticleBase {
   private Router router() {
     Router router = Router.router(vertx);
     router.route().handler(BodyHandler.create(false).setBodyLimit(1_024));
-    router.put("/accounts/:name").respond(routing -> account(routing).open(cents(routing)));
-    router.post("/accounts/:name/credits").respond(routing -> account(routing).credit(cents(routing)));
-    router.get("/accounts/:name").respond(routing -> account(routing).balance().map(n -> JsonObject.of("cents", n)));
+    router.put("/accounts/:name")
+        .respond(routing -> borough.run(Account.class, partition(routing), account -> account.open(cents(routing))));
+    router.post("/accounts/:name/credits")
+        .respond(routing -> borough.run(Account.class, partition(routing), account -> account.credit(cents(routing))));
+    router.get("/accounts/:name").respond(routing ->
+        borough.call(Account.class, partition(routing), Account::balance).map(n -> JsonObject.of("cents", n)));
 
     HealthChecks checks = BoroughHealth.register(HealthChecks.create(vertx), borough);
     router.get("/ready").handler(HealthCheckHandler.createWithHealthChecks(checks));
@@ -50,8 +53,8 @@ public final class MainVerticle extends VerticleBase {
     return router;
   }
 
-  private Account account(RoutingContext routing) {
-    return borough.service(Account.class, "account/" + routing.pathParam("name"));
+  private static String partition(RoutingContext routing) {
+    return "account/" + routing.pathParam("name");
   }
 
   private static long cents(RoutingContext routing) {

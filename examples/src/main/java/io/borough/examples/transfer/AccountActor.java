@@ -3,7 +3,6 @@ package io.borough.examples.transfer;
 import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 
 /** An account in its partition. */
 public final class AccountActor extends ServiceActor implements Account {
@@ -13,20 +12,18 @@ public final class AccountActor extends ServiceActor implements Account {
   private final Value<Long> balance = declareValue("balance", Long.class, null); // null until the account is opened
 
   @Override
-  public Future<Void> transfer(String to, long cents) {
+  public void transfer(String to, long cents) {
     if (funds() < checked(cents)) {
       throw new HandlerException(402, "NO_FUNDS", "the balance is " + funds() + " cents");
     }
     balance.set(funds() - cents);
     turn().send(Account.class, "account/" + to, other -> other.credit(cents))
         .onRefusal(Account.class, me -> me.credit(cents));
-    return Future.succeededFuture();
   }
 
   @Override
-  public Future<Void> credit(long cents) {
+  public void credit(long cents) {
     balance.set(funds() + checked(cents));
-    return Future.succeededFuture();
   }
 
   private long funds() {
@@ -38,17 +35,16 @@ public final class AccountActor extends ServiceActor implements Account {
   // end
 
   @Override
-  public Future<Void> open(long cents) {
+  public void open(long cents) {
     if (balance.get() != null) {
       throw new HandlerException(409, "ALREADY_OPEN", state().partition() + " is open");
     }
     balance.set(checked(cents));
-    return Future.succeededFuture();
   }
 
   @Override
-  public Future<Long> balance() {
-    return Future.succeededFuture(funds());
+  public long balance() {
+    return funds();
   }
 
   private static long checked(long cents) {

@@ -29,17 +29,17 @@ public final class TransferExample {
    * @return the balances when no money is on its way
    */
   public static Future<Map<String, Long>> run(Borough borough) {
-    Account ada = borough.service(Account.class, "account/ada");
-    Account bob = borough.service(Account.class, "account/bob");
     return borough.deployService("account/*", Account.class, AccountActor::new, new DeploymentOptions())
-        .compose(deployed -> Future.all(ada.open(100), bob.open(100)))
-        .compose(opened -> ada.transfer("bob", 30))
-        .compose(sent -> ada.transfer("nobody", 50))
-        .compose(sent -> Polling.until(() -> balances(ada, bob), cents -> cents.get("ada") + cents.get("bob") == 200));
+        .compose(deployed -> borough.run(Account.class, "account/ada", ada -> ada.open(100)))
+        .compose(opened -> borough.run(Account.class, "account/bob", bob -> bob.open(100)))
+        .compose(opened -> borough.run(Account.class, "account/ada", ada -> ada.transfer("bob", 30)))
+        .compose(sent -> borough.run(Account.class, "account/ada", ada -> ada.transfer("nobody", 50)))
+        .compose(sent -> Polling.until(() -> balances(borough), cents -> cents.get("ada") + cents.get("bob") == 200));
   }
 
-  private static Future<Map<String, Long>> balances(Account ada, Account bob) {
-    return ada.balance().compose(first -> bob.balance()
-        .map(second -> new TreeMap<>(Map.of("ada", first, "bob", second))));
+  private static Future<Map<String, Long>> balances(Borough borough) {
+    return borough.call(Account.class, "account/ada", Account::balance)
+        .compose(first -> borough.call(Account.class, "account/bob", Account::balance)
+            .map(second -> new TreeMap<>(Map.of("ada", first, "bob", second))));
   }
 }

@@ -30,7 +30,7 @@ class CartTest {
   @Test
   void aCartSurvivesItsLeader(Borough borough, BoroughCluster cluster) {
     Cart cart = borough.service(Cart.class, "cart/ada");
-    cart.add(new Item("tea", 2)).await();
+    cart.add(new Item("tea", 2));
 
     cluster.leaderOf("cart/ada").crash();
 
@@ -42,13 +42,13 @@ class CartTest {
   @Test
   void aCartIsEmptiedADayAfterItsLastItem(Borough borough, TestClock clock) {
     Cart cart = borough.service(Cart.class, "cart/bob");
-    cart.add(new Item("tea", 2)).await();
+    cart.add(new Item("tea", 2));
 
     clock.advance(Duration.ofHours(23));
-    assertThat(cart.content().await().items()).hasSize(1);
+    assertThat(cart.content().items()).hasSize(1);
 
     clock.advance(Duration.ofHours(1));
-    assertThat(cart.content().await().items()).isEmpty();
+    assertThat(cart.content().items()).isEmpty();
   }
   // end
 
@@ -57,7 +57,7 @@ class CartTest {
   void anItemIsAddedOnceWhenItsReplyIsLost(Borough borough, BoroughCluster cluster) {
     Future<Void> lost = cluster.loseNextReply();
 
-    Cart.Content content = borough.service(Cart.class, "cart/cy").add(new Item("tea", 2)).await();
+    Cart.Content content = borough.service(Cart.class, "cart/cy").add(new Item("tea", 2));
 
     assertThat(lost.succeeded()).isTrue();
     assertThat(content.items()).isEqualTo(Map.of("tea", 2));
@@ -67,14 +67,14 @@ class CartTest {
   @Test
   void anOrderIsReturnedAgainAfterAllNodesHaveCrashed(Borough borough, BoroughCluster cluster) {
     Cart cart = borough.service(Cart.class, "cart/di");
-    cart.add(new Item("tea", 2)).await();
+    cart.add(new Item("tea", 2));
     Cart.Order order = cart.checkOut("order-17").await();
-    cart.add(new Item("rice", 1)).await();
+    cart.add(new Item("rice", 1));
 
     cluster.nodes().forEach(TestNode::crash);
     cluster.nodes().forEach(TestNode::restart);
 
     assertThat(cart.checkOut("order-17").await()).isEqualTo(order);
-    assertThat(cart.add(new Item("rice", 1)).await().items()).isEqualTo(Map.of("rice", 2));
+    assertThat(cart.add(new Item("rice", 1)).items()).isEqualTo(Map.of("rice", 2));
   }
 }

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Uses the example {@code transfer}, and knows what each balance must be. Thread: the test's; transfers any. */
@@ -23,7 +24,7 @@ final class Accounts {
   Accounts(Borough client, String prefix) {
     this.client = client;
     this.prefix = prefix;
-    await(Future.all(IntStream.range(0, OPEN).mapToObj(number -> account(number).open(DEPOSIT)).toList()));
+    await(Future.all(IntStream.range(0, OPEN).mapToObj(number -> run(number, each -> each.open(DEPOSIT))).toList()));
   }
 
   List<String> partitions() {
@@ -38,17 +39,19 @@ final class Accounts {
       gains.addAndGet(from, -cents);
       gains.addAndGet(to, cents);
     }
-    return account(from).transfer(prefix + to, cents);
+    return run(from, account -> account.transfer(prefix + to, cents));
   }
 
   /** Checks the balances when no message is on its way any more. */
   void audit() {
     for (int number = 0; number < OPEN; number++) {
-      assertThat(await(account(number).balance())).as("account %d", number).isEqualTo(DEPOSIT + gains.get(number));
+      Future<Long> balance =
+          client.call(Account.class, partitions().get(number), SagasUnderFaultsTest.patient(), Account::balance);
+      assertThat(await(balance)).as("account %d", number).isEqualTo(DEPOSIT + gains.get(number));
     }
   }
 
-  private Account account(int number) {
-    return client.service(Account.class, partitions().get(number), SagasUnderFaultsTest.patient());
+  private Future<Void> run(int number, Consumer<Account> call) {
+    return client.run(Account.class, partitions().get(number), SagasUnderFaultsTest.patient(), call);
   }
 }

@@ -30,24 +30,27 @@ class TransferTest {
   void transfersInBothDirectionsSurviveACrash(Borough borough, BoroughCluster cluster) {
     Account x = borough.service(Account.class, "account/x");
     Account y = borough.service(Account.class, "account/y");
-    Future.all(x.open(10_000), y.open(10_000)).await();
-    Future.all(Stream.generate(() -> Future.all(x.transfer("y", 1), y.transfer("x", 100))).limit(10).toList()).await();
+    x.open(10_000);
+    y.open(10_000);
+    Future.all(Stream.generate(() -> Future.all(
+        borough.run(Account.class, "account/x", account -> account.transfer("y", 1)),
+        borough.run(Account.class, "account/y", account -> account.transfer("x", 100)))).limit(10).toList()).await();
 
     cluster.leaderOf("account/x").crash();
     cluster.awaitDrained();
 
-    assertThat(List.of(x.balance().await(), y.balance().await())).containsExactly(10_990L, 9_010L);
+    assertThat(List.of(x.balance(), y.balance())).containsExactly(10_990L, 9_010L);
   }
   // end
 
   @Test
   void aRefusedTransferHasComeBackOnceADayLater(Borough borough, TestClock clock) {
     Account ada = borough.service(Account.class, "account/ada");
-    ada.open(100).await();
-    ada.transfer("nobody", 30).await();
+    ada.open(100);
+    ada.transfer("nobody", 30);
 
     clock.advance(Duration.ofDays(1));
 
-    assertThat(ada.balance().await()).isEqualTo(100);
+    assertThat(ada.balance()).isEqualTo(100);
   }
 }

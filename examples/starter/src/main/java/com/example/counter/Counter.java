@@ -2,7 +2,6 @@ package com.example.counter;
 
 import io.borough.Shared;
 import io.borough.ValueDeclaration;
-import io.vertx.core.Future;
 
 /** A counter in the partition {@code counter/NAME}. */
 public interface Counter {
@@ -10,9 +9,9 @@ public interface Counter {
   ValueDeclaration<Long> COUNT = ValueDeclaration.of("count", Long.class, 0L);
 
   /** Adds a positive amount, and returns the new count. Takes effect once, also when a node fails meanwhile. */
-  Future<Long> add(long amount);
+  long add(long amount);
 
   /** Returns the count, which begins at 0. */
   @Shared
-  Future<Long> count();
+  long count();
 }

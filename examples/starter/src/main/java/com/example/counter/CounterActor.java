@@ -17,7 +17,7 @@ public final class CounterActor extends ServiceActor implements Counter {
   }
 
   @Override
-  public Future<Long> add(long amount) {
+  public long add(long amount) {
     long max = turn().principal() == null ? 1_000 : 1_000_000; // a user who has logged in may add more
     if (amount < 1 || amount > max) {
       throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + max);
@@ -27,7 +27,7 @@ public final class CounterActor extends ServiceActor implements Counter {
   }
 
   @Override
-  public Future<Long> count() {
-    return Future.succeededFuture(count.get());
+  public long count() {
+    return count.get();
   }
 }

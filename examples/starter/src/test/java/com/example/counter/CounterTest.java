@@ -39,11 +39,11 @@ class CounterTest {
   @Test
   void aCountSurvivesTheCrashOfItsLeader(Borough borough, BoroughCluster cluster) {
     Counter counter = borough.service(Counter.class, "counter/visits");
-    counter.add(2).await();
+    counter.add(2);
 
     cluster.leaderOf("counter/visits").crash();
 
-    assertEquals(5, counter.add(3).await());
+    assertEquals(5, counter.add(3));
   }
 
   @Test
@@ -67,8 +67,8 @@ class CounterTest {
   void onlyAKnownUserAddsMoreThanAThousand(Borough borough, BoroughCluster cluster) {
     Counter anonymous = borough.service(Counter.class, "counter/votes");
 
-    assertEquals("BAD_AMOUNT", assertThrows(HandlerException.class, () -> anonymous.add(1_001).await()).reason());
-    assertEquals(1_001, cluster.as("ada").service(Counter.class, "counter/votes").add(1_001).await());
+    assertEquals("BAD_AMOUNT", assertThrows(HandlerException.class, () -> anonymous.add(1_001)).reason());
+    assertEquals(1_001, cluster.as("ada").call(Counter.class, "counter/votes", votes -> votes.add(1_001)).await());
   }
 
   private static HttpResponse<String> like(TestNode node, String arguments, String key) throws Exception {
