@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  * Pauses the requests of shards, so that open requests can end before this node ends a shard's term.
  *
  * <p>While a pause waits for long requests, it refuses only their partitions, so that short calls to the others do not
- * wait for seconds. If the others begin long requests too, it refuses all. A long request may be a short one that has
- * stalled, so its refusals end with it, unless it has lasted a second: its caller's next one would then take long too.
+ * wait for seconds. A long request may be a short one that has stalled, so its refusals end with it, unless it has
+ * lasted a second: its caller's next one would then take long too. If others begin such requests, it refuses all.
  *
  * <p>Thread: the dispatcher's event loop. Has at most one pause for each shard.
  */
@@ -103,8 +103,7 @@ final class RequestGate {
     }
     pause.slowPartitions = slow.stream().map(OpenRequest::partition).collect(Collectors.toSet());
     // Requests are admitted only while an early one is open, so late ones cannot prolong the pause one after another.
-    pause.refusesAll =
-        !asked.awaitsLong() || slow.isEmpty() || pause.overtaken || slow.stream().anyMatch(pause::isLate);
+    pause.refusesAll = !asked.awaitsLong() || pause.overtaken || slow.stream().allMatch(pause::isLate);
     if (open.size() == (asked.awaitsLong() ? 0 : slow.size())) {
       inbound.reply(new Ack());
     } else if (now - pause.beganNanos >= pause.forNanos / 2) {

@@ -162,6 +162,18 @@ class SimulatedSplitRequestsTest {
     cluster.await(transfer);
   }
 
+  @Test
+  void aCallerWhoseRequestsTakeUnderASecondDelaysNoOtherPartitionDuringATransfer() {
+    Future<Void> transfer = transferBehindALongRequest();
+    Future<Long> slow = caller.call(node -> repeat("slow", () -> 700, 1));
+    Future<Long> quick = caller.call(node -> repeat("quick", () -> 1, 1));
+    cluster.runFor(Duration.ofSeconds(3));
+
+    assertThat(longestShortMs).isLessThan(400);
+    ending = true;
+    cluster.await(Future.all(slow, quick, transfer));
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {300, 3_000})
   void longRequestsToEverNewPartitionsDoNotPreventATransfer(int ms) {
