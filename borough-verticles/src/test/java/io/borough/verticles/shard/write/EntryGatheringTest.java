@@ -179,6 +179,15 @@ class EntryGatheringTest {
   }
 
   @Test
+  void aNodeWhoseWritesHaveStoppedIsNotSaturated() {
+    becomeBusy();
+    assertThat(load.isSaturated()).isTrue();
+
+    pass(500);
+    assertThat(load.isSaturated()).isFalse();
+  }
+
+  @Test
   void writesDoNotProlongTheWaitWhileProcessorsHaveIdleTime() {
     processors = 0.9;
     beginWait();
