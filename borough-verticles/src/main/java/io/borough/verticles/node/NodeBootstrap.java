@@ -55,7 +55,6 @@ import io.borough.verticles.shard.ShardHost;
 import io.borough.verticles.shard.outbox.Courier;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.task.TaskFunctions;
-import io.borough.verticles.shard.task.TaskSetting;
 import io.borough.verticles.status.ClusterSurvey;
 import io.borough.verticles.storage.RocksStores;
 import io.borough.verticles.storage.StorageVerticle;
@@ -79,6 +78,7 @@ import java.util.function.Supplier;
  * <p>Thread: any may call {@code start} once and then {@code stop}. Each started part has its own threads.
  */
 public final class NodeBootstrap implements NodeLifecycle.Run {
+  private static final long SETTINGS_READ_MS = 2_000;
   private static final long FINISH_MS = 5_000; // for open requests
   private static final long HAND_OVER_MS = 9_000; // up to 4 s of it until other voters have caught up
   private static final int NO_GATEWAY = -1;
@@ -288,7 +288,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     TaskRegistry tasks = application.registry().tasks();
     return new TaskFunctions(tasks::optionsOf,
         new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx), options.getMaxBatchBytes())::call,
-        application.registry()::isHeld, name -> TaskSetting.NONE);
+        application.registry()::isHeld, tasks::storedNames, client.cluster().taskLimits(SETTINGS_READ_MS)::settings);
   }
 
   /** Creates a context for a function of the application, on another event loop than the node's own. */
@@ -338,7 +338,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
         ApplicationRegistry.of(given), application.registry(),
         new ClusterSurvey(data.home().nodeId(), client.messenger(), client.membership(), client.routes(),
-            options.getBackup(), client.clock(), client.views()::list));
+            options.getBackup(), client.clock(), client.views()::list,
+            client.cluster().taskLimits(SETTINGS_READ_MS)::settings));
   }
 
   @Override

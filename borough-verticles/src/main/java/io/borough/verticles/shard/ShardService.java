@@ -48,6 +48,7 @@ import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.TimersRequest;
+import io.borough.impl.message.TaskMessages.NameLoadsRequest;
 import io.borough.impl.message.TaskMessages.TasksRequest;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.transport.MessageDispatcher;
@@ -244,6 +245,7 @@ public final class ShardService implements MetricSource {
         .on(SchedulesRequest.class, reads::read)
         .on(OutboxesRequest.class, reads::read)
         .on(TasksRequest.class, request -> tasks.list(request, replicas))
+        .on(NameLoadsRequest.class, tasks::listNames)
         .on(ConfirmTerms.class, reads::confirmTerms)
         .on(DiskFull.class, fullDisks::note)
         .on(OpenGroup.class, replicas::open)

@@ -1,5 +1,6 @@
 package io.borough.verticles.status;
 
+import io.borough.impl.client.request.TaskSettings.Setting;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
@@ -13,6 +14,7 @@ import io.borough.impl.view.Views;
 import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.ShardInfo;
+import io.borough.info.TaskLimits.Limits;
 import io.borough.info.ViewInfo;
 import io.borough.verticles.status.ClusterStatus.BackupAge;
 import io.borough.verticles.status.ClusterStatus.NodeReport;
@@ -23,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -64,6 +67,7 @@ public final class Attention {
       attention.judgeLog(status.backup().log(), status.backup().running());
     }
     attention.judgeAbandoned(status.split().abandoned());
+    status.taskSettings().byName().forEach(attention::judgeSetting);
     return attention.concerns.stream()
         .sorted(Comparator.comparing((Concern each) -> !each.critical()).thenComparing(Concern::kind))
         .limit(MAX_CONCERNS).toList();
@@ -239,6 +243,22 @@ public final class Attention {
       ofShards(Kind.SPLIT, false, null, List.of(split.parent().number()), "The split of shard " + split.parent()
           + " was abandoned, and nothing is lost. Repair the cause if it lasts: " + split.failure());
     }
+  }
+
+  private void judgeSetting(String name, Setting setting) {
+    Limits limits = setting.limits();
+    StringJoiner set = new StringJoiner(", and ");
+    if (setting.paused()) {
+      set.add("paused");
+    }
+    if (limits.rate() > 0) {
+      set.add("limited to " + counted(limits.rate(), "attempt", "attempts") + " in " + limits.per().toMillis() + " ms");
+    }
+    if (limits.running() > 0) {
+      set.add("limited to " + limits.running() + " at once");
+    }
+    ofNode(Kind.TASK_LIMIT, false, null, "By an operator's setting the tasks " + name + " are " + set
+        + ". \"borough task-limits " + name + " --reset\" removes the setting.");
   }
 
   private void ofNode(Kind kind, boolean critical, String nodeId, String message) {

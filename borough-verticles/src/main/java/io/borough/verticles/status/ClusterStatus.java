@@ -1,5 +1,6 @@
 package io.borough.verticles.status;
 
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.SplitFigures;
@@ -27,9 +28,10 @@ import java.util.stream.Stream;
  * @param unreachable the ids of the nodes that it cannot reach
  * @param nodes all nodes that have not left, by id
  * @param unkeptViews the views whose version no running node has declared
+ * @param taskSettings as that node has last read them
  */
 public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, int wantedCopies, List<String> unreachable,
-    List<NodeReport> nodes, BackupAge backup, List<ViewInfo> unkeptViews) {
+    List<NodeReport> nodes, BackupAge backup, List<ViewInfo> unkeptViews, TaskSettings taskSettings) {
 
   /** The figures of a node, or the reason why there are none. The other one is null. */
   public record NodeReport(String nodeId, StatusReply figures, String error) {}
@@ -72,12 +74,13 @@ public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, int wante
 
   /**
    * Returns the partitions that the nodes have named as their busiest, the busiest first. Less than one operation a
-   * second is no load: gathering the status reads the list of views half as often.
+   * second is no load: gathering the status reads the list of views half as often. The nodes' own reads of the
+   * settings of tasks are none either.
    */
   public Stream<PartitionLoad> hot() {
     return PartitionLoad.ranked(
         answered().stream().flatMap(node -> Stream.ofNullable(node.figures().hot())).flatMap(List::stream))
-        .filter(load -> load.total() >= 60);
+        .filter(load -> load.total() >= 60 && !load.partition().equals(TaskSettings.PARTITION));
   }
 
   /** Returns the row of the shard that holds a partition. */

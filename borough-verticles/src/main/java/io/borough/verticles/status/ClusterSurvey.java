@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -11,6 +12,7 @@ import io.borough.impl.message.RingMessages.GetNewerRing;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.StatusRequest;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -65,24 +68,30 @@ public final class ClusterSurvey {
   private final BackupOptions backups;
   private final NodeClock clock;
   private final UnkeptViews unkeptViews;
+  private final Supplier<Future<TaskSettings>> settingsReader;
   private final Map<BusId, Future<NodeReport>> questions = new HashMap<>(); // those that are open
   private final Map<BusId, Long> silent = new HashMap<>(); // when a question has last failed
   private Future<ClusterStatus> last; // null before the first gathering
   private long gatheredNanos;
+  private TaskSettings settings = TaskSettings.NONE; // kept while their shard is down
+  private Future<TaskSettings> settingsRead = Future.succeededFuture();
 
   /**
    * Creates a survey that has asked nobody.
    *
    * @param views reads the state of the views whose names are wanted
+   * @param settingsReader reads the operators' settings for tasks
    */
   public ClusterSurvey(NodeId self, Messenger messenger, Membership membership, RoutingTable routes,
-      BackupOptions backups, NodeClock clock, Function<Predicate<String>, Future<List<ViewInfo>>> views) {
+      BackupOptions backups, NodeClock clock, Function<Predicate<String>, Future<List<ViewInfo>>> views,
+      Supplier<Future<TaskSettings>> settingsReader) {
     this.self = self;
     this.messenger = messenger;
     this.membership = membership;
     this.routes = routes;
     this.backups = backups;
     this.clock = clock;
+    this.settingsReader = settingsReader;
     this.unkeptViews = new UnkeptViews(views, messenger.ticker());
   }
 
@@ -125,8 +134,11 @@ public final class ClusterSurvey {
       // A composite future has no context, so its own timeout would fire on a thread of Netty.
       Promise<List<NodeReport>> answered = Contexts.promise(Vertx.currentContext());
       Future.join(asked).map(all -> all.<NodeReport>list()).onComplete(answered);
-      last = answered.future().compose(unkeptViews::search).timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty()
-          .map(waited -> statusOf(members, asked));
+      if (settingsRead.isComplete() && Feature.TASK_SETTINGS.isAvailable(routes.featureLevel())) {
+        settingsRead = settingsReader.get().andThen(read -> settings = read.succeeded() ? read.result() : settings);
+      }
+      last = answered.future().compose(unkeptViews::search).compose(searched -> settingsRead)
+          .timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty().map(waited -> statusOf(members, asked));
     }
     return last;
   }
@@ -142,7 +154,7 @@ public final class ClusterSurvey {
         ? asked.get(i).result() : without(members.get(i), "The node has not answered within a second.")).toList();
     long nowMs = clock.wallMs();
     return new ClusterStatus(self.text(), nowMs, ring(), routes.ring().wantedCopies(), unreachable(), reports,
-        BackupAge.of(backups, routes.ring(), nowMs), unkeptViews.of(reports, membership.all()));
+        BackupAge.of(backups, routes.ring(), nowMs), unkeptViews.of(reports, membership.all()), settings);
   }
 
   private Future<NodeReport> ask(NodeId nodeId) {

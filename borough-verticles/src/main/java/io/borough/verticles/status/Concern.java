@@ -16,6 +16,6 @@ public record Concern(Kind kind, boolean critical, String message, String nodeId
   /** The kinds, in the order of their urgency. Clients get their names. */
   public enum Kind {
     NO_MAJORITY, NO_LEADER, NODE_DOWN, COPIES, DISK, CERTIFICATE, REPLICA, RESTING, BACKUP, VERSION, MIGRATION,
-    DEAD_LETTER, STUCK_MESSAGE, STUCK_TIMER, STUCK_TASK, STUCK_VIEW, UNKEPT_VIEW, LONG_TURN, SPLIT
+    DEAD_LETTER, STUCK_MESSAGE, STUCK_TIMER, STUCK_TASK, STUCK_VIEW, UNKEPT_VIEW, LONG_TURN, SPLIT, TASK_LIMIT
   }
 }

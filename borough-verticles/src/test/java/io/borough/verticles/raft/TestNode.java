@@ -10,6 +10,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
@@ -51,7 +52,6 @@ import io.borough.verticles.raft.peer.PeerAddressRegistry;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.task.TaskFunctions;
-import io.borough.verticles.shard.task.TaskSetting;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStores;
 import io.borough.verticles.storage.RocksStores;
@@ -224,7 +224,7 @@ public final class TestNode implements PeerDirectory {
             refusals),
         messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
         new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here"), () -> false,
-            name -> TaskSetting.NONE));
+            List::of, () -> Future.succeededFuture(TaskSettings.NONE)));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

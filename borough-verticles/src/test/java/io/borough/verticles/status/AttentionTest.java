@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
@@ -21,11 +22,13 @@ import io.borough.info.NodeInfo;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
 import io.borough.info.ShardInfo;
+import io.borough.info.TaskLimits.Limits;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.gateway.syntax.StatusJson;
 import io.borough.verticles.status.ClusterStatus.BackupAge;
 import io.borough.verticles.status.ClusterStatus.NodeReport;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -50,6 +53,7 @@ class AttentionTest {
   private List<ShardFigures> led = List.of();
   private List<OpenTurn> turns = List.of();
   private SplitFigures split;
+  private TaskSettings settings = TaskSettings.NONE;
   private Troubles troubles =
       new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null);
 
@@ -69,7 +73,7 @@ class AttentionTest {
         new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null, split);
     return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting), 3,
         unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup,
-        List.of()));
+        List.of(), settings));
   }
 
   /** Returns the kinds, with an exclamation mark behind the critical ones. */
@@ -106,10 +110,20 @@ class AttentionTest {
         new MemoryFigures(0, 0, 0, 0, 0), null, new LoadFigures(0, 0, 0, 0, 0, 0, none, none), led, turns, troubles,
         List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null)), null)).toList();
     RingInfo ring = new RingInfo("name", "id", 1, 2, 11, List.of(), List.of(shard(0, "b")), false);
-    ClusterStatus status = new ClusterStatus("a", 0, ring, 3, List.of(), reports, backup, List.of());
+    ClusterStatus status = new ClusterStatus("a", 0, ring, 3, List.of(), reports, backup, List.of(), TaskSettings.NONE);
 
     assertThat(StatusJson.of(status, (permission, partition) -> true).getJsonObject("split"))
         .isEqualTo(JsonObject.of("shard", 1, "waitsFor", "TIME", "message", "says b"));
+  }
+
+  @Test
+  void eachSettingOfAnOperatorIsAWarningUntilItIsReset() {
+    settings = settings.with("charge", new TaskSettings.Setting(true, new Limits(10, Duration.ofSeconds(1), 5)));
+    assertThat(kinds()).isEqualTo("TASK_LIMIT");
+    assertThat(concerns().get(0).message()).contains("charge", "paused", "10 attempts in 1000 ms", "5 at once");
+
+    settings = settings.with("charge", TaskSettings.Setting.NONE);
+    assertThat(concerns()).isEmpty();
   }
 
   @Test

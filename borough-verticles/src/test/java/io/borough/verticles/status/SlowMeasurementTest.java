@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -77,7 +78,7 @@ class SlowMeasurementTest {
     routes.setRing(Ring.founded("borough", "c", SELF, UUID.randomUUID(), 1, UUID::randomUUID));
     ClusterSurvey survey =
         new ClusterSurvey(SELF.nodeId(), messenger, membership, routes, new BackupOptions(), NodeClock.SYSTEM,
-            wanted -> Future.succeededFuture(List.of()));
+            wanted -> Future.succeededFuture(List.of()), () -> Future.succeededFuture(TaskSettings.NONE));
     Context gateway = vertx.getOrCreateContext();
     Promise<Context> endedOn = Promise.promise();
 

@@ -24,6 +24,7 @@ import io.borough.impl.client.admin.PartitionSearch;
 import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SplitClient;
 import io.borough.impl.client.admin.SweepClient;
+import io.borough.impl.client.admin.TaskLimitsClient;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.export.ExportLine;
@@ -35,6 +36,7 @@ import io.borough.impl.client.partition.PartitionClient;
 import io.borough.impl.client.request.CallOrigin;
 import io.borough.impl.client.request.RequestClient;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.intercept.Interceptors;
@@ -248,7 +250,12 @@ public final class ClusterClient {
   /** Returns the calls for operators, with this deadline for each but the sweeps and those that wait for a target. */
   public Admin admin(long timeoutMs) {
     return new ClusterAdmin(new BackupClient(state, timeoutMs), sweeps(), erasures(timeoutMs),
-        new SplitClient(state, timeoutMs), schedules(timeoutMs));
+        new SplitClient(state, timeoutMs), schedules(timeoutMs), taskLimits(timeoutMs));
+  }
+
+  /** Returns the calls for the operators' settings of tasks, with this deadline for each call to their shard. */
+  public TaskLimitsClient taskLimits(long timeoutMs) {
+    return new TaskLimitsClient(state, partition(TaskSettings.PARTITION, timeoutMs));
   }
 
   /** Returns the calls for schedules, with this deadline for each call to a shard. */

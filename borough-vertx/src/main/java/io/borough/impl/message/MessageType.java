@@ -151,6 +151,8 @@ import io.borough.impl.message.TaskMessages.DueTasksRequest;
 import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.message.TaskMessages.FoundTask;
+import io.borough.impl.message.TaskMessages.NameLoads;
+import io.borough.impl.message.TaskMessages.NameLoadsRequest;
 import io.borough.impl.message.TaskMessages.StoredTasks;
 import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.message.TaskMessages.TaskTurnEnded;
@@ -290,6 +292,8 @@ public enum MessageType {
   TASKS_PAGE(127, TasksPage.class, null, Sender.NODE),
   STORED_TASKS_REQUEST(128, StoredTasksRequest.class, Service.STORAGE, Sender.SELF),
   STORED_TASKS(129, StoredTasks.class, null, Sender.SELF),
+  NAME_LOADS_REQUEST(232, NameLoadsRequest.class, Service.RAFT, Sender.CLUSTER),
+  NAME_LOADS(233, NameLoads.class, null, Sender.NODE),
 
   BACKUP_REQUEST(150, BackupRequest.class, Service.BACKUP, Sender.CLUSTER),
   BACKUP_STATE_REQUEST(151, BackupStateRequest.class, Service.BACKUP, Sender.CLUSTER),

@@ -126,4 +126,21 @@ public sealed interface TaskMessages extends RecordMessage {
 
   /** A page of a partition's tasks as the store has them, and whether more follow. */
   record StoredTasks(List<StoredTask> tasks, boolean more) implements TaskMessages {}
+
+  /**
+   * Asks a data node of feature level 12 for its names of tasks; answered with {@link NameLoads}.
+   *
+   * @param rereads whether the node first reads the operators' settings, and puts them in force
+   */
+  record NameLoadsRequest(boolean rereads) implements TaskMessages {}
+
+  /**
+   * A name on one node: the cluster's limits in its code, which are 0 where there are none, and the tasks of the shards
+   * that it leads.
+   */
+  record NameLoad(String name, boolean registered, int rate, long periodMs, int maxRunning, long running, long waiting,
+      long lateMs) {}
+
+  /** The names that have a function or tasks on a node. */
+  record NameLoads(List<NameLoad> names) implements TaskMessages {}
 }

@@ -32,7 +32,8 @@ public enum Feature {
   EXACT_EXPORTS(FeatureLevel.LEVEL_12, "an export of version 2"),
   NAMED_CAUSES(FeatureLevel.LEVEL_12, "a named cause"),
   NAMED_TIMERS(FeatureLevel.LEVEL_12, "a named timer"),
-  ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message");
+  ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message"),
+  TASK_SETTINGS(FeatureLevel.LEVEL_12, "an operator's setting for tasks");
 
   private final int firstLevel;
   private final String description;

@@ -9,6 +9,9 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.TaskMessages.ListedTask;
+import io.borough.impl.message.TaskMessages.NameLoad;
+import io.borough.impl.message.TaskMessages.NameLoads;
+import io.borough.impl.message.TaskMessages.NameLoadsRequest;
 import io.borough.impl.message.TaskMessages.StoredTasks;
 import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.message.TaskMessages.TasksPage;
@@ -32,6 +35,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -48,6 +52,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   private final NodeClock clock;
   private final FeatureLevel features;
   private final DueAlarm<TaskSlots> alarm;
+  private final KnownSettings settings;
   private final TaskMetrics metrics = new TaskMetrics();
   private final Map<String, TaskSlots> slots = new HashMap<>();
   private TaskSlots.Share share;
@@ -61,6 +66,8 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
     this.clock = setup.clock();
     this.features = setup.features();
     this.alarm = new DueAlarm<>(scheduler, pollMs);
+    this.settings = new KnownSettings(functions.settings(), features, messenger.ticker(),
+        () -> eventLoop.execute(() -> allWork().forEach(ShardTasks::poll)));
     this.share = new TaskSlots.Share(0, clock.nanos());
   }
 
@@ -86,7 +93,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
       LOG.warn("The cluster has feature level {}. This node keeps to its share of the cluster's limits for the tasks"
           + " {}, but nodes of a version before level {} do not", features.level(), name, FeatureLevel.LEVEL_12);
     }
-    return new TaskSlots(options, () -> functions.settings().apply(name), share, clock, alarm, metrics);
+    return new TaskSlots(options, () -> settings.of(name), share, clock, alarm, metrics);
   }
 
   /** Gives the slots the share of the ring that this node leads: when a term ends, and at each poll. */
@@ -137,6 +144,24 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
     slots.forEach((name, each) -> loads.put(name, each.load()));
     allWork().forEach(each -> each.addTo(loads));
     return loads;
+  }
+
+  /** Tells an operator's node the names that have a function or tasks here. */
+  public void listNames(Inbound<NameLoadsRequest> inbound) {
+    (inbound.message().rereads() ? settings.read() : Future.<Void>succeededFuture())
+        .onFailure(cause -> inbound.fail(Failures.of(cause)))
+        .onSuccess(inForce -> {
+          Map<String, TaskLoad> loads = loads();
+          inbound.reply(new NameLoads(Stream.concat(functions.names().get().stream(), loads.keySet().stream())
+              .distinct().map(name -> nameLoad(name, loads.getOrDefault(name, TaskLoad.NONE))).toList()));
+        });
+  }
+
+  private NameLoad nameLoad(String name, TaskLoad load) {
+    TaskOptions options = functions.options().apply(name);
+    TaskSetting code = options == null ? TaskSetting.NONE : TaskSetting.NONE.over(options);
+    return new NameLoad(name, options != null, code.rate(), code.periodMs(), code.running(), load.running(),
+        load.waiting(), load.lateMs());
   }
 
   /** Measures the tasks of the shards that this node leads, and its share of the ring. */

@@ -1,12 +1,15 @@
 package io.borough.verticles.shard.task;
 
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The application's functions for tasks.
@@ -15,10 +18,9 @@ import java.util.function.Function;
  * @param caller makes an attempt unless its second argument says that the leadership has ended. Its future completes
  *     on the caller's context within the name's time limit, with the encoded outcome or the attempt's failure
  * @param held whether the application's code must not run yet
- * @param settings returns an operator's setting for a stored name, {@link TaskSetting#NONE} if there is none, or null
- *     while the node has not read the settings; then no attempt begins. It is asked before each attempt and at each
- *     poll, on the shards' event loop
+ * @param names returns the stored names that have functions
+ * @param settings reads the operators' settings; its future completes on the caller's context
  */
 public record TaskFunctions(Function<String, TaskOptions> options,
     BiFunction<DueTask, BooleanSupplier, Future<Buffer>> caller, BooleanSupplier held,
-    Function<String, TaskSetting> settings) {}
+    Supplier<List<String>> names, Supplier<Future<TaskSettings>> settings) {}

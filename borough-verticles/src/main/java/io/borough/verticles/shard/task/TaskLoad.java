@@ -16,7 +16,7 @@ public record TaskLoad(long running, long waiting, long lateMs, Restraint restra
   public enum Restraint {
     /** An attempt may begin when a slot is free. */
     NONE,
-    /** The node has not read the operators' settings yet. */
+    /** The node waits for a read of the operators' settings. */
     UNKNOWN_SETTING,
     /** An operator has paused the name. */
     PAUSED,

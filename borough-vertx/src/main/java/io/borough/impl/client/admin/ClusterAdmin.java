@@ -8,15 +8,17 @@ import io.borough.info.ErasureInfo;
 import io.borough.info.MigrationReport;
 import io.borough.info.PendingWork;
 import io.borough.info.ScheduleInfo;
+import io.borough.info.TaskLimits;
 import io.borough.options.SweepOptions;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** Passes each call of {@link Admin} to the client that sends it. Thread: any. */
 public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureClient ofErasures, SplitClient splits,
-    ScheduleClient ofSchedules) implements Admin {
+    ScheduleClient ofSchedules, TaskLimitsClient ofTasks) implements Admin {
 
   private static final long PAGE_TIMEOUT_MS = 60_000; // a long count outlasts elections
 
@@ -98,5 +100,35 @@ public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureCl
   @Override
   public Future<Void> removeSchedule(String name) {
     return ofSchedules.remove(name).mapEmpty();
+  }
+
+  @Override
+  public Future<List<TaskLimits>> taskLimits() {
+    return ofTasks.list();
+  }
+
+  @Override
+  public Future<Void> pauseTasks(String name) {
+    return ofTasks.setPaused(name, true);
+  }
+
+  @Override
+  public Future<Void> resumeTasks(String name) {
+    return ofTasks.setPaused(name, false);
+  }
+
+  @Override
+  public Future<Void> limitTaskRate(String name, int attempts, Duration per) {
+    return ofTasks.limitRate(name, attempts, per);
+  }
+
+  @Override
+  public Future<Void> limitRunningTasks(String name, int attempts) {
+    return ofTasks.limitRunning(name, attempts);
+  }
+
+  @Override
+  public Future<Void> resetTaskLimits(String name) {
+    return ofTasks.reset(name);
   }
 }

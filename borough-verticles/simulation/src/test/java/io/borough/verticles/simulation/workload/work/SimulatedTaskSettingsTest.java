@@ -1,0 +1,230 @@
+package io.borough.verticles.simulation.workload.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Admin;
+import io.borough.Borough;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.TaskInfo;
+import io.borough.TaskResult;
+import io.borough.Turn;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.topology.ShardId;
+import io.borough.info.TaskLimits;
+import io.borough.info.TaskLimits.Limits;
+import io.borough.options.ActorOptions;
+import io.borough.options.TaskOptions;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.backup.store.BackupId;
+import io.borough.verticles.backup.store.BackupStores;
+import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.offline.Restore;
+import io.borough.verticles.simulation.Scenario;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What an operator's pause and limits do, and what they outlast. */
+@NodeTest
+class SimulatedTaskSettingsTest {
+  private static final String CHARGE = "charge";
+  private static final String MAIL = "mail";
+  private static final int SHOPS = 12;
+  private static final Duration QUIET = Duration.ofSeconds(12); // longer than a node trusts its copy of the settings
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @RegisterExtension
+  private final Scenario scenario = new Scenario();
+  private final List<String> attempts = new ArrayList<>(); // the names of their tasks
+  private List<String> names = List.of(CHARGE, MAIL);
+  private SimulatedCluster cluster;
+  private SimulatedNode caller;
+  private String target;
+
+  private static final class Shop extends PartitionActor {
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      String name = turn.payload().body();
+      turn.startTask(name, name, null);
+      return Future.succeededFuture(Payload.of(null));
+    }
+
+    @Override
+    public Future<Void> taskEnded(Turn turn, TaskResult result) {
+      return Future.succeededFuture();
+    }
+  }
+
+  @BeforeEach
+  void describe() {
+    cluster = scenario.cluster();
+    target = cluster.folder().resolve("backups").toString();
+    cluster.options(options -> options.setShards(3).getBackup().setTo(target)).onStart(node -> {
+      names.forEach(name -> node.borough().task(name, new TaskOptions().setClusterRunning(30), task -> {
+        attempts.add(name);
+        return Future.succeededFuture(Payload.of(null));
+      }));
+      return node.borough().deployActor("shop/*", Shop::new, new ActorOptions());
+    });
+  }
+
+  private void startWithClient() {
+    cluster.start(3);
+    caller = cluster.addClient();
+    cluster.await(caller.started());
+    scenario.until(PATIENCE, () -> call(node -> node.admin().taskLimits().otherwise(List.of())).size() == 2);
+  }
+
+  private <T> T call(Function<Borough, Future<T>> call) {
+    return cluster.await(caller.call(call));
+  }
+
+  private <T> T admin(Function<Admin, Future<T>> call) {
+    return call(node -> call.apply(node.admin()));
+  }
+
+  private ErrorCode refusal(Function<Admin, Future<?>> call) {
+    return admin(admin -> call.apply(admin).<ErrorCode>mapEmpty().otherwise(cause -> Failures.of(cause).code()));
+  }
+
+  private void startTasks(String name) {
+    IntStream.range(0, SHOPS).forEach(shop -> call(node -> node.request("shop/" + shop, Payload.of(name))));
+  }
+
+  private TaskLimits listed(String name) {
+    return admin(Admin::taskLimits).stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private void awaitAttempts(String name) {
+    scenario.until(PATIENCE, () -> attempts.stream().filter(name::equals).count() >= SHOPS);
+  }
+
+  private void restartAll() {
+    cluster.nodes().forEach(SimulatedNode::crash);
+    cluster.await(Future.all(cluster.nodes().stream().map(SimulatedNode::start).toList()));
+    cluster.awaitSettled();
+    caller = cluster.node(0);
+  }
+
+  private void restore(String backup) throws IOException {
+    cluster = cluster.replace();
+    try (BackupTarget from = new BackupTarget(BackupStores.open("--from", target))) {
+      Chain.Route route = Chain.Route.of(from.manifest(BackupId.parse(backup)));
+      new Restore(from, route, bytes -> { }, cluster.world().start("restore").ticker().environment())
+          .into(cluster.firstDataFolder(), route.base().clusterName());
+    }
+    caller = cluster.start(1).node(0);
+  }
+
+  @Test
+  void aPauseHoldsOneNameAtOnceAndThroughASplitAndARestartOfAllNodes() {
+    startWithClient();
+    startTasks(MAIL); // so that the nodes have fresh copies without the pause
+    admin(admin -> admin.pauseTasks(CHARGE));
+    startTasks(CHARGE);
+    awaitAttempts(MAIL);
+    ShardId shard = cluster.shardOf(TaskSettings.PARTITION);
+    admin(admin -> admin.split(shard.number()));
+    restartAll();
+    cluster.runFor(QUIET);
+
+    assertThat(attempts).doesNotContain(CHARGE);
+    scenario.until(PATIENCE, () -> listed(CHARGE).waiting() == SHOPS);
+    assertThat(listed(CHARGE).paused()).isTrue();
+    List<TaskInfo> tasks = call(node -> node.partition("shop/0").tasks(null, 9));
+    assertThat(tasks).filteredOn(task -> task.name().equals(CHARGE)).singleElement()
+        .returns(TaskInfo.State.WAITING, TaskInfo::state).returns(0, TaskInfo::failures);
+    admin(admin -> admin.resumeTasks(CHARGE));
+    awaitAttempts(CHARGE);
+  }
+
+  /** The entry is written directly, as by a caller that dies before it tells the nodes. */
+  @Test
+  void nodesThatWereNotToldFollowTheStoredSettings() {
+    startWithClient();
+    startTasks(MAIL);
+    awaitAttempts(MAIL);
+    Buffer paused = Buffer.buffer(HexFormat.of().parseHex(
+        "01" + "00000001" + "00000006636861726765" + "01" + "00000002" + "00000000000003e8" + "00000005"));
+    call(node -> node.partition(TaskSettings.PARTITION).put(TaskSettings.key(), paused));
+    cluster.runFor(QUIET);
+    startTasks(CHARGE);
+    cluster.runFor(QUIET);
+
+    assertThat(attempts).doesNotContain(CHARGE);
+    assertThat(listed(CHARGE).inForce()).isEqualTo(new Limits(2, Duration.ofSeconds(1), 5));
+    assertThat(TaskSettings.of(paused).toBuffer()).isEqualTo(paused);
+    call(node -> node.partition(TaskSettings.PARTITION).drop());
+    awaitAttempts(CHARGE);
+  }
+
+  @Test
+  void changesOfOneNameFromSeveralNodesAllTakeEffect() {
+    startWithClient();
+    cluster.await(Future.all(cluster.node(0).call(node -> node.admin().pauseTasks(CHARGE)),
+        cluster.node(1).call(node -> node.admin().limitTaskRate(CHARGE, 1, Duration.ofMinutes(1))),
+        cluster.node(2).call(node -> node.admin().limitRunningTasks(CHARGE, 7))));
+    Limits set = new Limits(1, Duration.ofMinutes(1), 7);
+    assertThat(listed(CHARGE))
+        .isEqualTo(new TaskLimits(CHARGE, true, true, new Limits(0, Duration.ZERO, 30), set, 0, 0, Duration.ZERO));
+
+    admin(admin -> admin.resumeTasks(CHARGE));
+    startTasks(CHARGE);
+    cluster.runFor(QUIET);
+    assertThat(attempts).as("the attempts at the operator's rate").hasSizeLessThanOrEqualTo(3);
+    admin(admin -> admin.resetTaskLimits(CHARGE));
+    awaitAttempts(CHARGE);
+  }
+
+  @Test
+  void badInputIsRefusedAndASettingOutlivesItsFunction() {
+    startWithClient();
+    assertThat(refusal(admin -> admin.pauseTasks("typo"))).isEqualTo(ErrorCode.NOT_FOUND);
+    assertThat(List.of(refusal(admin -> admin.pauseTasks(null)), refusal(admin -> admin.limitRunningTasks(MAIL, 0)),
+        refusal(admin -> admin.limitTaskRate(MAIL, 0, QUIET)), refusal(admin -> admin.limitTaskRate(MAIL, 1, null)),
+        refusal(admin -> admin.limitTaskRate(MAIL, 1, Duration.ZERO)))).containsOnly(ErrorCode.INVALID_ARGUMENT);
+    assertThat(refusal(admin -> admin.erase(TaskSettings.PARTITION))).isEqualTo(ErrorCode.NAME_INVALID);
+
+    admin(admin -> admin.pauseTasks(CHARGE));
+    List<String> partitions = call(node -> node.partitions("").collect(Collectors.toList()));
+    assertThat(partitions).isEmpty();
+    names = List.of(MAIL);
+    restartAll();
+    assertThat(listed(CHARGE)).returns(false, TaskLimits::registered).returns(true, TaskLimits::paused);
+    admin(admin -> admin.resetTaskLimits(CHARGE));
+    assertThat(this.<List<TaskLimits>>admin(Admin::taskLimits)).map(TaskLimits::name).containsExactly(MAIL);
+  }
+
+  @Test
+  void aBackupHasThePauseAndARestingClusterTakesAnother() throws IOException {
+    startWithClient();
+    names.forEach(name -> admin(admin -> admin.pauseTasks(name)));
+    names.forEach(this::startTasks);
+    restore(admin(Admin::backup).id());
+    admin(admin -> admin.resumeTasks(MAIL));
+    admin(admin -> admin.pauseTasks(MAIL));
+    admin(Admin::resume);
+    cluster.runFor(QUIET);
+    assertThat(attempts).isEmpty();
+
+    admin(admin -> admin.resumeTasks(MAIL));
+    awaitAttempts(MAIL);
+    assertThat(attempts).doesNotContain(CHARGE);
+  }
+}

@@ -1,0 +1,102 @@
+package io.borough.verticles.shard.task;
+
+import io.borough.error.Failures;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.text.LogLimiter;
+import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.FeatureLevel;
+import io.borough.info.TaskLimits.Limits;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * This node's copy of the operators' settings. Whoever changes them has every live node read them. A node may miss
+ * that, so it also reads them when a task needs a copy that has grown old. A node without tasks reads nothing by
+ * itself. The last copy stays in force while reads fail, and no attempt begins without a copy.
+ *
+ * <p>Thread: the event loop. Bound: one read, so that no older result replaces a newer one.
+ */
+final class KnownSettings {
+  private static final Logger LOG = EscapingLogger.of(KnownSettings.class);
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final Supplier<Future<TaskSettings>> reader;
+  private final FeatureLevel features;
+  private final Ticker ticker;
+  private final Runnable changed;
+  private final LogLimiter warnings = new LogLimiter(1, Duration.ofMinutes(1));
+  private TaskSettings known; // null before the first read
+  private long dueNanos;
+  private boolean reading;
+  private boolean doubted; // no task has needed the copy for long, so attempts wait for the open read
+  private Promise<Void> next; // of those who need a read that begins after the open one
+
+  /**
+   * Creates a copy that is not known yet.
+   *
+   * @param changed called when attempts that have waited may be able to begin
+   */
+  KnownSettings(Supplier<Future<TaskSettings>> reader, FeatureLevel features, Ticker ticker, Runnable changed) {
+    this.reader = reader;
+    this.features = features;
+    this.ticker = ticker;
+    this.changed = changed;
+    this.dueNanos = ticker.nanos();
+  }
+
+  /** Returns the setting of a stored name, or null while attempts wait for a read. Begins a read if one is due. */
+  TaskSetting of(String name) {
+    if (known == null && !Feature.TASK_SETTINGS.isAvailable(features.level())) {
+      return TaskSetting.NONE;
+    }
+    if (!reading && ticker.nanos() - dueNanos >= 0) {
+      doubted = ticker.nanos() - dueNanos > FRESH_NANOS;
+      read();
+    }
+    if (known == null || doubted) {
+      return null;
+    }
+    Limits limits = known.get(name).limits();
+    return new TaskSetting(known.get(name).paused(), limits.rate(), limits.per().toMillis(), limits.running());
+  }
+
+  /** Completes when every change that was stored before this call is in force. */
+  Future<Void> read() {
+    next = next == null ? Promise.promise() : next;
+    Future<Void> result = next.future();
+    readIfWanted();
+    return result;
+  }
+
+  private void readIfWanted() {
+    if (reading || next == null) {
+      return;
+    }
+    Promise<Void> waiting = next;
+    next = null;
+    reading = true;
+    reader.get().onComplete(read -> {
+      reading = false;
+      dueNanos = ticker.nanos() + (read.succeeded() ? FRESH_NANOS : RETRY_NANOS);
+      if (doubted || read.succeeded() && !read.result().equals(known)) {
+        doubted = false;
+        known = read.succeeded() ? read.result() : known;
+        changed.run();
+      }
+      if (read.failed() && warnings.allows()) {
+        LOG.warn("The operators' settings for tasks cannot be read, so {}: {}",
+            known == null ? "this node begins no attempt" : "the last ones stay in force",
+            Failures.messageOf(read.cause()));
+      }
+      waiting.handle(read.mapEmpty());
+      readIfWanted();
+    });
+  }
+}

@@ -1,0 +1,165 @@
+package io.borough.impl.client.admin;
+
+import io.borough.Partition;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.call.ClientState;
+import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.client.request.TaskSettings;
+import io.borough.impl.client.request.TaskSettings.Setting;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.message.TaskMessages.NameLoad;
+import io.borough.impl.message.TaskMessages.NameLoads;
+import io.borough.impl.message.TaskMessages.NameLoadsRequest;
+import io.borough.impl.topology.Feature;
+import io.borough.info.TaskLimits;
+import io.borough.info.TaskLimits.Limits;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Lists the names of tasks, and changes the operators' settings for them. A change is a compare-and-put of the {@link
+ * TaskSettings}. Every live data node is then asked to read them, and answers when they are in force there.
+ *
+ * <p>Thread: any; futures complete on the caller's context.
+ */
+public final class TaskLimitsClient {
+  private static final long NODE_MS = 3_000; // longer than an election, or a pause of the garbage collector
+  private static final int MAX_CONFLICTS = 100; // each is another change that has succeeded
+
+  private final ClientState state;
+  private final Partition partition;
+
+  /** Creates a client for {@link TaskSettings#PARTITION}. */
+  public TaskLimitsClient(ClientState state, Partition partition) {
+    this.state = state;
+    this.partition = partition;
+  }
+
+  /** Reads the settings. */
+  public Future<TaskSettings> settings() {
+    return partition.get(TaskSettings.key()).map(TaskSettings::of);
+  }
+
+  Future<List<TaskLimits>> list() {
+    try {
+      Feature.TASK_SETTINGS.require(state.parts().routes().featureLevel());
+      return settings().compose(settings -> {
+        List<Future<NameLoads>> asked = askNodes(false);
+        return ended(Future.join(asked)).map(all -> listOf(settings, asked));
+      });
+    } catch (BoroughException e) {
+      return state.failed(e);
+    }
+  }
+
+  private static List<TaskLimits> listOf(TaskSettings settings, List<Future<NameLoads>> asked) {
+    Map<String, List<NameLoad>> names = new TreeMap<>();
+    settings.byName().keySet().forEach(name -> names.put(name, new ArrayList<>()));
+    asked.stream().filter(Future::succeeded).flatMap(node -> node.result().names().stream())
+        .forEach(load -> names.computeIfAbsent(load.name(), any -> new ArrayList<>()).add(load));
+    return names.entrySet().stream().map(each -> sum(each.getKey(), settings.get(each.getKey()), each.getValue()))
+        .toList();
+  }
+
+  /** While a deployment changes the limits in the code, those of any one node are shown. */
+  private static TaskLimits sum(String name, Setting setting, List<NameLoad> loads) {
+    Limits ofCode = loads.stream().filter(NameLoad::registered).findFirst()
+        .map(load -> new Limits(load.rate(), Duration.ofMillis(load.periodMs()), load.maxRunning()))
+        .orElse(Limits.NONE);
+    return new TaskLimits(name, loads.stream().anyMatch(NameLoad::registered), setting.paused(), ofCode,
+        setting.limits(), loads.stream().mapToLong(NameLoad::running).sum(),
+        loads.stream().mapToLong(NameLoad::waiting).sum(),
+        Duration.ofMillis(loads.stream().mapToLong(NameLoad::lateMs).max().orElse(0)));
+  }
+
+  Future<Void> setPaused(String name, boolean paused) {
+    return change(name, former -> new Setting(paused, former.limits()));
+  }
+
+  Future<Void> limitRate(String name, int attempts, Duration per) {
+    if (attempts < 1) {
+      return invalid("the rate " + attempts + " of the tasks \"" + name + "\" is below 1");
+    } else if (per == null || per.compareTo(Duration.ofMillis(1)) < 0 || per.compareTo(Duration.ofDays(1)) > 0) {
+      return invalid("the period " + per + " of the tasks \"" + name + "\" is not within a millisecond to a day");
+    }
+    Duration rounded = Duration.ofMillis(per.plusNanos(999_999).toMillis());
+    return change(name,
+        former -> new Setting(former.paused(), new Limits(attempts, rounded, former.limits().running())));
+  }
+
+  Future<Void> limitRunning(String name, int attempts) {
+    return attempts < 1 ? invalid("the limit " + attempts + " for the running tasks \"" + name + "\" is below 1")
+        : change(name, former ->
+            new Setting(former.paused(), new Limits(former.limits().rate(), former.limits().per(), attempts)));
+  }
+
+  Future<Void> reset(String name) {
+    return change(name, former -> Setting.NONE);
+  }
+
+  /** The nodes read also after a change without effect, because it may repeat a call that has failed midway. */
+  private Future<Void> change(String name, UnaryOperator<Setting> change) {
+    if (!TaskRules.isName(name)) {
+      return invalid("\"" + name + "\" cannot be the name of a task");
+    }
+    try {
+      Feature.TASK_SETTINGS.require(state.parts().routes().featureLevel());
+      return settings()
+          .compose(settings -> settings.byName().containsKey(name) ? Future.<Void>succeededFuture() : find(name))
+          .compose(known -> store(name, change, 0))
+          .compose(stored -> ended(Future.join(askNodes(true))));
+    } catch (BoroughException e) {
+      return state.failed(e);
+    }
+  }
+
+  /** Succeeds with the first node that knows the name, so that a silent node does not delay a pause. */
+  private Future<Void> find(String name) {
+    List<Future<NameLoads>> asked = askNodes(false);
+    Future<?> found = Future.any(asked.stream()
+        .map(node -> node.expecting(loads -> loads.names().stream().anyMatch(load -> load.name().equals(name))))
+        .toList());
+    return ended(found).compose(done -> asked.stream().noneMatch(Future::succeeded)
+        ? state.failed(ErrorCode.UNAVAILABLE.failure("no data node says whether it has the tasks \"" + name + "\""))
+        : found.succeeded() ? Future.succeededFuture()
+        : state.failed(ErrorCode.NOT_FOUND.failure("no running node has tasks of the name \"" + name + "\"")));
+  }
+
+  private Future<Void> store(String name, UnaryOperator<Setting> change, int conflicts) {
+    return partition.getEntry(TaskSettings.key()).compose(entry -> {
+      TaskSettings former = TaskSettings.of(entry == null ? null : entry.value());
+      TaskSettings next = former.with(name, change.apply(former.get(name)));
+      return next.equals(former) ? Future.<Void>succeededFuture()
+          : partition.compareAndPut(TaskSettings.key(), next.toBuffer(), entry == null ? 0 : entry.revision())
+              .<Void>mapEmpty();
+    }).recover(cause -> Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH && conflicts < MAX_CONFLICTS
+        ? store(name, change, conflicts + 1) : Future.failedFuture(cause));
+  }
+
+  private List<Future<NameLoads>> askNodes(boolean rereads) {
+    ClientState.Parts parts = state.parts();
+    return parts.membership().all().stream().filter(NodeAnnouncement::data).filter(parts.membership()::isOurs)
+        .map(node -> parts.messenger().<NameLoads>request(node.busId(), new NameLoadsRequest(rereads), NODE_MS))
+        .toList();
+  }
+
+  /** Succeeds on the caller's context when some work has ended in any way. */
+  private Future<Void> ended(Future<?> work) {
+    Promise<Void> ended = CallerContext.promise(state.parts().vertx());
+    work.onComplete(done -> ended.complete());
+    return ended.future();
+  }
+
+  private Future<Void> invalid(String text) {
+    return state.failed(ErrorCode.INVALID_ARGUMENT.failure(text));
+  }
+}
