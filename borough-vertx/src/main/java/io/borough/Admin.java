@@ -236,7 +236,7 @@ public interface Admin {
    * <p>Like the limits below, a pause is stored in the cluster, so it survives restarts, and backups have it.
    *
    * @param name as {@link #taskLimits} lists it
-   * @return completes when the setting is stored, and in force on each data node that has answered within three
+   * @return completes when the setting is stored, and in force on each data node that can read it within three
    *     seconds. Any other node follows within seconds of reaching the cluster. Fails with {@code NOT_FOUND} for a name
    *     that is not listed, with {@code INVALID_ARGUMENT} for a malformed one, with {@code UNSUPPORTED} below feature
    *     level 12, and as a write does; the call may then be repeated

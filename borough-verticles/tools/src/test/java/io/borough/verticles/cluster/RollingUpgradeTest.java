@@ -14,6 +14,7 @@ import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.info.TaskLimits;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.BufferSink;
@@ -117,13 +118,19 @@ class RollingUpgradeTest {
           assertErrandsAreUnsupported(cluster, client, nodes.get(0));
           assertFeedsAreUnsupported(client);
         }
+        assertThat(Futures.failureCode(client.admin().pauseTasks("errand"))).isEqualTo(ErrorCode.UNSUPPORTED);
         Instant logged = hasLog ? calls.backUpLog() : null;
         step.accept(0, THIS_BUILD);
         awaitNewestLevel(nodes);
         Instant risen = Instant.now();
         assertAFeedFollows(client);
+        Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions() // the client learns of the level later
+            .untilAsserted(() -> await(client.admin().pauseTasks("errand")));
         refuseToReturn(nodes.get(1), previous);
         cluster.awaitSettled();
+        assertThat(await(client.admin().taskLimits())).filteredOn(TaskLimits::paused).map(TaskLimits::name)
+            .containsExactly("errand");
+        await(client.admin().resetTaskLimits("errand"));
         calls.useEveryFeature();
         if (hasLog) {
           calls.backUpLog();

@@ -106,7 +106,6 @@ public final class TaskLimitsClient {
     return change(name, former -> Setting.NONE);
   }
 
-  /** The nodes read also after a change without effect, because it may repeat a call that has failed midway. */
   private Future<Void> change(String name, UnaryOperator<Setting> change) {
     if (!TaskRules.isName(name)) {
       return invalid("\"" + name + "\" cannot be the name of a task");
@@ -134,13 +133,13 @@ public final class TaskLimitsClient {
         : state.failed(ErrorCode.NOT_FOUND.failure("no running node has tasks of the name \"" + name + "\"")));
   }
 
+  /** Writes also what changes nothing, so that the late write of an earlier call that has timed out is refused. */
   private Future<Void> store(String name, UnaryOperator<Setting> change, int conflicts) {
     return partition.getEntry(TaskSettings.key()).compose(entry -> {
       TaskSettings former = TaskSettings.of(entry == null ? null : entry.value());
       TaskSettings next = former.with(name, change.apply(former.get(name)));
-      return next.equals(former) ? Future.<Void>succeededFuture()
-          : partition.compareAndPut(TaskSettings.key(), next.toBuffer(), entry == null ? 0 : entry.revision())
-              .<Void>mapEmpty();
+      return partition.compareAndPut(TaskSettings.key(), next.toBuffer(), entry == null ? 0 : entry.revision())
+          .<Void>mapEmpty();
     }).recover(cause -> Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH && conflicts < MAX_CONFLICTS
         ? store(name, change, conflicts + 1) : Future.failedFuture(cause));
   }
