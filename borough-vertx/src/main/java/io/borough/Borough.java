@@ -4,6 +4,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.node.BoroughFactory;
 import io.borough.impl.node.SharedNode;
+import io.borough.impl.spi.BlockingFunction;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
@@ -469,8 +470,15 @@ public interface Borough {
    * <p>A task is stored under the simple name of the interface and the name of its method, such as {@code
    * Payments.charge}. {@link TaskOptions#setStoredName} replaces the first part, and {@link MethodName} the second.
    *
-   * @param tasks an interface as that of a {@link #deployService service}, whose methods return futures and no streams
-   * @param implementation called for each attempt, on an event loop of the node. Neither it nor its methods may block
+   * <p>A method that returns a future runs on an event loop of the node, and must not block. Any other method may
+   * block and throw checked exceptions, and is started by {@link Turn#callBlockingTask} or {@link
+   * Turn#runBlockingTask}. Each of its attempts has a thread, which is virtual from Java 24 on, with the trace and with
+   * the context class loader of the thread that calls this method. A timeout, the task's removal, the end of the
+   * leadership and the node's stop interrupt that thread. The attempt counts towards {@code maxRunning} until it
+   * returns.
+   *
+   * @param tasks an interface as that of a {@link #deployService service}, whose methods return no streams
+   * @param implementation called for each attempt, on the thread that then calls the method
    * @param options the limits that each method has for itself, which are copied
    * @param <T> the interface
    * @return this
@@ -531,6 +539,20 @@ public interface Borough {
    */
   default Borough schedule(String name, Cron cron, Function<Task, ? extends Future<?>> function) {
     return schedule(name, cron, new TaskOptions(), function);
+  }
+
+  /**
+   * Runs a function that {@link #tasks(Class, Function, TaskOptions) may block}; otherwise as {@link #schedule(String,
+   * Cron, TaskOptions, Function)}.
+   *
+   * @param name of the schedule
+   * @param cron the times
+   * @param options the limits of a run, which are copied
+   * @param function called for each attempt of a run; what it throws fails the attempt
+   * @return this
+   */
+  default Borough scheduleBlocking(String name, Cron cron, TaskOptions options, BlockingRun<Task> function) {
+    return schedule(name, cron, options, BlockingFunction.of(function));
   }
 
   /**

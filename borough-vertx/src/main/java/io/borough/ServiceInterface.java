@@ -191,8 +191,7 @@ final class ServiceInterface {
    */
   ServiceInterface checkTasks() {
     operations.values().stream().flatMap(overloads -> overloads.values().stream()).forEach(each -> {
-      String problem = each.awaited() ? "does not return a Future of its result"
-          : each.streams() ? "returns a stream" : each.shared() ? "is marked @Shared" : null;
+      String problem = each.streams() ? "returns a stream" : each.shared() ? "is marked @Shared" : null;
       if (problem != null) {
         throw RecordedCall.refused(type.getName() + "." + each.method().getName() + " cannot be a task: it " + problem);
       }

@@ -140,8 +140,9 @@ public final class TaskOptions {
   }
 
   /**
-   * Sets after how long an attempt counts as failed. Its slot is free then and its result is ignored, but the function
-   * is not interrupted: give its calls a shorter time limit of their own.
+   * Sets after how long an attempt counts as failed, and its result is ignored. A function that blocks is interrupted,
+   * and keeps its slot until it returns. Any other loses its slot, and is not stopped. Give the calls of either a
+   * shorter time limit of their own.
    *
    * @param ms 1 to a day
    * @return this

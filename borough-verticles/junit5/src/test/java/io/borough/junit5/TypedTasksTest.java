@@ -279,8 +279,10 @@ class TypedTasksTest {
     assertThat(borough.partition("till/bad").tasks(null, 9).await()).isEmpty();
   }
 
-  interface Blocking {
+  interface HalfBlocking {
     long count();
+
+    Future<Long> count(String what);
   }
 
   interface Streaming {
@@ -305,7 +307,7 @@ class TypedTasksTest {
   @Test
   void anInterfaceIsRegisteredWholeOrRefusedByName(BoroughCluster cluster) {
     Borough node = cluster.node(0).borough();
-    Map.of(Blocking.class, "count", Streaming.class, "lines", Reading.class, "peek", Unreadable.class, "job",
+    Map.of(HalfBlocking.class, "count", Streaming.class, "lines", Reading.class, "peek", Unreadable.class, "job",
         Mail.class, "already").forEach((type, text) ->
             assertThatThrownBy(() -> node.tasks(type, task -> null, new TaskOptions())).hasMessageContaining(text));
     assertThatThrownBy(() -> node.tasks(Overlapping.class, task -> null, new TaskOptions(),

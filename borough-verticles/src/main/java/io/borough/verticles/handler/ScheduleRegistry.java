@@ -8,6 +8,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.admin.ScheduleClient;
+import io.borough.impl.spi.BlockingFunction;
 import io.borough.impl.topology.Feature;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.Deployment.Functions;
@@ -73,8 +74,8 @@ public final class ScheduleRegistry {
     Functions turns = new Functions(partition, () -> new ScheduleActor(name), false);
     deploy.accept(turns);
     try {
-      tasks.add(name, options,
-          task -> Objects.requireNonNull(function.apply(task), "the function returned a null future").mapEmpty());
+      tasks.add(name, options, function instanceof BlockingFunction blocking ? blocking
+          : task -> Objects.requireNonNull(function.apply(task), "the function returned a null future").mapEmpty());
     } catch (BoroughException e) {
       undeploy.accept(turns);
       throw e;

@@ -9,7 +9,9 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Environment;
 import io.borough.impl.client.ClusterClient;
+import io.borough.impl.client.request.TaskAttempt;
 import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.intercept.CallTarget;
@@ -17,6 +19,7 @@ import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.spi.BlockingFunction;
 import io.borough.verticles.handler.turn.reply.Refusals;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.AsyncResult;
@@ -28,12 +31,16 @@ import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Calls the functions of durable tasks during one run of the node, those of each name on a context of their own.
+ * Calls the functions of durable tasks during one run of the node, those of each name on a context of their own. A
+ * name whose function blocks has threads of its own too. Its slots bound them, so no attempt waits for a thread.
  *
  * <p>Thread: one event loop, which is none of these contexts.
  */
@@ -44,8 +51,10 @@ public final class TaskCaller {
   private final TaskRegistry registry;
   private final ClusterClient cluster;
   private final Supplier<Context> functionContext;
+  private final Environment environment;
   private final int maxOutcomeBytes;
   private final Map<String, Context> contexts = new HashMap<>();
+  private final Map<String, ExecutorService> pools = new ConcurrentHashMap<>();
 
   /**
    * Creates a caller.
@@ -54,7 +63,8 @@ public final class TaskCaller {
    * @param maxBatchBytes the size of a write, which an outcome must not exceed
    */
   public TaskCaller(TaskRegistry registry, ClusterClient cluster, Supplier<Context> functionContext,
-      int maxBatchBytes) {
+      Environment environment, int maxBatchBytes) {
+    this.environment = environment;
     this.cluster = cluster;
     this.registry = registry;
     this.functionContext = functionContext;
@@ -65,12 +75,13 @@ public final class TaskCaller {
    * Makes one attempt of a task whose name has a function.
    *
    * @param leads asked on the function's context, right before the call; without it the attempt fails
-   * @return on the caller's context the encoded {@link TaskOutcome}, or why the attempt has failed
    */
-  public Future<Buffer> call(DueTask due, BooleanSupplier leads) {
+  public TaskAttempt call(DueTask due, BooleanSupplier leads) {
     String name = due.task().name();
     Context own = Vertx.currentContext();
     Promise<Buffer> ended = Contexts.promise(own);
+    BlockingFunction blocking = registry.blockingFunctionOf(name);
+    AttemptThread thread = blocking == null ? null : new AttemptThread(blocking, poolOf(name), own);
     long timeoutMs = registry.optionsOf(name).getTimeoutMs();
     long timer = own.owner().setTimer(timeoutMs,
         passed -> ended.tryFail("the attempt had not finished within " + timeoutMs + " ms (timeoutMs)"));
@@ -78,23 +89,37 @@ public final class TaskCaller {
       if (ended.future().isComplete() || !leads.getAsBoolean()) {
         ended.tryFail("the node does not lead the task's partition");
       } else {
-        attempt(due, ended, leads);
+        attempt(due, thread == null ? this::callFunction : thread::call, ended, leads);
       }
     });
     if (!taken) {
       ended.tryFail("the node is stopping");
     }
-    return ended.future().andThen(done -> own.owner().cancelTimer(timer));
+    Future<Buffer> outcome = ended.future().andThen(done -> own.owner().cancelTimer(timer));
+    return thread == null ? TaskAttempt.of(outcome)
+        : new TaskAttempt(outcome.andThen(done -> thread.end()), thread.free(), () -> ended.tryComplete(null));
   }
 
-  private void attempt(DueTask due, Promise<Buffer> ended, BooleanSupplier leads) {
+  private ExecutorService poolOf(String name) {
+    return pools.computeIfAbsent(name,
+        any -> environment.newBlockingPool("task-" + name, registry.optionsOf(name).getMaxRunning()));
+  }
+
+  /** Ends the threads, and does not wait for a function that ignores its interruption. Any thread. */
+  public Future<Void> close() {
+    pools.values().forEach(ExecutorService::shutdownNow);
+    return Future.succeededFuture();
+  }
+
+  private void attempt(DueTask due, Function<Task, Future<Payload>> function, Promise<Buffer> ended,
+      BooleanSupplier leads) {
     StoredTask stored = due.task();
     Future<Payload> result;
     try {
       Task task = new Task(TaskRules.idOf(stored), stored.partition(), stored.key(), registry.nameOf(stored.name()),
           TaskRules.decodeInput(due.input()), stored.failures() + 1, TaskRules.principalOf(due.input()));
       result = ServedCall.isObserved(Vertx.currentContext(), cluster.interceptors())
-          ? callObserved(task, ended.future(), leads) : callFunction(task);
+          ? callObserved(task, function, ended.future(), leads) : function.apply(task);
     } catch (Throwable thrown) { // the codec of the input's type is user code
       result = Future.failedFuture(thrown);
     }
@@ -117,13 +142,19 @@ public final class TaskCaller {
   }
 
   /** Calls the function within a span, and through the interceptors. */
-  private Future<Payload> callObserved(Task task, Future<Buffer> ended, BooleanSupplier leads) {
+  private Future<Payload> callObserved(Task task, Function<Task, Future<Payload>> function, Future<Buffer> ended,
+      BooleanSupplier leads) {
     CallTarget target = new CallTarget(Kind.TASK, task.partition(), cluster.patternOf(task.partition()),
         registry.storedNameOf(task.name()), true);
     ServedCall served = new ServedCall(Vertx.currentContext(), cluster.interceptors(), target,
         task.payload().headers(), ServedCall.Origin.ofCaller(task.principal()));
     ended.onFailure(cause -> served.end(ErrorCode.TIMEOUT.failure(Failures.messageOf(cause)))); // unless it has ended
-    return served.run(() -> callFunction(task), () -> ended.isComplete() || !leads.getAsBoolean(), unused -> { })
+    ended.onSuccess(outcome -> {
+      if (outcome == null) {
+        served.end(ErrorCode.HANDLER_FAILED.failure("the task was removed, or the node does not lead its partition"));
+      }
+    });
+    return served.run(() -> function.apply(task), () -> ended.isComplete() || !leads.getAsBoolean(), unused -> { })
         .andThen(done -> served.end(done.succeeded() ? null
             : Refusals.isAnswer(done.cause()) ? (HandlerException) done.cause()
             : ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(done.cause()), done.cause())));

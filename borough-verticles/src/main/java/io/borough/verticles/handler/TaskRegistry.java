@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.spi.BlockingFunction;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
 import java.util.List;
@@ -65,9 +66,10 @@ public final class TaskRegistry {
             + " TaskOptions.setStoredName gives an interface another name");
       }
     }
+    Function<Task, Future<Payload>> call = task -> ActorCalls.callTask(tasks.type(),
+        Objects.requireNonNull(implementation.apply(task), "the implementation is null"), task.payload());
     tasks.options().forEach((name, options) -> {
-      functions.put(name, new Registered(name, options, task -> ActorCalls.callTask(tasks.type(),
-          Objects.requireNonNull(implementation.apply(task), "the implementation is null"), task.payload())));
+      functions.put(name, new Registered(name, options, tasks.blocks(name) ? new BlockingFunction(call) : call));
       storedNames.put(name, name);
     });
     interfaces.put(tasks.type(), tasks);
@@ -112,6 +114,17 @@ public final class TaskRegistry {
   public TaskOptions optionsOf(String name) {
     Registered found = functions.get(name);
     return found == null ? null : found.options();
+  }
+
+  /** Returns whether a stored name has a function that blocks. */
+  public boolean blocks(String name) {
+    return blockingFunctionOf(name) != null;
+  }
+
+  /** Returns the function of a stored name if it blocks, and otherwise null. */
+  BlockingFunction blockingFunctionOf(String name) {
+    Registered found = functions.get(name);
+    return found != null && found.function() instanceof BlockingFunction blocking ? blocking : null;
   }
 
   Function<Task, Future<Payload>> functionOf(String name) {

@@ -286,8 +286,10 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   private TaskFunctions taskFunctions(Vertx vertx) {
     TaskRegistry tasks = application.registry().tasks();
-    return new TaskFunctions(tasks::optionsOf,
-        new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx), options.getMaxBatchBytes())::call,
+    TaskCaller caller = new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx),
+        client.ticker().environment(), options.getMaxBatchBytes());
+    resources.add(caller::close); // closes after the shards, which would store an interruption as a failure
+    return new TaskFunctions(tasks::optionsOf, tasks::blocks, caller::call,
         application.registry()::isHeld, tasks::storedNames, client.cluster().taskLimits(SETTINGS_READ_MS)::settings);
   }
 

@@ -6,7 +6,6 @@ import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.Digest;
-import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -131,11 +130,11 @@ public interface ShardStore {
   Map<String, TaskTotals> taskTotals();
 
   /**
-   * Sets who is told of tasks that join a queue, as {@link #onMessages} does for messages.
+   * Sets who is told of tasks that join or leave a queue, as {@link #onMessages} does for messages.
    *
-   * @param listener called with the first new position of each queue that has grown. Null for none
+   * @param listener null for none
    */
-  void onTasks(Consumer<Map<String, TaskPosition>> listener);
+  void onTasks(Consumer<QueueChanges> listener);
 
   /** Returns the last step of a hold of messages that has counted. Any thread. */
   MessageHold.State hold();

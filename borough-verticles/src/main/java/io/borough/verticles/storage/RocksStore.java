@@ -16,7 +16,6 @@ import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanOpen;
-import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
@@ -24,6 +23,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
@@ -92,7 +92,7 @@ final class RocksStore implements ShardStore {
   private volatile BoroughException failure; // once set, nothing is applied or read any more
   private volatile Predicate<StorageException> stopsReplica = failed -> false;
   private volatile Consumer<List<NewMessage>> onMessages; // null for none
-  private volatile Consumer<Map<String, TaskPosition>> onTasks; // null for none
+  private volatile Consumer<QueueChanges> onTasks; // null for none
   private volatile Deadline holdEnd; // null until a hold is applied
   private boolean closed;
 
@@ -157,7 +157,7 @@ final class RocksStore implements ShardStore {
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
       Arc before = arc();
       List<CommandResult> outcomes = database.use("apply entry " + index, db -> entries.apply(db, entry, decoded, term,
-          index, history, this::messagesAdded, this::tasksAdded, onTasks != null));
+          index, history, this::messagesAdded, this::tasksChanged, onTasks != null));
       done = true;
       if (!Objects.equals(before, arc())) {
         history.arcChanged();
@@ -399,14 +399,14 @@ final class RocksStore implements ShardStore {
   }
 
   @Override
-  public void onTasks(Consumer<Map<String, TaskPosition>> listener) {
+  public void onTasks(Consumer<QueueChanges> listener) {
     onTasks = listener;
   }
 
-  private void tasksAdded(Map<String, TaskPosition> added) {
-    Consumer<Map<String, TaskPosition>> listener = onTasks;
+  private void tasksChanged(QueueChanges changes) {
+    Consumer<QueueChanges> listener = onTasks;
     if (listener != null) {
-      listener.accept(added);
+      listener.accept(changes);
     }
   }
 

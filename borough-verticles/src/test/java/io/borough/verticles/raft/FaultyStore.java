@@ -7,10 +7,10 @@ import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.Digest;
-import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.statemachine.ShardStore.Reclaimed;
 import io.borough.verticles.statemachine.TaskTotals;
@@ -85,7 +85,7 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   }
 
   @Override
-  public void onTasks(Consumer<Map<String, TaskPosition>> listener) {
+  public void onTasks(Consumer<QueueChanges> listener) {
     store.onTasks(listener);
   }
 

@@ -10,6 +10,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskAttempt;
 import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command;
@@ -223,7 +224,8 @@ public final class TestNode implements PeerDirectory {
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
         messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
-        new TaskFunctions(name -> null, (task, leads) -> Future.failedFuture("no tasks run here"), () -> false,
+        new TaskFunctions(name -> null, name -> false,
+            (task, leads) -> TaskAttempt.of(Future.failedFuture("no tasks run here")), () -> false,
             List::of, () -> Future.succeededFuture(TaskSettings.NONE)));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),

@@ -38,6 +38,7 @@ final class Leaks {
   private static final Pattern STATE = anyOf(
       // What the application has deployed.
       "Deployment", "DeploymentRegistry", "TaskRegistry", "ScheduleRegistry", "ViewSourceCheck", "TaskCaller.contexts",
+      "TaskCaller.pools",
       "HandlerPool.(instances|next)", "RequestDispatcherVerticle.functionRunners", "ShardTasks.names",
       "TaskDriver.slots", "TaskSlots.size",
       // What mirrors a store or the target of backups.

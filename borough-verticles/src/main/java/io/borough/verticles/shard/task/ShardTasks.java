@@ -7,8 +7,10 @@ import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
+import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.TaskTotals;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -43,7 +45,18 @@ final class ShardTasks implements TermDriver.Work {
     this.metrics = metrics;
     this.ended = ended;
     this.outcomes = new OutcomeTurns(led, metrics);
-    led.store().onTasks(added -> eventLoop.execute(() -> added.forEach(this::added))); // before the first read
+    led.store().onTasks(changes -> changed(changes, eventLoop)); // before the first read
+  }
+
+  /** Runs on the store's thread. Only the removal of a task that blocks is worth a hand-over. */
+  private void changed(QueueChanges changes, Executor eventLoop) {
+    List<StoredTask> removed = changes.removed().stream().filter(task -> functions.blocks().test(task.name())).toList();
+    if (!removed.isEmpty() || !changes.added().isEmpty()) {
+      eventLoop.execute(() -> {
+        removed.forEach(task -> attemptsOf(task.name()).removed(task));
+        changes.added().forEach(this::added);
+      });
+    }
   }
 
   @Override

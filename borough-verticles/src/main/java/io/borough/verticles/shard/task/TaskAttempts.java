@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.error.RetryLater;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskAttempt;
 import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.TaskMessages.DueTask;
@@ -15,7 +16,9 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.shard.term.LedTerm;
 import io.vertx.core.Future;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -24,7 +27,7 @@ import org.slf4j.event.Level;
 
 /**
  * Makes the attempts of one shard's tasks of one name, in the order in which they are due. An attempt keeps its slot
- * until what has come of it is in the log.
+ * until what has come of it is in the log, and a blocking function has returned.
  *
  * <p>Thread: the event loop. Bounds: the slots of the name, and one read.
  */
@@ -39,7 +42,8 @@ final class TaskAttempts implements TaskSlots.Taker {
   private final OutcomeTurns outcomes;
   private final TaskMetrics metrics;
   private final QueueCursor cursor;
-  private final Set<TaskPosition> open = new HashSet<>(); // they stay in the queue, where the cursor may pass again
+  // Their tasks stay in the queue, where the cursor may pass again.
+  private final Map<TaskPosition, TaskAttempt> open = new LinkedHashMap<>();
   private final Set<TaskPosition> endedWhileReading = new HashSet<>(); // the page may still have them
 
   TaskAttempts(LedTerm led, String name, TaskFunctions functions, TaskSlots slots, OutcomeTurns outcomes,
@@ -58,7 +62,7 @@ final class TaskAttempts implements TaskSlots.Taker {
   }
 
   boolean isRunning(StoredTask task) {
-    return open.contains(task.position());
+    return open.containsKey(task.position());
   }
 
   int running() {
@@ -78,6 +82,17 @@ final class TaskAttempts implements TaskSlots.Taker {
 
   void end() {
     slots.forget(this);
+    List.copyOf(open.values()).forEach(each -> each.interrupt().run());
+  }
+
+  /** Interrupts the attempt of a task that the store has removed, or keeps one from beginning. */
+  void removed(StoredTask task) {
+    TaskAttempt attempt = open.get(task.position());
+    if (attempt != null) {
+      attempt.interrupt().run();
+    } else if (cursor.isReading()) {
+      endedWhileReading.add(task.position());
+    }
   }
 
   @Override
@@ -106,21 +121,23 @@ final class TaskAttempts implements TaskSlots.Taker {
 
   private void attempt(DueTask due) {
     StoredTask task = due.task();
-    open.add(task.position());
     metrics.attemptBegun();
-    functions.caller().apply(due, led::isCurrent).transform(done -> {
-      metrics.attemptEnded();
+    TaskAttempt attempt = functions.caller().apply(due, led::isCurrent);
+    open.put(task.position(), attempt);
+    attempt.outcome().transform(done -> {
+      attempt.threadFree().onComplete(free -> metrics.attemptEnded());
       if (done.failed()) { // the hold is the node's, and so outlasts the term
         slots.hold(Math.min(askedPauseMs(done.cause()), TaskOptions.MAX_PAUSE_MS));
       }
-      return !led.isCurrent() ? Future.succeededFuture()
+      boolean interrupted = done.succeeded() && done.result() == null;
+      return interrupted || !led.isCurrent() ? Future.succeededFuture()
           : done.succeeded() ? outcomes.add(task, done.result()) : failed(due, done.cause());
     }).onComplete(stored -> {
       open.remove(task.position());
       if (cursor.isReading()) {
         endedWhileReading.add(task.position());
       }
-      slots.release();
+      attempt.threadFree().onComplete(free -> slots.release());
     });
   }
 

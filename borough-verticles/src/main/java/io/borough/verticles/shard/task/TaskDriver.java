@@ -71,7 +71,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
     this.share = new TaskSlots.Share(0, clock.nanos());
   }
 
-  /** Attempts that have begun go on after their term. Their outcomes are ignored, but they release their slots. */
+  /** Attempts may outlast their term. Their outcomes are ignored, but they release their slots. */
   @Override
   protected ShardTasks begin(Replica replica, long term) {
     return new ShardTasks(ledTerm(replica, term, LateResults.DELIVERED), functions, this::slotsOf, metrics, eventLoop,

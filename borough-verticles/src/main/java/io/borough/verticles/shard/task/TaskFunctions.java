@@ -1,26 +1,27 @@
 package io.borough.verticles.shard.task;
 
+import io.borough.impl.client.request.TaskAttempt;
 import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * The application's functions for tasks.
  *
  * @param options returns the options of a name, or null while this node has no function of that name
- * @param caller makes an attempt unless its second argument says that the leadership has ended. Its future completes
- *     on the caller's context within the name's time limit, with the encoded outcome or the attempt's failure
+ * @param blocks tells any thread whether the function of a name blocks, so that its attempts can be interrupted
+ * @param caller makes an attempt unless its second argument says that the leadership has ended
  * @param held whether the application's code must not run yet
  * @param names returns the stored names that have functions
  * @param settings reads the operators' settings; its future completes on the caller's context
  */
-public record TaskFunctions(Function<String, TaskOptions> options,
-    BiFunction<DueTask, BooleanSupplier, Future<Buffer>> caller, BooleanSupplier held,
+public record TaskFunctions(Function<String, TaskOptions> options, Predicate<String> blocks,
+    BiFunction<DueTask, BooleanSupplier, TaskAttempt> caller, BooleanSupplier held,
     Supplier<List<String>> names, Supplier<Future<TaskSettings>> settings) {}

@@ -9,7 +9,6 @@ import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.message.RaftMessages.Digest;
-import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
@@ -20,6 +19,7 @@ import io.borough.impl.wire.WireWriter;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.feed.FeedRecord;
@@ -258,11 +258,11 @@ public final class EntryApplier {
    * @param entry the bytes of {@code decoded}
    * @param history gets the entry's record after the write, if the entry has taken a revision
    * @param onMessages called after the write, if the entry has added messages, with those that it has queued
-   * @param onTasks called after the write, if the entry has queued tasks, with the first new position of each queue
+   * @param onTasks called after the write, if the entry has changed tasks
    * @param runsTasks whether this replica reads each task soon, so that a journal of tasks would only add writes
    */
   public List<CommandResult> apply(RocksDB db, byte[] entry, LogEntry decoded, long term, long index,
-      FeedWindow history, Consumer<List<NewMessage>> onMessages, Consumer<Map<String, TaskPosition>> onTasks,
+      FeedWindow history, Consumer<List<NewMessage>> onMessages, Consumer<QueueChanges> onTasks,
       boolean runsTasks) throws RocksDBException {
     if (decoded instanceof LogEntry.Trim) { // it walks over the records in the database
       settle(db, JournalLayout.values());
@@ -351,9 +351,7 @@ public final class EntryApplier {
     TaskApplier tasks = applier.changedTasks();
     if (tasks != null) {
       taskTotals = tasks.totals();
-      if (!tasks.added().isEmpty()) {
-        onTasks.accept(tasks.added());
-      }
+      onTasks.accept(tasks.changes());
     }
     arcs.written();
     return outcomes;

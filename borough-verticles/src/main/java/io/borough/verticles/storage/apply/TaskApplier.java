@@ -5,14 +5,17 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.TaskLayout;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.rocksdb.RocksDB;
@@ -30,6 +33,7 @@ final class TaskApplier {
   private final Map<String, TaskTotals> totals;
   private final Set<String> counted = new HashSet<>(); // the queues whose totals have changed
   private final Map<String, TaskPosition> added = new HashMap<>();
+  private final List<StoredTask> removed = new ArrayList<>();
   private byte[] prefix; // of the current command
   private long revision;
   private int place; // of the command's next numbered change
@@ -133,6 +137,9 @@ final class TaskApplier {
     if (former != null) {
       records.set(TaskLayout.pointer(former.queue(), former.position()), null);
       addToTotals(former, -1);
+      if (!former.ended() && (next == null || next.started() != former.started())) {
+        removed.add(former);
+      }
     }
     if (next != null) {
       records.add(TaskLayout.pointer(next.queue(), next.position()), key);
@@ -186,8 +193,7 @@ final class TaskApplier {
     return Collections.unmodifiableMap(totals);
   }
 
-  /** Returns for each queue that has grown the first position that the entry has added. */
-  Map<String, TaskPosition> added() {
-    return added;
+  QueueChanges changes() {
+    return new QueueChanges(added, removed);
   }
 }

@@ -78,6 +78,11 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
   }
 
   @Override
+  public ExecutorService newBlockingPool(String name, int threads) {
+    return newPool(name, threads, threads);
+  }
+
+  @Override
   public <K, V> Map<K, V> newConcurrentMap() {
     return new OrderedMap<>();
   }

@@ -5,6 +5,8 @@ import io.borough.ActorCalls.ServedMethod;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.options.TaskOptions;
+import io.vertx.core.Future;
+import java.lang.invoke.MethodType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,7 @@ public record TaskInterface(Class<?> type, String prefix, Map<String, List<Serve
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT}
    */
   public static TaskInterface of(Class<?> type, TaskOptions common, Map<String, TaskOptions> byMethod) {
-    List<ServedMethod> all = ActorCalls.tasksOf(type);
+    List<ServedMethod> all = ActorCalls.tasksOf(type).stream().map(TaskInterface::boxed).toList();
     if (common == null || byMethod == null) {
       throw invalid("the options of the tasks " + type.getName() + " are null");
     }
@@ -39,6 +41,10 @@ public record TaskInterface(Class<?> type, String prefix, Map<String, List<Serve
             + " TaskOptions.setStoredName and @MethodName replace its parts");
       }
       tasks.methods.computeIfAbsent(name, first -> new ArrayList<>()).add(method);
+      if (blocks(method) != tasks.blocks(name)) {
+        throw invalid("the methods that are stored as " + name + " are one task, so all or none of them must return a"
+            + " Future. @MethodName gives one of them another name");
+      }
     }
     Map<String, TaskOptions> own = new TreeMap<>();
     byMethod.forEach((method, given) -> {
@@ -56,6 +62,21 @@ public record TaskInterface(Class<?> type, String prefix, Map<String, List<Serve
     });
     tasks.methods.keySet().forEach(name -> tasks.options.put(name, new TaskOptions(own.getOrDefault(name, common))));
     return tasks;
+  }
+
+  /** Returns whether the methods of a stored name return plain results, and so may block. */
+  public boolean blocks(String name) {
+    return blocks(methods.get(name).get(0));
+  }
+
+  private static boolean blocks(ServedMethod method) {
+    return method.declaration().getReturnType() != Future.class;
+  }
+
+  /** Boxes a primitive result, so that {@code long} and {@code Future<Long>} have one schema. */
+  private static ServedMethod boxed(ServedMethod method) {
+    return method.result() instanceof Class<?> plain ? new ServedMethod(method.name(), method.arguments(),
+        MethodType.methodType(plain).wrap().returnType(), method.declaration()) : method;
   }
 
   private static RuntimeException invalid(String text) {
