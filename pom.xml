@@ -21,10 +21,10 @@
     <module>borough-vertx</module>
     <module>borough-verticles</module>
     <module>borough-verticles/s3</module>
-    <module>borough-verticles/tools</module>
     <module>borough-verticles/junit5</module>
-    <module>borough-verticles/cluster</module>
     <module>borough-verticles/workflows</module>
+    <module>borough-verticles/tools</module>
+    <module>borough-verticles/cluster</module>
     <module>examples</module>
     <module>borough-verticles/simulation</module>
     <module>borough-verticles/bom</module>

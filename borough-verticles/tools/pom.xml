@@ -49,6 +49,13 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- For the distribution, so that "borough node" can deploy workflows. -->
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-workflows</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- For the distribution and the tests. Optional: an application that runs the command brings its own logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -35,11 +35,6 @@
     </dependency>
     <dependency>
       <groupId>io.borough</groupId>
-      <artifactId>borough-tools</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -47,12 +42,6 @@
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-verticles</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.borough</groupId>
-      <artifactId>borough-tools</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

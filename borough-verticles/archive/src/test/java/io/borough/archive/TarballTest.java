@@ -52,7 +52,8 @@ class TarballTest {
     assertThat(home.resolve("lib/build-id")).content().matches("[0-9a-f]{64}\n");
     assertThat(home.resolve("lib")).isDirectoryNotContaining("glob:**.jsa");
     assertThat(List.of("README.md", "LICENSE", "conf/simplelogger.properties", "examples/borough-examples.jar",
-        "examples/src/io/borough/examples/counter/Visitors.java"))
+        "examples/src/io/borough/examples/counter/Visitors.java",
+        "lib/borough-workflows-" + System.getProperty("borough.version") + ".jar"))
         .allSatisfy(file -> assertThat(home.resolve(file)).isNotEmptyFile());
   }
 

@@ -129,9 +129,7 @@ final class HandlerClass<T> implements Supplier<T>, DescribedActors {
   static String whyUnloadable(String classPath, Throwable failure) {
     String why = failure.toString();
     if (failure.getCause() instanceof ClassNotFoundException missing) {
-      String name = String.valueOf(missing.getMessage());
-      why = "the class " + name + " is missing"
-          + (name.startsWith("io.borough.workflows.") ? "; add the jar of io.borough:borough-workflows" : "");
+      why = "the class " + missing.getMessage() + " is missing";
     } else if (failure instanceof ExceptionInInitializerError && failure.getCause() != null) {
       why = "a static initializer failed: " + failure.getCause(); // such as that of a declaration
     }

@@ -332,16 +332,15 @@ class NodeCommandTest {
     assertThat(node.done).contains("deploy Mine");
   }
 
-  /** The distribution lacks the module of workflows, which an application has to bring. */
   @Test
-  void aMissingClassIsNamedWithTheModuleThatHasIt() throws IOException {
-    Path parent = Files.writeString(folder.resolve("Flow.java"), "package io.borough.workflows; public class Flow {}");
-    Path child = Files.writeString(folder.resolve("Mine.java"), "class Mine extends io.borough.workflows.Flow {}");
+  void aMissingClassOfALibraryIsNamed() throws IOException {
+    Path parent = Files.writeString(folder.resolve("Base.java"), "package com.library; public class Base {}");
+    Path child = Files.writeString(folder.resolve("Mine.java"), "class Mine extends com.library.Base {}");
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, System.err, "-proc:none", "-cp", folder.toString(),
         parent.toString(), child.toString())).isZero(); // the parent's class is not in its package's folder
 
     assertThat(run("--classpath", folder.toString(), "--actor", "run/*=Mine").err()).hasLineCount(1)
-        .contains("--actor run/*=Mine", "io.borough.workflows.Flow is missing", "io.borough:borough-workflows");
+        .contains("--actor run/*=Mine", "com.library.Base is missing");
   }
 
   /** Has a constant that cannot be made. */
