@@ -107,6 +107,18 @@ public final class ServiceCall<R> {
     return new ServiceCall<>(RecordedTask.recordBlockingRun(service, call));
   }
 
+  /**
+   * Describes a call of a method with any kind of result, for a caller that discards it; otherwise as {@link #of}.
+   *
+   * @param service the interface
+   * @param call as for {@link Turn#send(Class, String, Consumer)}
+   * @param <S> the interface
+   * @return the description
+   */
+  public static <S> ServiceCall<?> ofAny(Class<S> service, Consumer<S> call) {
+    return new ServiceCall<>(RecordedCall.record(service, call));
+  }
+
   /** {@return the method's {@link MethodName stored name}} */
   public String method() {
     return method;

@@ -1,5 +1,7 @@
 package io.borough.workflows;
 
+import io.borough.BlockingCall;
+import io.borough.BlockingRun;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,13 +42,37 @@ public sealed interface Flow permits Replay {
   <S, R> UndoableStep<S, R> task(String name, Class<S> tasks, Function<S, Future<R>> call);
 
   /**
+   * Begins a task whose method has a plain result, and may block; otherwise as {@link #task}.
+   *
+   * @param name the step's name
+   * @param tasks an interface that the nodes have registered
+   * @param call calls exactly one method of its argument, and returns that method's result as it is
+   * @param <S> the interface
+   * @param <R> the task's result
+   * @return the step
+   */
+  <S, R> UndoableStep<S, R> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, R> call);
+
+  /**
+   * Begins a task whose method is {@code void}, and may block; otherwise as {@link #task}.
+   *
+   * @param name the step's name
+   * @param tasks an interface that the nodes have registered
+   * @param call calls exactly one method of its argument
+   * @param <S> the interface
+   * @return the step
+   */
+  <S> UndoableStep<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> call);
+
+  /**
    * Begins a call of a service by a {@link io.borough.Turn#ask message}, which takes effect <b>exactly once</b>.
    *
    * @param name the step's name
    * @param service the interface of the receiver's service
    * @param partition the receiver
    * @param call calls exactly one method of its argument, which is not {@link io.borough.Shared}, and returns that
-   *     method's future
+   *     method's future. {@link io.borough.ServiceCall#plain} and {@link io.borough.ServiceCall#plainVoid} adapt a
+   *     method without one
    * @param <S> the interface
    * @param <R> the method's result
    * @return the step

@@ -6,6 +6,8 @@ import static io.borough.workflows.Blockage.FAULTY_CODE;
 import static io.borough.workflows.Blockage.UNKNOWN_VERSION;
 import static io.borough.workflows.Blockage.UNREADABLE_STATE;
 
+import io.borough.BlockingCall;
+import io.borough.BlockingRun;
 import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
 import io.borough.workflows.StepRow.Kind;
@@ -20,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -219,19 +220,27 @@ final class Replay<I, R> implements Flow {
 
   @Override
   public <S, T> UndoableStep<S, T> task(String name, Class<S> tasks, Function<S, Future<T>> function) {
-    return call(name, Kind.TASK, tasks, null, function);
+    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, function));
+  }
+
+  @Override
+  public <S, T> UndoableStep<S, T> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, T> function) {
+    return call(name, Kind.TASK, tasks, null, ServiceCall.ofBlocking(tasks, function));
+  }
+
+  @Override
+  public <S> UndoableStep<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> function) {
+    return call(name, Kind.TASK, tasks, null, ServiceCall.ofBlockingRun(tasks, function));
   }
 
   @Override
   public <S, T> UndoableStep<S, T> call(String name, Class<S> service, String partition,
       Function<S, Future<T>> function) {
-    return call(name, Kind.CALL, service, partition, function);
+    return call(name, Kind.CALL, service, partition, ServiceCall.of(service, function));
   }
 
-  /** Runs the function in every replay, because it may await a step or change a variable of the method. */
-  private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition,
-      Function<S, Future<T>> function) {
-    ServiceCall<T> call = ServiceCall.of(type, function);
+  /** Every replay describes the call, because its function may await a step or change a variable of the method. */
+  private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition, ServiceCall<T> call) {
     Call<S, T> step = new Call<>(meet(name, kind, methodOf(kind, type, call), partition, call), type, call);
     uncommitted.add(step);
     return step;
@@ -463,17 +472,14 @@ final class Replay<I, R> implements Flow {
     }
 
     @Override
-    public <U> Step<T> undo(Function<S, Future<U>> function) {
-      return nameUndo(Objects.requireNonNull(function, "undo"));
+    public Step<T> undo(Undo<S, T> function) {
+      Objects.requireNonNull(function, "undo");
+      return undo(target -> function.run(target, outcome()));
     }
 
     @Override
-    public <U> Step<T> undo(BiFunction<S, T, Future<U>> function) {
+    public Step<T> undo(BlockingRun<S> function) {
       Objects.requireNonNull(function, "undo");
-      return nameUndo(target -> function.apply(target, outcome()));
-    }
-
-    private <U> Step<T> nameUndo(Function<S, Future<U>> function) {
       if (hasUndo || awaits != awaitsBefore) {
         throw halt(FAULTY_CODE, row.name, "the undo of " + row + " must be named once, and before the next await");
       }
@@ -481,7 +487,7 @@ final class Replay<I, R> implements Flow {
       if (isNew(row)) {
         row.undoable = true;
       } else if (row == undoing) {
-        ServiceCall<U> described = describeUndo(function);
+        ServiceCall<?> described = describeUndo(function);
         StepRow undoRow = new StepRow(run.steps.size() + 1, row.name + "#undo", row.kind,
             methodOf(row.kind, type, described), row.partition);
         undoRow.undoes = row.number;
@@ -490,15 +496,26 @@ final class Replay<I, R> implements Flow {
       return this;
     }
 
-    private <U> ServiceCall<U> describeUndo(Function<S, Future<U>> function) {
+    private ServiceCall<?> describeUndo(BlockingRun<S> function) {
       describesUndo = true;
       try {
-        return ServiceCall.of(type, function);
-      } catch (RuntimeException e) { // the method must not catch it, and take another path than the run has taken
-        throw halt(FAULTY_CODE, row.name, "the undo of " + row + " has thrown " + describe(e));
+        return ServiceCall.ofAny(type, target -> {
+          try {
+            function.run(target);
+          } catch (Exception e) {
+            throw faultyUndo(e);
+          }
+        });
+      } catch (RuntimeException e) { // the function has called no method, or several
+        throw faultyUndo(e);
       } finally {
         describesUndo = false;
       }
+    }
+
+    /** The method must not catch the exception, and take another path than the run has taken. */
+    private Suspension faultyUndo(Exception thrown) {
+      return halt(FAULTY_CODE, row.name, "the undo of " + row + " has thrown " + describe(thrown));
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.borough.workflows;
 
-import io.vertx.core.Future;
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import io.borough.BlockingRun;
 
 /**
  * A task or a call, which may name what undoes it. After a failure, a cancellation or the deadline, each step that has
@@ -20,19 +18,35 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
   /**
    * Names the undo.
    *
-   * @param undo calls exactly one method of its argument, and returns that method's future. It runs only when the step
-   *     is undone, and must not begin or await steps
-   * @param <U> the undo's result, which is discarded
+   * @param undo calls exactly one method of its argument, which may return a future, a plain result or nothing. The
+   *     result is discarded. The function runs only when the step is undone, and must not begin or await steps
    * @return this step
    */
-  <U> Step<R> undo(Function<S, Future<U>> undo);
+  Step<R> undo(BlockingRun<S> undo);
 
   /**
    * Names an undo that needs the step's result, as in {@code (bank, receipt) -> bank.refund(receipt)}.
    *
-   * @param undo as for {@link #undo(Function)}
-   * @param <U> the undo's result, which is discarded
+   * @param undo as for {@link #undo(BlockingRun)}
    * @return this step
    */
-  <U> Step<R> undo(BiFunction<S, R, Future<U>> undo);
+  Step<R> undo(Undo<S, R> undo);
+
+  /**
+   * An undo that takes its step's result.
+   *
+   * @param <S> the interface of the task or service
+   * @param <R> the step's result
+   */
+  @FunctionalInterface
+  interface Undo<S, R> {
+    /**
+     * Calls one method of the interface.
+     *
+     * @param target only notes the call
+     * @param result the step's result
+     * @throws Exception so that the called method may declare checked exceptions
+     */
+    void run(S target, R result) throws Exception;
+  }
 }

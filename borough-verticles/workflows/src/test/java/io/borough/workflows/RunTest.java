@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.borough.BlockingRun;
 import io.borough.error.HandlerException;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
@@ -18,6 +19,7 @@ import io.borough.workflows.Program.Worker;
 import io.borough.workflows.Replay.NewStep;
 import io.borough.workflows.StepRow.Kind;
 import io.vertx.core.json.JsonArray;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -284,6 +286,20 @@ class RunTest {
     List.of("", "a#2", "a\n", "x".repeat(49))
         .forEach(name -> assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.sleep(name, Duration.ZERO)));
     assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.signal(Signal.of("undeclared", String.class)));
+  }
+
+  @Test
+  void anUndoThatThrowsOrCallsNoMethodBlocksTheRun() {
+    List<BlockingRun<Worker>> undos = List.of(worker -> { }, worker -> {
+      worker.revert("");
+      throw new IOException("a checked exception");
+    });
+    for (BlockingRun<Worker> undo : undos) {
+      RunInMemory memory = new RunInMemory((flow, input) -> work(flow, input).undo(undo).await());
+      memory.cancel();
+      memory.finish();
+      assertBlocked("FAULTY_CODE", 1, memory);
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.borough.workflows;
 
+import static io.borough.ServiceCall.plain;
+import static io.borough.ServiceCall.plainVoid;
 import static io.borough.workflows.WorkflowState.BLOCKED;
 import static io.borough.workflows.WorkflowState.CANCELLED;
 import static io.borough.workflows.WorkflowState.FAILED;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
@@ -50,6 +53,7 @@ class WorkflowsTest {
   private static final int IN_STOCK = 10;
   private static final long SMALL = 500;
   private static final long LARGE = 200_000;
+  private static final long BOOKING = 17;
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Map<String, Account> ACCOUNTS = new ConcurrentHashMap<>();
 
@@ -187,11 +191,106 @@ class WorkflowsTest {
     }
   }
 
+  interface Desk {
+    long book(String card) throws InterruptedException;
+
+    boolean release(String card, long booking) throws InterruptedException;
+
+    void print(String card) throws InterruptedException;
+
+    void shred(String card) throws InterruptedException;
+  }
+
+  /** Blocks its thread while the account holds the answer. */
+  record BlockingDesk(Task task) implements Desk {
+    @Override
+    public long book(String card) throws InterruptedException {
+      perform(card, "book");
+      return BOOKING;
+    }
+
+    @Override
+    public boolean release(String card, long booking) throws InterruptedException {
+      perform(card, "release " + booking);
+      return true;
+    }
+
+    @Override
+    public void print(String card) throws InterruptedException {
+      perform(card, "print");
+    }
+
+    @Override
+    public void shred(String card) throws InterruptedException {
+      perform(card, "shred");
+    }
+
+    private void perform(String card, String method) throws InterruptedException {
+      CountDownLatch answered = new CountDownLatch(1);
+      Future<Void> answer = ACCOUNTS.get(card).perform(task, method).onComplete(any -> answered.countDown());
+      answered.await();
+      if (answer.cause() instanceof HandlerException refusal) {
+        throw refusal;
+      }
+    }
+  }
+
+  interface Seats {
+    int take(int count);
+
+    void add(int count);
+
+    Future<Integer> free();
+  }
+
+  static final class SeatsActor extends ServiceActor implements Seats {
+    private final Value<Integer> free = declareValue("free", Integer.class, IN_STOCK);
+
+    @Override
+    public int take(int count) {
+      add(-count);
+      return free.get();
+    }
+
+    @Override
+    public void add(int count) {
+      free.set(free.get() + count);
+    }
+
+    @Override
+    public Future<Integer> free() {
+      return Future.succeededFuture(free.get());
+    }
+  }
+
+  interface Trip extends Workflow<String, String> {}
+
+  /** No step of it returns a future. */
+  static final class TripActor extends WorkflowActor<String, String> implements Trip {
+    TripActor() {
+      super(WorkflowDeclaration.of(String.class, String.class, TripActor::run));
+    }
+
+    static String run(Flow flow, String card) {
+      flow.call("add", Seats.class, "seats/" + card, plainVoid(seats -> seats.add(1)))
+          .undo(seats -> seats.take(1)).await();
+      int free = flow.call("take", Seats.class, "seats/" + card, plain(seats -> seats.take(3)))
+          .undo(seats -> seats.add(3)).await();
+      long booking = flow.callBlockingTask("book", Desk.class, desk -> desk.book(card))
+          .undo((desk, booked) -> desk.release(card, booked)).await();
+      flow.runBlockingTask("print", Desk.class, desk -> desk.print(card)).undo(desk -> desk.shred(card)).await();
+      return "booking " + booking + " leaves " + free;
+    }
+  }
+
   @Deploy
   static Future<?> deploy(Borough node) {
     node.tasks(Partners.class, Clerk::new, new TaskOptions().setMaxAttempts(1).setTimeoutMs(300_000));
+    node.tasks(Desk.class, BlockingDesk::new, new TaskOptions().setMaxAttempts(1).setTimeoutMs(300_000));
     node.view("checkouts", 1, "checkout/*", Workflows.byState());
     return Future.all(node.deployService("stock/*", Stock.class, StockActor::new, new ActorOptions()),
+        node.deployService("seats/*", Seats.class, SeatsActor::new, new ActorOptions()),
+        node.deployService("trip/*", Trip.class, TripActor::new, new ActorOptions()),
         node.deployService("checkout/*", Checkout.class, CheckoutActor::new, new ActorOptions()));
   }
 
@@ -215,7 +314,11 @@ class WorkflowsTest {
   }
 
   private WorkflowStatus<Receipt> awaitRun(WorkflowState state, String... open) {
-    return eventually(() -> checkout.status().await(), status -> status.state() == state
+    return awaitRun(checkout, state, open);
+  }
+
+  private static <R> WorkflowStatus<R> awaitRun(Workflow<?, R> run, WorkflowState state, String... open) {
+    return eventually(() -> run.status().await(), status -> status.state() == state
         && status.open().stream().map(OpenStep::name).toList().equals(List.of(open)));
   }
 
@@ -266,6 +369,45 @@ class WorkflowsTest {
 
   private Future<List<WorkflowStatus<Receipt>>> watchToTheEnd() {
     return checkout.watch().map(stream -> stream.collect(Collectors.toList())).await();
+  }
+
+  private Trip startTrip() {
+    Trip trip = borough.service(Trip.class, "trip/" + name);
+    trip.start(name).await();
+    return trip;
+  }
+
+  private void assertTrip(int free, String... effects) {
+    assertEquals(free, borough.service(Seats.class, "seats/" + name).free().await());
+    assertEquals(List.of(effects), account.effects());
+  }
+
+  @Test
+  void stepsWithoutFuturesReturnTheirResults() {
+    assertEquals("booking 17 leaves 8", awaitRun(startTrip(), SUCCEEDED).result());
+    assertTrip(8, "book", "print");
+  }
+
+  @Test
+  void theRefusalOfABlockingTaskUndoesTheStepsBeforeIt() {
+    account.refuse("print");
+
+    assertCause("print 402 DECLINED", awaitRun(startTrip(), FAILED).failure());
+    assertTrip(IN_STOCK, "book", "release 17");
+  }
+
+  /** An interruption would leave the task's effect unknown. */
+  @Test
+  void aCancelledRunAwaitsItsBlockingTaskAndUndoesIt() {
+    Promise<Void> print = account.hold("print");
+    Trip trip = startTrip();
+    awaitRun(trip, RUNNING, "print");
+    trip.cancel().await();
+    awaitRun(trip, UNDOING, "print");
+    print.complete();
+
+    awaitRun(trip, CANCELLED);
+    assertTrip(IN_STOCK, "book", "print", "shred", "release 17");
   }
 
   @Test

@@ -22,7 +22,7 @@ class ApiGrowthTest {
       "error.RetryLater", "info.TaskLimits", "info.TaskLimits$Limits",
       "workflows.Flow", "workflows.ReplayReport", "workflows.Settlement", "workflows.Signal", "workflows.Step",
       "workflows.UndoableStep", "workflows.Workflow", "workflows.WorkflowActor", "workflows.WorkflowDeclaration",
-      "workflows.WorkflowFailure", "workflows.WorkflowState", "workflows.WorkflowStatus",
+      "workflows.WorkflowFailure", "workflows.WorkflowState", "workflows.WorkflowStatus", "workflows.UndoableStep$Undo",
       "workflows.WorkflowStatus$OpenStep", "workflows.Workflows", "BlockingCall", "BlockingRun");
 
   /** These use package-private constructors, so they cannot be elsewhere. The next record empties this list. */
