@@ -28,6 +28,10 @@ class CounterActor extends ServiceActor implements Counter {
       throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + maxAmount);
     }
     count.set(count.get() + amount);
+    // The count only grows, so no task replaces an earlier one with the same key.
+    // snippet: blocking-start
+    turn().runBlockingTask("history-" + count.get(), History.class, history -> history.store(amount));
+    // end
     return Future.succeededFuture(count.get());
   }
 

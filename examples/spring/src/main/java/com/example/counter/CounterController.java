@@ -2,6 +2,7 @@ package com.example.counter;
 
 import io.borough.Borough;
 import io.borough.error.BoroughException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.springframework.http.ResponseEntity;
@@ -16,16 +17,24 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class CounterController {
   private final Borough borough;
+  private final Additions additions;
 
   record Count(long count) {}
 
-  CounterController(Borough borough) {
+  CounterController(Borough borough, Additions additions) {
     this.borough = borough;
+    this.additions = additions;
   }
 
   @GetMapping("/counters/{name}")
   CompletionStage<Count> count(@PathVariable String name) {
     return borough.service(Counter.class, "counter/" + name).count().map(Count::new).toCompletionStage();
+  }
+
+  /** Tasks write the database after their turns, so it may lack the latest additions. */
+  @GetMapping("/counters/{name}/largest")
+  List<Long> largestAdditions(@PathVariable String name) {
+    return additions.largestOf("counter/" + name);
   }
 
   // snippet: spring-controller

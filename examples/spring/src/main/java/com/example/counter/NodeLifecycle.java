@@ -2,6 +2,7 @@ package com.example.counter;
 
 import io.borough.Borough;
 import io.borough.options.ActorOptions;
+import io.borough.options.TaskOptions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
@@ -11,17 +12,22 @@ import org.springframework.stereotype.Component;
 class NodeLifecycle implements SmartLifecycle {
   private final Borough borough;
   private final ObjectProvider<CounterActor> counters;
+  private final Additions additions;
   private volatile boolean running;
 
-  NodeLifecycle(Borough borough, ObjectProvider<CounterActor> counters) {
+  NodeLifecycle(Borough borough, ObjectProvider<CounterActor> counters, Additions additions) {
     this.borough = borough;
     this.counters = counters;
+    this.additions = additions;
   }
 
   @Override
   public void start() {
-    borough.start(() -> borough.deployService("counter/*", Counter.class, counters::getObject, new ActorOptions()))
-        .await();
+    borough.start(() -> {
+      borough.tasks(History.class, additions::historyFor,
+          new TaskOptions().setMaxRunning(8).setMaxAttempts(Integer.MAX_VALUE));
+      return borough.deployService("counter/*", Counter.class, counters::getObject, new ActorOptions());
+    }).await();
     running = true;
   }
 

@@ -2,6 +2,7 @@ package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.net.FreePorts;
@@ -75,6 +76,33 @@ class SpringExampleTest {
     awaitReady();
     assertThat(http.send("GET", "/counters/visits", null).body()).isEqualTo("{\"count\":5}");
     assertThat(http.send("POST", "/counters/visits?amount=1001", null).body()).isEqualTo("{\"count\":1006}");
+    awaitLargest("[1001,5]");
+    stop();
+  }
+
+  /** The copy of the node's folder has the task still open, as if the node had died just after the insertion. */
+  @LongTest
+  @Test
+  void aTaskOutlastsAFailingDatabaseAndItsRepetitionAddsNoRow() throws Exception {
+    start("--spring.sql.init.mode=never"); // so the table is missing
+    awaitReady();
+    assertThat(http.send("POST", "/counters/visits?amount=5", null).body()).isEqualTo("{\"count\":5}");
+    process.destroy();
+    awaitEnd();
+    ExampleBuild.copy(folder.resolve("data"), folder.resolve("copy"));
+
+    start();
+    awaitReady();
+    awaitLargest("[5]");
+    stop();
+    Files.move(folder.resolve("data"), folder.resolve("used"));
+    Files.move(folder.resolve("copy"), folder.resolve("data"));
+
+    start();
+    awaitReady();
+    Awaitility.await().atMost(LIMIT).untilAsserted(() ->
+        assertThat(folder.resolve("log")).content().contains("An earlier attempt of task"));
+    awaitLargest("[5]");
     stop();
   }
 
@@ -84,6 +112,11 @@ class SpringExampleTest {
 
     assertThat(awaitEnd()).contains("borough.raft.fsinc", "unbound");
     assertThat(process.exitValue()).isEqualTo(1);
+  }
+
+  private void awaitLargest(String amounts) {
+    Awaitility.await().atMost(LIMIT)
+        .untilAsserted(() -> assertThat(http.send("GET", "/counters/visits/largest", null).body()).isEqualTo(amounts));
   }
 
   private void assertRefused(String path, String words) {

@@ -1,0 +1,5 @@
+CREATE TABLE IF NOT EXISTS additions (
+  task_id CHAR(64) PRIMARY KEY,
+  counter VARCHAR NOT NULL,
+  amount BIGINT NOT NULL
+);
