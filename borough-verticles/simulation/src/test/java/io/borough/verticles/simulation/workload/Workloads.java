@@ -26,6 +26,7 @@ import io.borough.verticles.simulation.workload.state.Programs;
 import io.borough.verticles.simulation.workload.state.RawWrites;
 import io.borough.verticles.simulation.workload.work.Jobs;
 import io.borough.verticles.simulation.workload.work.Messages;
+import io.borough.verticles.simulation.workload.work.Pauses;
 import io.borough.verticles.simulation.workload.work.Schedules;
 import io.borough.verticles.simulation.workload.work.Tasks;
 import io.borough.verticles.simulation.workload.work.Timers;
@@ -69,6 +70,7 @@ public final class Workloads {
         new Sleepers(),
         new Subscriptions(),
         new Tasks(),
+        new Pauses(),
         new Timers(),
         new Transfers("ledger/"),
         new Views());
