@@ -106,8 +106,14 @@ class TracingTest {
 
     Future<Void> charge(String card);
 
+    Future<Void> print();
+
     @Shared
     Future<String> node();
+  }
+
+  interface Printer {
+    void print();
   }
 
   static final class AccountActor extends ServiceActor implements Account {
@@ -198,6 +204,12 @@ class TracingTest {
     }
 
     @Override
+    public Future<Void> print() {
+      turn().runBlockingTask("print", Printer.class, Printer::print);
+      return Future.succeededFuture();
+    }
+
+    @Override
     protected Future<Void> taskEnded(TaskResult result) {
       return note(result.key() + (result.succeeded() ? " paid" : " " + result.failure().reason()));
     }
@@ -279,6 +291,8 @@ class TracingTest {
       case "stolen" -> Future.failedFuture(new HandlerException(402, "DECLINED", "the card is blocked"));
       default -> Future.failedFuture("planted");
     });
+    node.tasks(Printer.class, task -> () -> sdk.getTracer("driver").spanBuilder("query").startSpan().end(),
+        new TaskOptions());
     cluster.nodes().add(node);
     await(node.start(
         () -> node.deployService("account/*", Account.class, () -> new AccountActor(name), new DeploymentOptions())));
@@ -357,6 +371,12 @@ class TracingTest {
         .extracting(span -> attribute(span, "error.type")).containsExactly("HANDLER_FAILED", null);
     assertThat(USERS).contains(there + " flaky paid test", there + " stolen DECLINED test",
         there + " broken TOO_MANY_FAILURES test");
+  }
+
+  @Test
+  void theThreadOfABlockingTaskHasTheSpanOfItsAttempt() {
+    awaitPaths(traced(() -> account(there).print()), "INTERNAL test > CLIENT account/* print > SERVER account/* print"
+        + " > PRODUCER account/* Printer.print > CONSUMER account/* Printer.print > INTERNAL query");
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.borough.verticles.simulation.workload.work.Scripts.Scripted;
 import io.borough.verticles.simulation.workload.work.TurnLog.Run;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,6 +77,11 @@ public final class Tasks implements Workload {
     Future<String> run(int script);
   }
 
+  /** A task that runs on a thread of its own. It cannot wait there, since the simulation has one thread. */
+  public interface BlockingErrands {
+    String run(int script);
+  }
+
   /** The first three are names of functions. The slow one times out, and a node gets the late one late. */
   private enum Kind { QUICK, SLOW, LATE, TYPED, CANCEL }
 
@@ -114,6 +120,7 @@ public final class Tasks implements Workload {
         new TaskOptions().setMaxAttempts(SLOW_ATTEMPTS).setTimeoutMs(300).setFirstPauseMs(SLOW_PAUSE_MS), function);
     node.tasks(Errands.class, task -> script ->
         script < 0 ? Future.succeededFuture() : attempt(node, vertx, task, script), options);
+    node.tasks(BlockingErrands.class, task -> script -> outcomeOf(begin(node, task, script), task), options);
     vertx.setTimer(users.random().nextInt(2_000, 6_000), passed -> node.task(Kind.LATE.name(), options, function));
     return scripts.deploy(node, "task/*", new ActorOptions().setMaxTasks(MAX_TASKS));
   }
@@ -126,6 +133,14 @@ public final class Tasks implements Workload {
   }
 
   private Future<String> attempt(Borough node, Vertx vertx, Task task, int script) {
+    Plan plan = begin(node, task, script);
+    boolean fails = task.attempt() <= plan.failures;
+    long ms = fails && plan.kind == Kind.SLOW && plan.workMs > 0 ? 400 : plan.workMs; // outlasts the timeout
+    return (ms == 0 ? users.perhapsLater(Future.succeededFuture()) : vertx.timer(ms))
+        .map(worked -> outcomeOf(plan, task));
+  }
+
+  private Plan begin(Borough node, Task task, int script) {
     Plan plan = plans.get(script);
     attempts.computeIfAbsent(plan, first -> new ArrayList<>()).add(new Attempt(task, users.nowMs()));
     require(plansById.computeIfAbsent(task.id(), first -> plan) == plan, task + " has the id of another task");
@@ -134,16 +149,16 @@ public final class Tasks implements Workload {
         .flatMap(own -> own.shards().replicas().all().stream()).filter(replica -> serves(replica, task.partition()))
         .map(replica -> task.id() + task.attempt() + "/" + replica.servingTerm() + replica.store().arc())
         .forEach(inTerm -> require(attemptsInTerms.add(inTerm), task + " is attempted twice in a term"));
-    boolean fails = task.attempt() <= plan.failures;
-    long ms = fails && plan.kind == Kind.SLOW && plan.workMs > 0 ? 400 : plan.workMs; // outlasts the timeout
-    return (ms == 0 ? users.perhapsLater(Future.succeededFuture()) : vertx.timer(ms)).compose(worked -> {
-      if (fails) {
-        return Future.failedFuture(PLANNED + task.attempt());
-      } else if (plan.ending == Ending.PLANNED) {
-        return Future.failedFuture(new HandlerException(409, plan.ending.name(), "refused"));
-      }
-      return Future.succeededFuture(script + (plan.ending == Ending.RESULT ? "" : " ".repeat(65 * 1_024)));
-    });
+    return plan;
+  }
+
+  private static String outcomeOf(Plan plan, Task task) {
+    if (task.attempt() <= plan.failures) {
+      throw VertxException.noStackTrace(PLANNED + task.attempt());
+    } else if (plan.ending == Ending.PLANNED) {
+      throw new HandlerException(409, plan.ending.name(), "refused");
+    }
+    return plan.script + (plan.ending == Ending.RESULT ? "" : " ".repeat(65 * 1_024));
   }
 
   private static boolean serves(Replica replica, String partition) {
@@ -212,7 +227,9 @@ public final class Tasks implements Workload {
       } else if (plan.kind != Kind.TYPED) {
         turn.startTask(plan.key, plan.kind.name(), Payload.of(Integer.toString(plan.script)));
       } else {
-        StartedTask<String> task = turn.callTask(plan.key, Errands.class, errands -> errands.run(plan.script));
+        StartedTask<String> task = plan.workMs == 0 && plan.script % 2 == 0
+            ? turn.callBlockingTask(plan.key, BlockingErrands.class, errands -> errands.run(plan.script))
+            : turn.callTask(plan.key, Errands.class, errands -> errands.run(plan.script));
         if (plan.script % 3 > 0) {
           task.onSuccess(Scripted.class, (self, result) -> self.succeeded(result, plan.script))
               .onFailure(Scripted.class, (self, failure) -> self.failed(failure, plan.script));
