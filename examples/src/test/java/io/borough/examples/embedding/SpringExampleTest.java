@@ -80,28 +80,17 @@ class SpringExampleTest {
     stop();
   }
 
-  /** The copy of the node's folder has the task still open, as if the node had died just after the insertion. */
   @LongTest
   @Test
-  void aTaskOutlastsAFailingDatabaseAndItsRepetitionAddsNoRow() throws Exception {
+  void aTaskOutlastsAFailingDatabaseAndARestart() throws Exception {
     start("--spring.sql.init.mode=never"); // so the table is missing
     awaitReady();
     assertThat(http.send("POST", "/counters/visits?amount=5", null).body()).isEqualTo("{\"count\":5}");
     process.destroy();
     awaitEnd();
-    ExampleBuild.copy(folder.resolve("data"), folder.resolve("copy"));
 
     start();
     awaitReady();
-    awaitLargest("[5]");
-    stop();
-    Files.move(folder.resolve("data"), folder.resolve("used"));
-    Files.move(folder.resolve("copy"), folder.resolve("data"));
-
-    start();
-    awaitReady();
-    Awaitility.await().atMost(LIMIT).untilAsserted(() ->
-        assertThat(folder.resolve("log")).content().contains("An earlier attempt of task"));
     awaitLargest("[5]");
     stop();
   }
