@@ -68,6 +68,11 @@ class HeededHeadersTest {
       read("GET", "/patterns/{pattern}/pending"), read("GET", "/patterns/{pattern}/versions"),
       write("POST", "/patterns/{pattern}/migrate", null, 200),
       read("GET", "/schedules"), write("DELETE", "/schedules/{name}", null, 404),
+      read("GET", "/task-limits"), read("HEAD", "/task-limits"),
+      write("DELETE", "/task-limits/{name}", null, 404), // of a name that no task has
+      write("POST", "/task-limits/{name}/pause", null, 404), write("POST", "/task-limits/{name}/resume", null, 404),
+      write("PUT", "/task-limits/{name}/rate", "{\"attempts\":1,\"perMs\":1}", 404),
+      write("PUT", "/task-limits/{name}/max-running", "{\"attempts\":1}", 404),
       read("GET", "/erasures"), read("HEAD", "/erasures"), write("POST", "/partitions/{p}/erasures", null, 202),
       read("GET", "/partitions/{p}/erasures"), read("HEAD", "/partitions/{p}/erasures"),
       read("GET", "/outboxes"), read("HEAD", "/outboxes"),
@@ -147,8 +152,8 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/(partitions|changes|views|outboxes|backups|patterns|erasures|schedules).*") ? 400
-              : s.refusedIfWrites()),
+          s -> s.pattern.matches("/(partitions|changes|views|outboxes|backups|patterns|erasures|schedules).*")
+              || s.pattern.startsWith("/task-limits") ? 400 : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
           s -> s.body != null ? SERVED : 400),

@@ -50,6 +50,7 @@ public final class HttpExchange {
   private String route = "other";
   private Grant client; // null until the credentials were checked, and for probes
   private boolean isOperatorCall;
+  private JsonObject auditedLimit; // null unless the request sets a limit of tasks
   private boolean bodyPaused;
   private BodyDigests digests = BodyDigests.NONE;
   private boolean endless;
@@ -144,11 +145,19 @@ public final class HttpExchange {
     return isOperatorCall;
   }
 
+  /** Notes the limit in the request's body, which the audit log could not tell from the path. */
+  public void setAuditedLimit(JsonObject limit) {
+    auditedLimit = limit;
+  }
+
   /** Returns who asked for what, without keys and credentials, for the audit log. */
   public JsonObject auditDetails() {
     JsonObject details = new JsonObject().put("client", client == null ? null : client.name())
         .put("from", String.valueOf(request.remoteAddress())).put("method", request.method().name())
         .put("route", route);
+    if (auditedLimit != null) {
+      details.put("limit", auditedLimit);
+    }
     return partition == null ? details : details.put("partition", partition);
   }
 

@@ -30,8 +30,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The routes for operators and monitoring: the ring, its nodes and shards, backups, probes and metrics. Those that
- * only read from this node ignore the query, to which scrapers and load balancers add parameters of their own.
+ * The routes for operators and monitoring: the ring, its nodes and shards, backups, the limits of tasks, probes and
+ * metrics. Those that only read from this node ignore the query, to which scrapers and load balancers add parameters of
+ * their own.
  */
 public final class OperatorRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -72,11 +73,26 @@ public final class OperatorRoutes {
     routes.add("/backups/log").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(), this::backupLog);
     routes.add("/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
         admin(200, true, DEFAULT_MS, admin -> admin.resume().map(JsonObject.of("resting", false))));
+    addTaskLimits(new TaskLimitRoutes(node, bodies));
     get("/access", Permission.VIEW,
         (exchange, path) -> respond(exchange, 200, Future.succeededFuture(AccessControl.describe(exchange.client()))));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
     get("/health/ready", Permission.NONE, (exchange, path) -> probes.ready(exchange.request()));
     get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange));
+  }
+
+  private void addTaskLimits(TaskLimitRoutes limits) {
+    get("/task-limits", Permission.INSPECT, limits::list);
+    routes.add("/task-limits/{name}").on(HttpMethod.DELETE, Permission.OPERATE, Heeds.writing(),
+        (exchange, path) -> limits.change(exchange, path, Admin::resetTaskLimits));
+    routes.add("/task-limits/{name}/pause").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        (exchange, path) -> limits.change(exchange, path, Admin::pauseTasks));
+    routes.add("/task-limits/{name}/resume").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        (exchange, path) -> limits.change(exchange, path, Admin::resumeTasks));
+    routes.add("/task-limits/{name}/rate")
+        .on(HttpMethod.PUT, Permission.OPERATE, Heeds.writing(Heeds.Part.BODY), limits::limitRate);
+    routes.add("/task-limits/{name}/max-running")
+        .on(HttpMethod.PUT, Permission.OPERATE, Heeds.writing(Heeds.Part.BODY), limits::limitRunning);
   }
 
   private void get(String pattern, Permission needed, BiConsumer<HttpExchange, RawPath> work) {

@@ -6,6 +6,7 @@ import { outboxesPage } from './cluster/outboxes.js';
 import { overviewPage } from './cluster/overview.js';
 import { schedulesPage } from './cluster/schedules.js';
 import { shardsPage } from './cluster/shards.js';
+import { tasksPage } from './cluster/tasks.js';
 import { viewsPage } from './cluster/views.js';
 import { access, identify } from './gateway/access.js';
 import { setToken, whenUnauthorized } from './gateway/api.js';
@@ -25,6 +26,7 @@ const PAGES = new Map([
   ['shards', { label: 'Shards', show: shardsPage }],
   ['partitions', { label: 'Partitions', show: page => (page.path[1] ? partitionPage(page) : searchPage(page)) }],
   ['outboxes', { label: 'Outboxes', show: outboxesPage }],
+  ['tasks', { label: 'Tasks', show: tasksPage }],
   ['schedules', { label: 'Schedules', show: schedulesPage }],
   ['views', { label: 'Views', show: viewsPage }],
   ['backups', { label: 'Backups', show: backupsPage }],

@@ -31,6 +31,7 @@ import io.borough.verticles.cli.operator.BenchCommand;
 import io.borough.verticles.cli.operator.ClusterCommands;
 import io.borough.verticles.cli.operator.ErasureCommands;
 import io.borough.verticles.cli.operator.PatternCommands;
+import io.borough.verticles.cli.operator.TaskLimitsCommand;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.EnvironmentDefaults;
@@ -67,7 +68,7 @@ import picocli.CommandLine.ParseResult;
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
       "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until, the --from of export"
-          + " and the own flags of steps have no variable."
+          + " and the own flags of steps and task-limits have no variable."
     })
 public final class BoroughCommand implements Supplier<Console> {
   private final Console console;
@@ -131,6 +132,7 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new OpenApiCommand(console))
         .addSubcommand(new ListCommands.Timers())
         .addSubcommand(new TasksCommand())
+        .addSubcommand(new TaskLimitsCommand())
         .addSubcommand(new StepsCommand())
         .addSubcommand(new SchedulesCommand())
         .addSubcommand(new PatternCommands.Pending())

@@ -486,7 +486,7 @@ class ConsoleTest {
     cluster.clutter("desk/guarded", "chore");
     cluster.put("desk/guarded", "k", "v");
     user.signIn(cluster.gateway(), cluster.reader());
-    for (String page : List.of("nodes", "shards", "backups", part("desk/guarded", "entries"),
+    for (String page : List.of("nodes", "shards", "backups", "tasks", part("desk/guarded", "entries"),
         entry("desk/guarded", "k"), part("desk/guarded", "messages"), part("desk/guarded", "tasks"))) {
       user.visit(page);
       assertThat(browser.texts("main button:not([aria-disabled])")).isSubsetOf("Refresh", "Filter");

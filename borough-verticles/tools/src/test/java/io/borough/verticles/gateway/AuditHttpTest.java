@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.LongTest;
@@ -35,6 +36,10 @@ class AuditHttpTest {
       Awaitility.await().untilAsserted(() -> assertThat(node.errors().lines().filter(line -> line.contains("POST")))
           .satisfiesExactly(line -> assertThat(line).contains("borough.audit", "UNAUTHORIZED"),
               line -> assertThat(line).contains("borough.audit", "night shift")));
+      RawHttp.ask(port, "PUT", "/task-limits/charge/max-running", "{\"attempts\":5}".getBytes(UTF_8),
+          "Authorization: Bearer " + token, "Content-Type: application/json");
+      Awaitility.await().untilAsserted(() -> assertThat(node.errors()).contains(
+          "\"limit\":{\"attempts\":5},\"path\":\"/task-limits/charge/max-running\""));
       assertThat(node.errors()).doesNotContain(token, "borough_guessed");
     }
   }

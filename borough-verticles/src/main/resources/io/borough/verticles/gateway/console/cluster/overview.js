@@ -22,7 +22,7 @@ const PAGES = {
   NO_MAJORITY: 'shards', NO_LEADER: 'shards', COPIES: 'shards', REPLICA: 'shards', SPLIT: 'shards',
   NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes',
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
-  BACKUP: 'backups', RESTING: 'backups',
+  BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks',
 };
 const MOST_BUSY = 10;
 

@@ -73,20 +73,29 @@ export function changing(box, change, describe = failedChange) {
  * @param fields the controls that the change reads, if any
  * @param target the name as it is shown, so that it can be typed
  */
-export function confirmByName(page, { title, effect, fields, target, verb, change, describe }) {
-  const outcome = h('div');
+export function confirmByName(page, { fields, target, verb, ...question }) {
   const submit = h('button', { class: 'danger solid', disabled: true }, verb);
   const input = textInput({ id: 'confirmation', oninput: () => { submit.disabled = input.value !== target; } });
+  const confirmation = field(['Type ', h('bdi', { class: 'name' }, target), ' to confirm'], input);
+  openDialog(page, { ...question, fields: [fields, confirmation] }, submit, () => input.value === target);
+}
+
+/** Opens a dialog like `confirmByName` for a change that can be undone, so that it asks only for its `fields`. */
+export function askFor(page, question) {
+  openDialog(page, question, h('button', { class: 'solid' }, question.verb), () => true);
+}
+
+function openDialog(page, { title, effect, fields, change, describe }, submit, isConfirmed) {
+  const outcome = h('div');
   const run = changing(outcome, async () => {
     await change();
     dialog.close();
   }, describe);
   const dialog = h('dialog', { 'aria-labelledby': 'question', 'aria-describedby': 'effect' },
-    form({}, () => input.value === target && run(),
+    form({}, () => isConfirmed() && run(),
       h('h2', { id: 'question' }, title),
       h('p', { id: 'effect' }, effect),
       fields,
-      field(['Type ', h('bdi', { class: 'name' }, target), ' to confirm'], input),
       outcome,
       h('div', { class: 'actions' },
         submit, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'))));

@@ -58,7 +58,8 @@ public record EnvironmentDefaults(Map<String, String> environment) implements ID
     String flag = option.longestName();
     return option.arity().max() > 0
         && !Set.of("--retry", "--drop", "--remove", "--backup", "--of-cluster", "--at", "--before", "--since",
-            "--until", "--settle", "--result", "--failure", "--state").contains(flag)
+            "--until", "--settle", "--result", "--failure", "--state", "--running").contains(flag)
+        && !(flag.equals("--rate") && option.command().name().equals("task-limits"))
         && !(flag.equals("--from") && option.command().name().equals("export"));
   }
 
