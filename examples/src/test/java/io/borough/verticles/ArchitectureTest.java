@@ -130,7 +130,7 @@ class ArchitectureTest {
   @Test
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
-        "Contexts", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
+        "Contexts", "Lanes", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
         "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
@@ -191,6 +191,7 @@ class ArchitectureTest {
     simulatedCodeAvoids("java.lang.Thread.(<init>|sleep)|java.*(PoolExecutor|Timer).<init>|java.*Executors.new.*"
         + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
         "FailedMain", // for a node with a Vert.x of its own
+        "SharedThread", // the simulation has no virtual threads
         "cluster.impl.RefusalLog", // it needs only the public API, and its timer only lets a warning be repeated
         "TrainingRun"); // a program of its own
   }

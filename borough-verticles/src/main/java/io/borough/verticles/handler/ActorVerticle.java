@@ -1,20 +1,26 @@
 package io.borough.verticles.handler;
 
 import io.borough.PartitionActor;
+import io.borough.impl.async.Lanes;
 import io.borough.impl.client.HandlerHost;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.handler.turn.TurnRunner;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.function.Supplier;
 
-/** Gives the actors of one pattern a context, which is that of the user's deployment options. */
+/**
+ * Gives the actors of one pattern a context, which is that of the user's deployment options. On virtual threads their
+ * runner has the main one of the verticle's {@link Lanes}, and each actor another one.
+ */
 public final class ActorVerticle extends VerticleBase {
   private final HandlerHost host;
   private final DeploymentRegistry registry;
   private final Deployment.Actors actors;
   private final ActorOptions options;
   private final int maxOpen;
+  private Context runnerContext;
   private TurnRunner runner;
 
   /**
@@ -34,7 +40,8 @@ public final class ActorVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     Supplier<? extends PartitionActor> supplier = registry.wrapped(registry.viewSources().watching(actors));
-    runner = new TurnRunner(host, context, registry.metrics(), supplier, true, options, maxOpen,
+    runnerContext = Lanes.open(context, options.getTurnTimeoutMs());
+    runner = new TurnRunner(host, runnerContext, registry.metrics(), supplier, true, options, maxOpen,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner, context);
     registry.setVersion(actors, options.getVersion());
@@ -45,7 +52,6 @@ public final class ActorVerticle extends VerticleBase {
   public Future<?> stop() {
     registry.remove(actors);
     runner.stop();
-    // On virtual threads the actors are deactivated by the tasks before this one.
-    return Future.future(stopped -> context.runOnContext(now -> stopped.complete()));
+    return Lanes.close(runnerContext); // on virtual threads the actors are deactivated by later tasks
   }
 }

@@ -5,6 +5,7 @@ import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Lanes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.verticles.handler.turn.view.ReadView;
@@ -14,7 +15,6 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -30,11 +30,12 @@ import org.slf4j.Logger;
  * <p>Its end fails these streams, because the partition's next actor does not know their readers: a reader of a chat
  * room's messages would wait for ever.
  *
- * <p>Thread: the runner's context.
+ * <p>Thread: the runner's context, and {@link #context} for the methods that call the actor.
  */
 final class Activation {
   private static final Logger LOG = EscapingLogger.of(Activation.class);
 
+  private final Context context;
   private final TurnMetrics metrics;
   private final String partition;
   private final PartitionActor actor;
@@ -49,13 +50,15 @@ final class Activation {
   /**
    * Makes the activation of a new actor.
    *
+   * @param context on which the actor is called
    * @param metrics counts it
    * @param leader the leadership in whose term alone the actor counts
    * @param directWrite the number of the last direct write that it can know
    * @param maxStreams the most streams that it may have open
    */
-  Activation(TurnMetrics metrics, String partition, PartitionActor actor, LeaderHint leader, long directWrite,
-      int maxStreams) {
+  Activation(Context context, TurnMetrics metrics, String partition, PartitionActor actor, LeaderHint leader,
+      long directWrite, int maxStreams) {
+    this.context = context;
     this.maxStreams = maxStreams;
     this.metrics = metrics;
     this.partition = partition;
@@ -64,6 +67,11 @@ final class Activation {
     this.directWrite = directWrite;
     this.values = new ValueCache(metrics.caches());
     metrics.activated();
+  }
+
+  /** Returns the actor's context: one of the {@link Lanes} on virtual threads, and otherwise the runner's. */
+  Context context() {
+    return context;
   }
 
   boolean isOf(PartitionActor other) {
@@ -144,11 +152,11 @@ final class Activation {
     for (OutboundStream stream : sent) {
       streams = streams.isEmpty() ? new LinkedHashSet<>() : streams;
       streams.add(stream);
-      stream.ended().onComplete(done -> {
+      stream.ended().onComplete(done -> Lanes.runOnMain(context, () -> {
         if (streams.remove(stream)) {
           ended.run();
         }
-      });
+      }));
     }
   }
 
@@ -171,7 +179,6 @@ final class Activation {
 
   /** Tells the actor that it has ended. */
   void deactivate() {
-    Context context = Vertx.currentContext();
     if (mayAwait(context)) {
       CallerContext.runLater(context, this::callDeactivate);
     } else {
@@ -184,7 +191,7 @@ final class Activation {
    * has called it would wait with it.
    */
   static boolean mayAwait(Context context) {
-    return context != null && context.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
+    return context.threadingModel() == ThreadingModel.VIRTUAL_THREAD;
   }
 
   private void callDeactivate() {

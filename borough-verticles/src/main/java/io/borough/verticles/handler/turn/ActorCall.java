@@ -7,6 +7,7 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Lanes;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -62,11 +63,14 @@ final class ActorCall {
   private final PayloadStreams streams;
   private final TurnObserver observer;
   private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
+  private Context turnContext; // of the actor whose turn was called; null before that
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
   private boolean waitsForVersion;
   private boolean besideTurn; // a second actor answers the request
+
+  private enum Purpose { TURN, READ, OTHER }
 
   ActorCall(TurnContext shared, TurnRequest request, RequestQueue queue) {
     this.queue = queue;
@@ -111,10 +115,10 @@ final class ActorCall {
     return waitsForVersion;
   }
 
-  /** Returns what the caller has sent, with its streams. */
-  Payload receive() {
+  /** Returns what the caller has sent, with streams that belong to an actor's context. */
+  Payload receive(Activation actor) {
     HandlerRequest message = request.message();
-    Payload payload = streams.receive(message.payload());
+    Payload payload = madeFor(actor, () -> streams.receive(message.payload()));
     for (String name : payload.streamNames()) {
       if (message.named() && message.digestOf(name) == null) {
         StreamHasher hasher = new StreamHasher(name);
@@ -125,6 +129,11 @@ final class ActorCall {
     return payload;
   }
 
+  /** Makes streams, which call the application's code on the context that is current when they are made. */
+  private <T> T madeFor(Activation actor, Supplier<T> make) {
+    return actor.context() == context ? make.get() : Contexts.call(actor.context(), make);
+  }
+
   /** Returns what the turn has read of the streams of a named request that came without their digests. */
   List<StreamDigest> streamsRead() {
     return hashers.isEmpty() ? List.of() : hashers.stream().map(StreamHasher::finish).toList();
@@ -132,9 +141,10 @@ final class ActorCall {
 
   /** Completes when the interceptors let the request have its stored reply. */
   Future<Void> admitReplay() {
-    Supplier<Future<Void>> interceptors = observer.beginReplay(request.message());
-    return interceptors == null ? Future.succeededFuture() : run(interceptors).recover(cause -> Future.failedFuture(
-        cause instanceof BoroughException known && known.code() == ErrorCode.TURN_FAILED
+    Context lane = Lanes.beside(context);
+    Supplier<Future<Void>> interceptors = observer.beginReplay(lane, request.message());
+    return interceptors == null ? Future.succeededFuture() : run(lane, interceptors).recover(cause ->
+        Future.failedFuture(cause instanceof BoroughException known && known.code() == ErrorCode.TURN_FAILED
             ? ErrorCode.INTERNAL.failure("a request with this id has taken effect, and an interceptor failed", cause)
             : cause));
   }
@@ -172,24 +182,29 @@ final class ActorCall {
   /**
    * Calls the actor. It has the time of {@link #callMs}. The future completes on the runner's context, whichever
    * thread completes the actor's, and fails with what the caller may be told.
+   *
+   * @param lane the actor's context
    */
-  <T> Future<T> run(Supplier<Future<T>> call) {
-    return run(call, false);
+  <T> Future<T> run(Context lane, Supplier<Future<T>> call) {
+    return run(lane, call, Purpose.OTHER);
   }
 
-  private <T> Future<T> run(Supplier<Future<T>> call, boolean turn) {
+  private <T> Future<T> run(Context lane, Supplier<Future<T>> call, Purpose purpose) {
+    boolean turn = purpose == Purpose.TURN;
     if (shared.requests().isStopped()) {
       return Future.failedFuture(TakenRequests.undeployed());
     }
     long untilNanos = turn ? shared.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
     Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
-    if (mayBlock) {
-      setDeadline(ended);
-    }
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(context, () -> call(call, ended, turn, untilNanos));
+      CallerContext.runLater(lane, () -> call(call, ended, turn, untilNanos));
+      shared.deadlines().addLater(context, ended, callMs());
+      ended.future().onFailure(cause -> interruptIfAbandoned(lane, cause, purpose));
     } else {
+      if (mayBlock) {
+        setDeadline(ended);
+      }
       call(call, ended, turn, untilNanos);
     }
     Future<T> result = ended.future();
@@ -199,6 +214,17 @@ final class ActorCall {
     return result.succeeded() ? result : result.recover(cause -> Future.failedFuture(failure(cause)));
   }
 
+  /**
+   * Interrupts an actor that still blocks, in a later task: by then its view has ended. A read whose time has passed
+   * interrupts nothing, because the actor may block for another read that has more time.
+   */
+  private void interruptIfAbandoned(Context lane, Throwable cause, Purpose purpose) {
+    if (shared.requests().isStopped() || cause instanceof CallDeadlines.Passed && purpose != Purpose.READ) {
+      CallerContext.runLater(context, () -> Lanes.interrupt(lane));
+    }
+  }
+
+  /** Thread: the actor's context. */
   private <T> void call(Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
     if (Activation.mayAwait(context) && ended.future().isComplete()) {
       return; // the call has failed while its task waited
@@ -208,18 +234,23 @@ final class ActorCall {
       if (done == null) {
         ended.tryFail("the actor returned a null future");
       } else {
-        done.onComplete(reply -> {
+        // Within the actor's task, so that the view ends and the reply is encoded before the actor goes on.
+        done.onComplete(outcome -> Lanes.runOnMain(context, () -> {
+          if (outcome.failed()) {
+            ended.tryFail(outcome.cause());
+            return;
+          }
           // a turn that blocks its context holds up the timer too
           if (turn && shared.ticker().nanos() - untilNanos > 0) {
             ended.tryFail(new CallDeadlines.Passed());
           }
-          if (!ended.tryComplete(reply) && reply instanceof Payload late) {
+          if (!ended.tryComplete(outcome.result()) && outcome.result() instanceof Payload late) {
             CallerContext.run(context, () -> streams.discard(late));
           }
-        }, ended::tryFail);
+        }));
       }
     } catch (Throwable thrown) { // user code; the caller must see any failure
-      ended.tryFail(thrown);
+      Lanes.runOnMain(context, () -> ended.tryFail(thrown));
     }
   }
 
@@ -229,8 +260,8 @@ final class ActorCall {
   }
 
   /** Activates an actor, as {@link #run} calls one. */
-  Future<Void> runActivation(ReadView state, Supplier<Future<Void>> call) {
-    return observer.activate(request.message(), state, call, this::run);
+  Future<Void> runActivation(Context lane, ReadView state, Supplier<Future<Void>> call) {
+    return observer.activate(lane, request.message(), state, call, observed -> run(lane, observed));
   }
 
   private <T> Supplier<Future<T>> observed(Activation actor, ReadView view, Supplier<Future<T>> call) {
@@ -250,7 +281,8 @@ final class ActorCall {
     TurnMetrics.Open turn = metrics.begun(request.message().partition(), queue);
     inTurn = true;
     turnBegunNanos = shared.ticker().nanos();
-    return run(observed(actor, view, call), true).transform(done -> {
+    turnContext = actor.context();
+    return run(turnContext, observed(actor, view, call), Purpose.TURN).transform(done -> {
       inTurn = false;
       metrics.ended(turn);
       if (done.failed()) {
@@ -283,7 +315,7 @@ final class ActorCall {
   Future<Payload> read(Activation reader, PartitionViews views) {
     ReadView view;
     try {
-      view = views.ofRead(reader.leader(), request, receive());
+      view = views.ofRead(reader.leader(), request, receive(reader));
     } catch (Throwable e) { // the payload cannot be decoded
       refuse();
       return Future.failedFuture(e);
@@ -292,8 +324,13 @@ final class ActorCall {
       view.runBesideTurn(request.message());
     }
     shared.metrics().read(request.message().partition());
-    return run(observed(reader, view, () -> reader.call(view, actor -> actor.read(view))))
-        .onComplete(ended -> view.end()).map(this::encodeAtOnce);
+    return run(reader.context(), observed(reader, view, () -> reader.call(view, actor -> actor.read(view))),
+        Purpose.READ).onComplete(ended -> {
+          view.end();
+          if (ended.failed() && Lanes.isStuck(reader.context())) { // no later read would reach it either
+            reader.end(ActorEnd.FAILED);
+          }
+        }).map(this::encodeAtOnce);
   }
 
   /**
@@ -373,7 +410,7 @@ final class ActorCall {
     Payload payload = replyParts == null ? encodeAtOnce(reply) : reply;
     PayloadParts parts;
     try {
-      parts = streams.send(payload, replyParts);
+      parts = madeFor(writer, () -> streams.send(payload, replyParts));
     } catch (BoroughException e) {
       streams.discard(payload);
       throw e;
@@ -420,7 +457,7 @@ final class ActorCall {
   /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
   void committed(TurnView view, long revision, Runnable reply) {
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(context, () -> callCommitHandlers(view, revision));
+      CallerContext.runLater(turnContext, () -> callCommitHandlers(view, revision));
       if (CallerContext.runLater(context, reply::run)) {
         return;
       }

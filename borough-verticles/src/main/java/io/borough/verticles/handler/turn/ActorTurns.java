@@ -7,6 +7,7 @@ import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Lanes;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.GateLease;
@@ -30,6 +31,7 @@ import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.util.function.Function;
@@ -289,14 +291,18 @@ final class ActorTurns {
     }
     ReadView state = views.ofActivation(chain.leader(), call.request(), chain.pending());
     TurnChain begun = chain; // on a virtual thread the chain may end before the actor is called
-    return call.runActivation(state, () -> {
+    Context own = Lanes.beside(shared.context());
+    return call.runActivation(own, state, () -> {
       PartitionActor actor = shared.actors().get();
-      if (state.hasEnded()) { // the supplier has awaited past the deadline, and another actor may be active by now
-        return Future.<Void>succeededFuture();
-      }
-      active = new Activation(shared.metrics(), name, actor, begun.leader(), begun.directWrite(),
-          shared.maxActorStreams());
-      return active.activate(state);
+      Activation made = Lanes.callOnMain(own, () -> {
+        if (state.hasEnded()) { // the supplier has waited past the deadline, and another actor may be active by now
+          return null;
+        }
+        active = new Activation(own, shared.metrics(), name, actor, begun.leader(), begun.directWrite(),
+            shared.maxActorStreams());
+        return active;
+      });
+      return made == null ? Future.<Void>succeededFuture() : made.activate(state);
     }).transform(done -> {
       state.end();
       if (done.succeeded()) {
@@ -343,8 +349,9 @@ final class ActorTurns {
     if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
       return Future.failedFuture(TurnRequest.late());
     }
-    TurnView view = views.ofTurn(chain.leader(), call.request(), call.receive(), chain.pending());
-    return call.runTurn(active, view, () -> active.call(view, actor -> actor.turn(view))).transform(reply -> {
+    Activation called = active;
+    TurnView view = views.ofTurn(chain.leader(), call.request(), call.receive(called), chain.pending());
+    return call.runTurn(called, view, () -> called.call(view, actor -> actor.turn(view))).transform(reply -> {
       view.end();
       try {
         if (view.aborted() != null) {

@@ -1,6 +1,8 @@
 package io.borough.verticles.handler.turn;
 
+import io.borough.impl.async.CallerContext;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -35,6 +37,12 @@ final class CallDeadlines {
       this.call = call;
     }
 
+    void start(long ms) {
+      if (!call.future().isComplete()) {
+        timer = vertx.setTimer(ms, fired -> call.tryFail(new Passed()));
+      }
+    }
+
     @Override
     public void handle(AsyncResult<Object> ended) {
       before.after = after;
@@ -44,15 +52,28 @@ final class CallDeadlines {
   }
 
   /** Fails a call with {@link Passed} unless it ends in time. The promise belongs to the runner's context. */
-  @SuppressWarnings("unchecked") // the deadline does not look at the result
   void add(Vertx vertx, Promise<?> call, long ms) {
+    link(vertx, call).start(ms);
+  }
+
+  /**
+   * Does as {@link #add} for a call that waits in a task before this one. Most calls end within their task, and then
+   * set no timer, which would wake an event loop.
+   */
+  void addLater(Context context, Promise<?> call, long ms) {
+    Deadline deadline = link(context.owner(), call);
+    CallerContext.runLater(context, () -> deadline.start(ms));
+  }
+
+  @SuppressWarnings("unchecked") // the deadline does not look at the result
+  private Deadline link(Vertx vertx, Promise<?> call) {
     Deadline deadline = new Deadline(vertx, call);
-    deadline.timer = vertx.setTimer(ms, timer -> call.tryFail(new Passed()));
     deadline.before = ring.before;
     deadline.after = ring;
     ring.before.after = deadline;
     ring.before = deadline;
     ((Promise<Object>) call).future().onComplete(deadline);
+    return deadline;
   }
 
   /** Fails all open calls. */

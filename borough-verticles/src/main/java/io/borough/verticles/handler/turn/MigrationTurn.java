@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Lanes;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
@@ -20,6 +21,7 @@ import io.borough.verticles.handler.turn.view.PartitionViews;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
@@ -109,8 +111,9 @@ final class MigrationTurn implements StepRehearsal.Actors {
   }
 
   private <T> Future<T> withActor(Function<Activation, Future<T>> run) {
-    return call.run(() -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
-      Activation own = new Activation(shared.metrics(), partition, actor, chain.leader(), chain.directWrite(), 0);
+    Context lane = Lanes.beside(shared.context());
+    return call.run(lane, () -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
+      Activation own = new Activation(lane, shared.metrics(), partition, actor, chain.leader(), chain.directWrite(), 0);
       return run.apply(own).andThen(done -> own.end(done.succeeded() ? ActorEnd.IDLE : ActorEnd.FAILED));
     });
   }
@@ -140,7 +143,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
     if (!chain.isKeptFor(call.request())) { // the step's write would come too late
       return Future.failedFuture(ErrorCode.TURN_FAILED.failure("no time is left for a rehearsal"));
     }
-    return withActor(own -> call.run(() -> migrate(own, turn, progress)
+    return withActor(own -> call.run(own.context(), () -> migrate(own, turn, progress)
         .recover(cause -> Future.failedFuture(cause instanceof BoroughException ? cause
             : ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause)))
         .transform(Future::succeededFuture)));

@@ -1,8 +1,10 @@
 package io.borough.verticles.handler.turn;
 
 import io.borough.PartitionActor;
+import io.borough.impl.async.Lanes;
 import io.borough.impl.client.partition.Overlay;
 import io.borough.verticles.handler.turn.view.ReadView;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 
 /**
@@ -35,14 +37,18 @@ final class ReadOnlyActor {
   /** Makes the actor within the time of the open turn. When that fails, reads wait for the first actor. */
   Future<Void> activate(TurnContext shared) {
     retain();
-    return turn.<Void>run(() -> {
+    Context own = Lanes.beside(shared.context());
+    return turn.<Void>run(own, () -> {
       PartitionActor actor = shared.actors().get();
-      // The supplier may return one object, whose fields the turn is using; or may have awaited past the turn's end.
-      if (first.isOf(actor) || state.hasEnded()) {
-        return Future.succeededFuture();
-      }
-      activation = new Activation(shared.metrics(), state.partition(), actor, first.leader(), first.directWrite(), 0);
-      return activation.activate(state)
+      Activation made = Lanes.callOnMain(own, () -> {
+        // The supplier may return one object, whose fields the turn is using; or may have waited past the turn's end.
+        if (!first.isOf(actor) && !state.hasEnded()) {
+          activation =
+              new Activation(own, shared.metrics(), state.partition(), actor, first.leader(), first.directWrite(), 0);
+        }
+        return activation;
+      });
+      return made == null ? Future.succeededFuture() : made.activate(state)
           .recover(cause -> turnEnded ? Future.succeededFuture() : Future.failedFuture(cause));
     }).andThen(done -> {
       state.end();

@@ -10,6 +10,7 @@ import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnOrigin;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import java.util.Set;
@@ -54,7 +55,7 @@ final class TurnObserver {
     if (!observed) {
       return code;
     }
-    ServedCall call = new ServedCall(shared.context(), shared.interceptors(), measured, payload.headers(),
+    ServedCall call = new ServedCall(actor.context(), shared.interceptors(), measured, payload.headers(),
         new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false, view.principal()));
     served = call;
     ActorCalls.shareLocals(call.context(), view);
@@ -76,12 +77,12 @@ final class TurnObserver {
    *
    * @return what lets the interceptors decide whether it does; null when there is nothing to decide
    */
-  Supplier<Future<Void>> beginReplay(HandlerRequest request) {
+  Supplier<Future<Void>> beginReplay(Context lane, HandlerRequest request) {
     if (!ServedCall.isObserved(shared.context(), shared.interceptors())) {
       return null;
     }
     MultiMap headers = headersOf(request);
-    ServedCall call = new ServedCall(shared.context(), shared.interceptors(),
+    ServedCall call = new ServedCall(lane, shared.interceptors(),
         CallTarget.of(Kind.REQUEST, request.partition(), shared.pattern(), headers), headers,
         new ServedCall.Origin(null, true, true, request.principal()));
     served = call;
@@ -94,13 +95,13 @@ final class TurnObserver {
    *
    * @param runner calls its argument within the request's time
    */
-  Future<Void> activate(HandlerRequest request, ReadView state, Supplier<Future<Void>> code,
+  Future<Void> activate(Context lane, HandlerRequest request, ReadView state, Supplier<Future<Void>> code,
       Function<Supplier<Future<Void>>, Future<Void>> runner) {
     if (Contexts.tracer(shared.context()) == null) {
       return runner.apply(code);
     }
     CallTarget target = new CallTarget(Kind.REQUEST, request.partition(), shared.pattern(), null, false);
-    return ServedCall.prepare(shared.context(), target, headersOf(request), "activate", own -> {
+    return ServedCall.prepare(lane, target, headersOf(request), "activate", own -> {
       ActorCalls.shareLocals(own, state);
       return runner.apply(() -> Contexts.call(own, code));
     });

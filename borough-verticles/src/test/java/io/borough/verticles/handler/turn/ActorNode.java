@@ -58,6 +58,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 
@@ -194,6 +195,11 @@ final class ActorNode implements AutoCloseable {
 
   /** Applies writes and answers the questions whether reads are current, until a request has its reply. */
   Payload answered(Future<Payload> request) {
+    answerUntil(request::isComplete);
+    return await(request);
+  }
+
+  void answerUntil(BooleanSupplier condition) {
     Awaitility.await().until(() -> {
       for (Inbound<WriteRequest> write = writes.poll(); write != null; write = writes.poll()) {
         write.reply(new WriteReply(2));
@@ -201,9 +207,8 @@ final class ActorNode implements AutoCloseable {
       for (Inbound<ConfirmReads> asked = questions.poll(); asked != null; asked = questions.poll()) {
         asked.reply(new ReadsConfirmed(Collections.nCopies(asked.message().partitions().size(), directWrite)));
       }
-      return request.isComplete();
+      return condition.getAsBoolean();
     });
-    return await(request);
   }
 
   @Override

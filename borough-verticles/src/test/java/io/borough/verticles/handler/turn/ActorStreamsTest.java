@@ -232,7 +232,7 @@ class ActorStreamsTest {
   /** One room could otherwise take all the streams of its node. */
   @Test
   void whoComesToAFullRoomIsToldToWait() {
-    Activation room = new Activation(node.metrics, "p", new Room(), null, 0, 1);
+    Activation room = new Activation(null, node.metrics, "p", new Room(), null, 0, 1);
     Subscribers<Buffer> members = new Subscribers<>();
     List<Future<Void>> ended = new ArrayList<>();
     for (int i = 0; i < 2; i++) {

@@ -37,6 +37,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -74,7 +75,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private boolean holdsPartition = true;
   private TurnCalls.Outlet outlet;
   private Future<?> formerWrites;
-  private Set<TurnPages> scans; // the open ones; null before the first
+  private volatile Set<TurnPages> scans; // the open ones, or null; a deadline closes them beside a blocked actor
   private ValueCache cache; // of the actor that is called
   private int hits;
   private ServedCall served; // null without a tracer and interceptors
@@ -475,7 +476,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   private TurnPages pages(ScanOptions options, boolean hold) {
     if (scans == null) {
-      scans = new LinkedHashSet<>();
+      scans = Collections.synchronizedSet(new LinkedHashSet<>());
     }
     TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold,
         inOrder(this::writtenSoFar), operations, this::screenedPage, scans::remove);
