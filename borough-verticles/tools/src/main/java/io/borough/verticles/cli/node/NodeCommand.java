@@ -14,6 +14,7 @@ import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,9 @@ public final class NodeCommand implements Callable<Integer> {
     "The version of the state that an --actor stores, to which it migrates partitions: 'cart/*=2'. May be repeated."
   })
   private Map<String, Integer> versions = Map.of();
+
+  @Option(names = "--virtual-threads", description = "Runs every --actor on virtual threads.")
+  private boolean virtualThreads;
 
   @Option(names = "--actor-instances", paramLabel = "NUMBER", description = {
     "Among how many threads each --actor divides its partitions. Default: 1."
@@ -119,6 +123,9 @@ public final class NodeCommand implements Callable<Integer> {
       HandlerClass<PartitionActor> actor =
           HandlerClass.loadActor(flag, each.getValue(), loader, classPath);
       ActorOptions versioned = withVersion(each.getKey(), new ActorOptions(actor.options().setInstances(instances)));
+      if (virtualThreads) {
+        versioned.setThreadingModel(ThreadingModel.VIRTUAL_THREAD);
+      }
       versioned.setClassLoader(actor.options().getClassLoader()); // Vert.x does not copy it
       deployments.add(new Deployment(flag, node -> node.deployActor(each.getKey(), actor, versioned)));
     }

@@ -128,6 +128,9 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(names = "--versioned", description = "Gives the actors of --op turn a version, in the nodes of --embedded.")
   private boolean versioned;
 
+  @Option(names = "--virtual-threads", description = "Runs the actors of --embedded on virtual threads.")
+  private boolean virtualThreads;
+
   @Option(names = "--transport", paramLabel = "auto|bus|sockets",
       description = "What carries messages between the nodes of --embedded, and to them; auto by default.")
   private Transport transport;
@@ -182,8 +185,8 @@ public final class BenchCommand implements Callable<Integer> {
     if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
       return;
-    } else if (versioned || counts) {
-      throw failed((versioned ? "--versioned" : "--counts") + " needs --embedded");
+    } else if (versioned || counts || virtualThreads) {
+      throw failed((versioned ? "--versioned" : counts ? "--counts" : "--virtual-threads") + " needs --embedded");
     }
     for (Operation operation : operations) {
       if (!operation.overHttp()) {
@@ -228,6 +231,9 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (versioned) {
       flags.addAll(List.of("--actor-version", BenchCounter.PATTERN + "=1"));
+    }
+    if (virtualThreads) {
+      flags.add("--virtual-threads");
     }
     if (shards != null) {
       flags.addAll(List.of("--shards", shards.toString()));
