@@ -17,6 +17,8 @@ import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.borough.junit5.Leaders.Leader;
 import io.borough.verticles.raft.RaftControl.Led;
+import io.borough.verticles.shard.task.TaskLoad;
+import io.borough.verticles.shard.task.TaskLoad.Restraint;
 import io.borough.verticles.statemachine.ShardStore;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,17 +43,21 @@ final class Backlog {
   private final long tasksFromMs;
   private final boolean awaitsRetries;
   private final Map<ShardId, Long> expiryHorizonsMs = new HashMap<>(); // by the clock of each shard's log
+  private final Set<Restrained> restrained = new HashSet<>(); // are not awaited, although they may earn further tokens
   private Map<ShardId, Long> quietIndexes = Map.of(); // the applied indexes at the last poll that found nothing
   private int quietPolls;
   private long horizonMs; // timers, delayed messages and retries of messages that are due later are not awaited
   private int extensions; // of the horizon
+
+  /** A name of which a node begins no attempt for now. */
+  private record Restrained(TestNode node, String name) {}
 
   /**
    * Prepares a wait.
    *
    * @param tasksFromMs attempts of tasks that were due before this time are not awaited
    * @param awaitsRetries whether failed work is awaited although its next attempt is not due, and so are shards
-   *     without a majority
+   *     without a majority, and tasks that a pause, a rate or a {@code RetryLater} keeps from beginning
    */
   Backlog(Leaders leaders, Borough client, Waiter waiter, TestClock clock, long tasksFromMs, boolean awaitsRetries) {
     this.leaders = leaders;
@@ -138,12 +144,40 @@ final class Backlog {
   }
 
   private void describeTasks(Leader leader, List<String> left) {
+    if (!awaitsRetries && leader.shard().store().arc() == null) { // until then, a jump earns its node no tokens
+      left.add("shard " + leader.shard().shard() + " does not know its part of the ring");
+    }
+    Map<String, TaskLoad> loads =
+        waiter.result("asking " + leader.node() + " for its tasks", leader.node().controlled().raft().taskLoads());
     for (String queue : leader.shard().store().taskTotals().keySet()) {
+      TaskLoad load = loads.getOrDefault(queue, TaskLoad.NONE);
+      if (!awaitsRetries && isRestrained(new Restrained(leader.node(), queue), load)) {
+        continue;
+      }
       TaskPosition from = new TaskPosition(queue.equals(TaskMessages.OUTCOMES) ? 0 : tasksFromMs, 0);
       DueTasks due = ask(leader, new DueTasksRequest(leader.shard().shard(), queue, from,
           awaitsRetries ? ShardStore.NEVER - 1 : presentMs(), MAX_NAMED));
-      due.tasks().forEach(each -> left.add(describe(each.task())));
+      due.tasks().forEach(each -> left.add(describe(each.task()) + causeOf(load)));
     }
+  }
+
+  /** Running attempts are awaited first, unless some may have begun before the time from which tasks are awaited. */
+  private boolean isRestrained(Restrained name, TaskLoad load) {
+    if (load.restraint() != Restraint.NONE && load.restraint() != Restraint.UNKNOWN_SETTING
+        && (load.running() == 0 || tasksFromMs > 0)) {
+      restrained.add(name);
+    }
+    return restrained.contains(name);
+  }
+
+  private static String causeOf(TaskLoad load) {
+    return switch (load.restraint()) {
+      case NONE -> "";
+      case UNKNOWN_SETTING -> "; its node has not read the operators' settings for tasks";
+      case PAUSED -> "; its name is paused";
+      case HELD -> "; a RetryLater holds its name back, so advance the clock";
+      case RATE -> "; its name waits for the cluster's rate, so advance the clock in steps";
+    };
   }
 
   private static String describe(StoredTask task) {

@@ -453,14 +453,17 @@ public final class BoroughCluster {
   /**
    * Lets the work of the present end before a jump of the clock, which also evicts what recognises a call's retries.
    * Calls and tasks may be waiting for the test, and so get a short time only.
+   *
+   * @return whether they have ended
    */
-  void prepareJump() {
+  boolean prepareJump() {
     Backlog all = backlog(0, false);
     boolean isIdle = BEFORE_A_JUMP.atMost(() ->
         callers().stream().allMatch(node -> node.router().openCalls() == 0) ? all.poll() : List.of("open calls"));
     if (!isIdle) {
       awaitDue(Long.MAX_VALUE);
     }
+    return isIdle;
   }
 
   /** Waits for what is due, but not for attempts of tasks that were due before a time. */

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * The time of a {@link BoroughCluster}: the machine's, plus what the test has skipped. It keeps running by itself.
  *
- * <p>Timers, delayed messages, the pauses after failed attempts, times to live and a turn's {@code now()} follow this
- * clock on all nodes. Deadlines, elections and the eviction of idle actors do not. <b>Nor do the timers of Vert.x,
- * {@code System.currentTimeMillis()} and {@code Instant.now()}.</b>
+ * <p>Timers, delayed messages, the rates of tasks, the pauses after failed attempts, times to live and a turn's {@code
+ * now()} follow this clock on all nodes. Deadlines, elections and the eviction of idle actors do not. <b>Nor do the
+ * timers of Vert.x, {@code System.currentTimeMillis()} and {@code Instant.now()}.</b>
  *
  * <p>Thread: the test's, except for {@link #now}.
  */
@@ -35,7 +35,8 @@ public final class TestClock {
    * a majority catch up when they have one again.
    *
    * <p>Work that is due already ends before the jump. Open calls and running tasks get two seconds for that. Those that
-   * stay open continue after the jump, and are not awaited.
+   * stay open continue after the jump, and are not awaited. Nor are tasks that a pause, a {@code RetryLater} or the
+   * cluster's rate still keeps from beginning. One jump earns at most a second of that rate, or one attempt on a node.
    *
    * @param duration 0 or more, rounded up to milliseconds; a cluster skips at most a hundred years
    * @throws AssertionError when due work does not end in time; the message names it
@@ -71,8 +72,8 @@ public final class TestClock {
   }
 
   private void jump(Duration duration) {
-    cluster.prepareJump();
-    long fromMs = now().toEpochMilli();
+    boolean isIdle = cluster.prepareJump();
+    long fromMs = isIdle ? 0 : now().toEpochMilli(); // a task that is still due then has waited for its name's limits
     skip(duration);
     cluster.awaitDue(fromMs);
   }

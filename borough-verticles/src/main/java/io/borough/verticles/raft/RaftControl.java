@@ -4,14 +4,17 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.server.RatisServer;
+import io.borough.verticles.shard.ShardService;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.task.TaskLoad;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.ratis.server.RaftServer;
 
@@ -19,6 +22,7 @@ import org.apache.ratis.server.RaftServer;
 public final class RaftControl {
   private final Context context;
   private final RatisServer server;
+  private final ShardService shards;
   private final Replicas replicas;
 
   /**
@@ -31,10 +35,11 @@ public final class RaftControl {
   public record Led(ShardId shard, long term, long appliedIndex, long clockMs, long timersMs, boolean knowsTime,
       ShardStore store) {}
 
-  RaftControl(Context context, RatisServer server, Replicas replicas) {
+  RaftControl(Context context, RatisServer server, ShardService shards) {
     this.context = context;
     this.server = server;
-    this.replicas = replicas;
+    this.shards = shards;
+    this.replicas = shards.replicas();
   }
 
   /** Returns the port that Raft listens on. */
@@ -48,6 +53,12 @@ public final class RaftControl {
     context.runOnContext(now -> found.complete(
         replicas.all().stream().filter(group -> group.role().ready()).map(RaftControl::describe).toList()));
     return found.future();
+  }
+
+  /** Brings the tasks up to date with the leaderships and the clock, and returns the load of each name. */
+  public Future<Map<String, TaskLoad>> taskLoads() {
+    context.runOnContext(now -> shards.pollTasks());
+    return shards.taskLoads();
   }
 
   private static Led describe(Replica group) {

@@ -178,7 +178,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
 
   /** Returns what a test controls this node's groups by. Known once the verticle is deployed. Any thread. */
   public RaftControl control() {
-    return new RaftControl(context, server, shards().replicas());
+    return new RaftControl(context, server, shards());
   }
 
   @Override

@@ -376,6 +376,14 @@ public final class ShardService implements MetricSource {
     return tasks.stuck();
   }
 
+  /** Does for the tasks at once what the next poll would do. */
+  public void pollTasks() {
+    runUnlessStopped(() -> {
+      replicas.all().forEach(tasks::poll);
+      tasks.measure();
+    });
+  }
+
   /**
    * Measures the tasks on this node, by their stored names. A name without tasks may be absent. Any thread.
    *

@@ -10,7 +10,8 @@ package io.borough.verticles.shard.task;
  * @param heldMs for how much longer a {@code RetryLater} holds the name back
  */
 public record TaskLoad(long running, long waiting, long lateMs, Restraint restraint, long heldMs) {
-  static final TaskLoad NONE = new TaskLoad(0, 0, 0, Restraint.NONE, 0);
+  /** The load of a name without tasks. */
+  public static final TaskLoad NONE = new TaskLoad(0, 0, 0, Restraint.NONE, 0);
 
   /** Why a node begins no attempt of a name. */
   public enum Restraint {
