@@ -67,6 +67,12 @@ class MutationTest {
     assertThat(failure("Subscriptions")).containsPattern("calls the commit handler of turn|a follower's next message");
   }
 
+  @Test
+  void withABucketThatIsFullAfterEachElectionANodeExceedsItsRate() throws Exception {
+    replace("shard/task/TokenBucket.java", "tokens = Math.min(tokens, capacity());", "tokens = capacity();");
+    assertThat(failure("Quotas")).contains("exceeds its share of the rate");
+  }
+
   /** Compiles a changed copy of a file into the overlay. */
   private void replace(String file, String mechanism, String instead) throws IOException {
     String source = Files.readString(SOURCES.resolve(file));

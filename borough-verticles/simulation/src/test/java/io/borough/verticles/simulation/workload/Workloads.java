@@ -27,6 +27,7 @@ import io.borough.verticles.simulation.workload.state.RawWrites;
 import io.borough.verticles.simulation.workload.work.Jobs;
 import io.borough.verticles.simulation.workload.work.Messages;
 import io.borough.verticles.simulation.workload.work.Pauses;
+import io.borough.verticles.simulation.workload.work.Quotas;
 import io.borough.verticles.simulation.workload.work.Schedules;
 import io.borough.verticles.simulation.workload.work.Tasks;
 import io.borough.verticles.simulation.workload.work.Timers;
@@ -63,6 +64,7 @@ public final class Workloads {
         new MigrationSteps(),
         new Migrations(),
         new Programs(),
+        new Quotas(),
         new RawWrites(),
         new Repeats(),
         new Rewinds(),

@@ -1,0 +1,199 @@
+package io.borough.verticles.simulation.workload.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Task;
+import io.borough.TaskInfo;
+import io.borough.error.RetryLater;
+import io.borough.impl.topology.RingShard;
+import io.borough.impl.topology.ShardId;
+import io.borough.options.ActorOptions;
+import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.simulation.Scenario;
+import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The limits of tasks as a service outside sees them: over all nodes together. */
+@NodeTest
+class SimulatedPacingTest {
+  private static final int SHARDS = 5;
+  private static final int RATE = 30; // a second
+  private static final int RUNNING = 10;
+  private static final long WORK_MS = 2_000;
+  private static final long STEP_MS = 10;
+  private static final long MEASURED_MS = 8_000;
+
+  @RegisterExtension
+  private final Scenario scenario = new Scenario();
+  private final Scripts scripts = new Scripts();
+  private final Map<String, List<Long>> beginsMs = new HashMap<>(); // by name
+  private SimulatedCluster cluster;
+  private Borough client;
+  private List<SimulatedNode> leaders = List.of();
+  private long electedMs; // when the leaders last changed
+  private int running;
+  private int mostRunning; // long enough after an election that the attempts of former leaders have ended
+
+  @BeforeEach
+  void deployTheActors() {
+    int nothing = scripts.add(script -> script, script -> turn -> Future.succeededFuture());
+    scripts.onResults(result -> nothing);
+    cluster = scenario.cluster().onStart(node -> scripts.deploy(node.borough(), "paced/*", new ActorOptions()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void theLimitsHoldThroughElectionsGrowthAndASplitAndABacklogReachesThem(int nodes) {
+    register("rated", new TaskOptions().setClusterRate(RATE, Duration.ofSeconds(1)), task -> Future.succeededFuture());
+    register("narrow", new TaskOptions().setClusterRunning(RUNNING), task -> {
+      running++;
+      mostRunning = Math.max(mostRunning, isStable() ? running : 0);
+      return Vertx.currentContext().owner().timer(WORK_MS).andThen(ended -> running--);
+    });
+    start(nodes);
+    List<String> partitions = IntStream.range(0, 100).mapToObj(number -> "paced/" + number).toList();
+    scenario.await(Future.all(partitions.stream().map(each -> startTasks(each, "rated", 30)).toList()));
+    scenario.await(Future.all(partitions.stream().map(each -> startTasks(each, "narrow", 20)).toList()));
+    assertTheLimitsAreReached();
+
+    for (int election = 0; election < 12; election++) {
+      RingShard row = cluster.ring().shard(ShardId.of(1 + election % SHARDS));
+      SimulatedNode leader = cluster.leaderOf(row.shard());
+      cluster.elect(row.shard(), row.replicas().stream().map(cluster::node).filter(voter -> voter != leader)
+          .findFirst().orElseThrow());
+      run(500);
+    }
+    run(2_000);
+    split();
+    cluster.join();
+    run(2_000);
+    assertTheLimitsAreReached();
+
+    List<Long> times = beginsMs.get("rated");
+    double least = Double.MAX_VALUE; // of the attempts before one, less those that the rate allows until then
+    for (int index = 0; index < times.size(); index++) {
+      double ahead = index - RATE * times.get(index) / 1_000.0;
+      least = Math.min(least, ahead);
+      assertThat(ahead + 1 - least).as("the excess of a window that ends at %d ms", times.get(index))
+          .isLessThanOrEqualTo(RATE + 1); // the buckets hold a second; functions are called a little late
+    }
+  }
+
+  /** A leadership that returns to its preferred node may end a split, which is then asked for again. */
+  private void split() {
+    for (int attempt = 0; attempt < 10 && cluster.ring().shards().size() == SHARDS + 1; attempt++) {
+      scenario.await(cluster.split(ShardId.of(1)).otherwiseEmpty());
+      run(500);
+    }
+    assertThat(cluster.ring().shards()).as("the shards, with the system shard").hasSize(SHARDS + 2);
+  }
+
+  private void assertTheLimitsAreReached() {
+    int before = beginsMs.get("rated").size();
+    mostRunning = 0;
+    run(MEASURED_MS);
+    assertThat(beginsMs.get("rated").size() - before).isGreaterThanOrEqualTo((int) (RATE * MEASURED_MS * 9 / 10_000));
+    for (int seconds = 0; seconds < 120 && nowMs() - electedMs < 3 * WORK_MS; seconds++) {
+      run(1_000);
+    }
+    assertThat(mostRunning).as("the attempts that run at once").isBetween(RUNNING - 2, RUNNING);
+  }
+
+  @Test
+  void retryLaterHoldsBackOnlyItsNameOnItsNode() {
+    register("busy", new TaskOptions(), task -> beginsMs.get("busy").size() > 1 ? Future.succeededFuture()
+        : Future.failedFuture(new CompletionException(new RetryLater(Duration.ofSeconds(5), "the bank is busy"))));
+    register("other", new TaskOptions(), task -> Future.succeededFuture());
+    start(3);
+    String first = "paced/first";
+    List<String> names = IntStream.range(0, 100).mapToObj(number -> "paced/" + number).toList();
+    Map<Boolean, List<String>> byNode = names.stream()
+        .collect(Collectors.partitioningBy(each -> cluster.leaderOf(each) == cluster.leaderOf(first)));
+    scenario.await(startTasks(first, "busy", 1));
+    run(1_000);
+    assertThat(scenario.await(client.partition(first).tasks(null, 1))).singleElement()
+        .returns(1, TaskInfo::failures).returns(TaskInfo.State.WAITING, TaskInfo::state);
+
+    scenario.await(startTasks(byNode.get(true).get(0), "busy", 1));
+    scenario.await(startTasks(first, "other", 1));
+    run(1_000);
+    assertThat(beginsMs.get("other")).hasSize(1);
+    assertThat(beginsMs.get("busy")).hasSize(1);
+    scenario.await(startTasks(byNode.get(false).get(0), "busy", 1));
+    run(1_000);
+    assertThat(beginsMs.get("busy")).as("with the attempt on another node").hasSize(2);
+
+    run(3_000);
+    List<Long> times = beginsMs.get("busy");
+    assertThat(times).hasSize(4);
+    assertThat(times.subList(2, 4)).allSatisfy(time -> assertThat(time - times.get(0)).isBetween(5_000L, 5_500L));
+  }
+
+  private void register(String name, TaskOptions options, Function<Task, Future<?>> function) {
+    beginsMs.put(name, new ArrayList<>());
+    cluster.onStart(node -> {
+      node.borough().task(name, options, task -> {
+        beginsMs.get(name).add(nowMs());
+        return function.apply(task).mapEmpty();
+      });
+      return Future.succeededFuture();
+    });
+  }
+
+  private void start(int nodes) {
+    cluster.options(options -> options.setShards(SHARDS)).start(nodes);
+    client = scenario.borough(cluster.addClient());
+    run(2_000); // the buckets fill
+  }
+
+  private Future<Void> startTasks(String partition, String name, int count) {
+    return scripts.request(client, partition, new RequestOptions(), turn -> {
+      IntStream.range(0, count).forEach(number -> turn.startTask(name + number, name, null));
+      return Future.succeededFuture();
+    });
+  }
+
+  private void run(long ms) {
+    for (long passed = 0; passed < ms; passed += STEP_MS) {
+      cluster.runFor(Duration.ofMillis(STEP_MS));
+      noteLeaders();
+    }
+  }
+
+  private void noteLeaders() {
+    List<SimulatedNode> now = cluster.ring().shards().stream().map(RingShard::shard)
+        .filter(shard -> !shard.isSystem()).map(cluster::leaderOf).toList();
+    if (!now.equals(leaders)) {
+      leaders = now;
+      electedMs = nowMs();
+    }
+  }
+
+  private boolean isStable() {
+    noteLeaders();
+    return nowMs() - electedMs > WORK_MS + 500;
+  }
+
+  private long nowMs() {
+    return cluster.world().nowMs();
+  }
+}
