@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The code of the guide to limited tasks, and how limits follow the test kit's clock. */
 @NodeTest
@@ -40,12 +42,17 @@ class LimitedTasksTest {
   private static final AtomicBoolean POST_IS_BUSY = new AtomicBoolean();
   private static final AtomicBoolean ARCHIVE_IS_BUSY = new AtomicBoolean();
   private static final WorkflowDeclaration<String, String> MAILING = WorkflowDeclaration.of(String.class, String.class,
-      (flow, address) -> flow.task("send", Post.class, post -> post.send(address)).await());
+      (flow, address) -> address.isEmpty() ? flow.callBlockingTask("print", Printer.class, Printer::print).await()
+          : flow.task("send", Post.class, post -> post.send(address)).await());
 
   private record Response(int status, long retryAfter) {}
 
   interface Post {
     Future<String> send(String address);
+  }
+
+  interface Printer {
+    String print();
   }
 
   interface Mailing extends Workflow<String, String> {}
@@ -69,6 +76,10 @@ class LimitedTasksTest {
           refuseOnce(POST_IS_BUSY, Duration.ofHours(5));
           return "letter " + LETTERS.incrementAndGet();
         })), new TaskOptions().setClusterRate(1, HOUR));
+    borough.tasks(Printer.class, task -> () -> {
+      refuseOnce(POST_IS_BUSY, Duration.ofHours(5));
+      return "printed";
+    }, new TaskOptions());
     borough.schedule("report", Cron.parse("0 * * * *", ZoneOffset.UTC), task -> {
       refuseOnce(ARCHIVE_IS_BUSY, Duration.ofDays(400));
       return Future.succeededFuture(REPORTS.incrementAndGet());
@@ -131,17 +142,32 @@ class LimitedTasksTest {
     assertThat(LETTERS).hasValue(before + 3);
   }
 
-  @Test
-  void aStepOfAWorkflowWaitsForAWrappedRetryLater(Borough borough, TestClock clock) {
-    Mailing mailing = borough.service(Mailing.class, "mailing/busy");
+  /** The post wraps its failure in a CompletionException. A letter without an address is printed, which blocks. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ada", ""})
+  void aStepOfAWorkflowWaitsForARetryLater(String address, Borough borough, TestClock clock) {
+    Mailing mailing = borough.service(Mailing.class, "mailing/busy" + address);
     clock.advance(HOUR);
     POST_IS_BUSY.set(true);
-    mailing.start("ada").await();
+    mailing.start(address).await();
 
     clock.advance(Duration.ofHours(4));
     assertThat(mailing.status().await().state()).isNotEqualTo(WorkflowState.SUCCEEDED);
     clock.advance(Duration.ofHours(2));
     assertThat(mailing.status().await().state()).isEqualTo(WorkflowState.SUCCEEDED);
+  }
+
+  @Test
+  void aJumpDoesNotAwaitAPausedTask(Borough borough, BoroughCluster cluster, TestClock clock) {
+    Invoice invoice = borough.service(Invoice.class, "invoice/paused");
+    borough.admin().pauseTasks("Billing.charge").await();
+    invoice.pay(70).await();
+    clock.advance(HOUR);
+    assertThatThrownBy(() -> cluster.awaitDrained(Duration.ofSeconds(2))).hasMessageContaining("its name is paused");
+
+    borough.admin().resumeTasks("Billing.charge").await();
+    cluster.awaitDrained();
+    assertThat(invoice.status().await()).isEqualTo("paid: receipt");
   }
 
   @Test
