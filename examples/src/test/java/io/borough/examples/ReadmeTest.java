@@ -33,8 +33,8 @@ class ReadmeTest {
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?m)^```java$");
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
-  private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z]+)");
-  private static final Pattern ANNOTATION = Pattern.compile("@Command\\(\\s*name = \"([a-z]+)\"");
+  private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|/|\\$ |`)borough ([a-z][a-z-]*)");
+  private static final Pattern ANNOTATION = Pattern.compile("@Command\\(\\s*name = \"([a-z][a-z-]*)\"");
 
   @Test
   void everySnippetIsARegionOfAnExample() throws IOException {
