@@ -1,0 +1,91 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <!-- The parent gives its versions and its checks. It does not list this project among its modules. -->
+  <parent>
+    <groupId>io.borough</groupId>
+    <artifactId>borough-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>borough-bridges</artifactId>
+  <name>borough-bridges</name>
+  <description>Recipes that connect actors to Kafka and PostgreSQL</description>
+
+  <properties>
+    <module.name>io.borough.examples.bridges</module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <!-- The version of vertx-kafka-client's kafka-clients. The enforcer fails the build when the two differ. -->
+    <kafka.version>4.2.0</kafka.version>
+    <!-- The broker's version of Scala. One of its libraries asks for an older one. -->
+    <scala.version>2.13.17</scala.version>
+    <!-- All tests run, one class after another in one JVM. -->
+    <tests.tags/>
+    <tests.forks>1</tests.forks>
+    <tests.parallelism>1</tests.parallelism>
+  </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-vertx</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-kafka-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-pg-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-verticles</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- The broker, which the example starts as a process. An application that has a broker does not need it. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+      <version>${kafka.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <!-- The broker logs through SLF4J. -->
+        <exclusion>
+          <groupId>org.apache.logging.log4j</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

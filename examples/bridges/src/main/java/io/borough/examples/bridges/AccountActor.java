@@ -1,0 +1,53 @@
+package io.borough.examples.bridges;
+
+import io.borough.Borough;
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.ValueDeclaration;
+import io.borough.error.HandlerException;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+
+/** An account in its partition. */
+public final class AccountActor extends ServiceActor implements Account {
+  /** The balance in cents. */
+  public static final ValueDeclaration<Long> BALANCE = ValueDeclaration.of("balance", Long.class, 0L);
+  private static final long MAX_CENTS = 100_000_000; // of one payment
+
+  private final Value<Long> balance = declareValue(BALANCE);
+
+  /** Deploys the accounts on a data node. */
+  public static Future<String> deploy(Borough borough) {
+    return borough.deployService("account/*", Account.class, AccountActor::new, new DeploymentOptions());
+  }
+
+  @Override
+  public void credit(long cents) {
+    balance.set(balance.get() + checked(cents));
+  }
+
+  @Override
+  public void transfer(String to, long cents) {
+    debit(cents);
+    turn().send(Account.class, "account/" + to, other -> other.credit(cents));
+  }
+
+  @Override
+  public long balance() {
+    return balance.get();
+  }
+
+  private void debit(long cents) {
+    if (balance.get() < checked(cents)) {
+      throw new HandlerException(402, "NO_FUNDS", "the balance is " + balance.get() + " cents");
+    }
+    balance.set(balance.get() - cents);
+  }
+
+  private static long checked(long cents) {
+    if (cents < 1 || cents > MAX_CENTS) {
+      throw new HandlerException(400, "BAD_AMOUNT", "an amount is 1 to " + MAX_CENTS + " cents");
+    }
+    return cents;
+  }
+}
