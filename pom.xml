@@ -706,6 +706,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- Adds the example with Kafka and PostgreSQL, whose libraries and programs no other module needs. -->
+      <id>bridges</id>
+      <modules>
+        <module>examples/bridges</module>
+      </modules>
+    </profile>
+    <profile>
       <id>archive</id>
       <properties>
         <archive.skip>false</archive.skip>

@@ -147,6 +147,7 @@
             <includes combine.children="append">
               <include>starter/src/*/java/**/*.java</include>
               <include>spring/src/*/java/**/*.java</include>
+              <include>bridges/src/*/java/**/*.java</include>
             </includes>
           </java>
         </configuration>

@@ -3,7 +3,7 @@
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- The parent gives its versions and its checks. It does not list this project among its modules. -->
+  <!-- The parent gives its versions and its checks. It lists this project only in its profile "bridges". -->
   <parent>
     <groupId>io.borough</groupId>
     <artifactId>borough-parent</artifactId>
@@ -49,6 +49,11 @@
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
+    </dependency>
+    <!-- For singletons. -->
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

@@ -122,7 +122,7 @@ class InternalsDocTest {
   @Test
   void theDesignHasExactlyTheModulesOfTheProduct() throws IOException {
     assertThat(listed(DESIGN, "Modules")).containsExactlyInAnyOrderElementsOf(
-        modulesWith("src/main/java").stream().filter(module -> !module.equals("examples"))
+        modulesWith("src/main/java").stream().filter(module -> !module.startsWith("examples"))
             .map(module -> module.replace("borough-verticles/", "borough-")).toList());
   }
 

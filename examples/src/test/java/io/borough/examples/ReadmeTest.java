@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ReadmeTest {
   private static final Path README = Path.of("..", "README.md");
-  private static final List<Path> SOURCES = List.of(Path.of("src"), Path.of("spring", "src"));
+  private static final List<Path> SOURCES =
+      List.of(Path.of("src"), Path.of("spring", "src"), Path.of("bridges", "src"));
   private static final Pattern REGION =
       Pattern.compile("(?ms)^ *// snippet: (\\S+)\\R(.*?)^ *// end$");
   private static final Pattern SNIPPET =
