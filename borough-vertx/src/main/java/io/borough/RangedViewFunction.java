@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.spi.DeclaredTotals;
 import java.util.List;
 
 /**
@@ -7,10 +8,23 @@ import java.util.List;
  *
  * @param declaration such as "the value balance"; null for a function of raw entries
  */
-record RangedViewFunction(String declaration, KeyRange keys, ViewFunction function, boolean skipsUnreadable)
-    implements ViewFunction {
+record RangedViewFunction(String declaration, KeyRange keys, ViewFunction function, boolean skipsUnreadable,
+    Class<? extends Record> totalsKey, List<String> sums) implements ViewFunction, DeclaredTotals {
   RangedViewFunction(String declaration, KeyRange keys, ViewFunction function) {
-    this(declaration, keys, function, false);
+    this(declaration, keys, function, false, null, List.of());
+  }
+
+  static RangedViewFunction of(ViewFunction function) {
+    return function instanceof RangedViewFunction ranged ? ranged
+        : new RangedViewFunction(null, function.keys(), function);
+  }
+
+  RangedViewFunction skipping() {
+    return new RangedViewFunction(declaration, keys, function, true, totalsKey, sums);
+  }
+
+  RangedViewFunction totalling(Class<? extends Record> key, List<String> names) {
+    return new RangedViewFunction(declaration, keys, function, skipsUnreadable, key, names);
   }
 
   @Override

@@ -1,8 +1,11 @@
 package io.borough;
 
+import io.borough.error.ErrorCode;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Rows that Borough derives from entries and keeps up to date, such as the orders by their status. {@link
@@ -50,6 +53,62 @@ public interface View {
    * @return the next rows: fewer than the limit when they have more than a megabyte together
    */
   Future<ViewPage> list(ScanOptions options, String cursor);
+
+  /**
+   * Reads the count and the sums of the rows whose keys begin with some components. That takes one read, however many
+   * rows there are. Totals change in the same write as their rows.
+   *
+   * <p>The call waits for the first build that has totals, as a list does. It fails with {@code NO_TOTALS} when the
+   * view is not declared {@link ViewFunction#withTotals with totals}, and with {@code UNSUPPORTED} while the cluster's
+   * feature level is below 12.
+   *
+   * @param prefix {@link ViewRow#keyOf} a record of the key's first components, or of all; empty for all rows. Other
+   *     bytes are {@code INVALID_ARGUMENT}
+   * @return the totals, which are 0 when no row has the prefix
+   */
+  default Future<ViewTotals> totals(Buffer prefix) {
+    return withoutTotals();
+  }
+
+  /**
+   * Reads totals as {@link #totals(Buffer)} does, for a caller that has text.
+   *
+   * @param parts the key's first components, as {@link ViewTotals#parts()} shows them
+   * @return the totals
+   */
+  default Future<ViewTotals> totals(List<String> parts) {
+    return withoutTotals();
+  }
+
+  /**
+   * Reads a page of the groups that have one component more than a prefix, in the order of their keys. Waits and fails
+   * as {@link #totals(Buffer)} does.
+   *
+   * @param prefix as for {@link #totals(Buffer)}, but not a whole key
+   * @param options as for {@link #list(ScanOptions, String)}. The range is one of the groups' keys, which begin with
+   *     the prefix
+   * @param cursor the {@link ViewGroups#cursor()} of the previous page; null or empty for the first page
+   * @return the next groups
+   */
+  default Future<ViewGroups> groups(Buffer prefix, ScanOptions options, String cursor) {
+    return withoutTotals();
+  }
+
+  /**
+   * Reads groups as {@link #groups(Buffer, ScanOptions, String)} does, for a caller that has text.
+   *
+   * @param parts the key's first components, as {@link ViewTotals#parts()} shows them
+   * @param options the range of the groups' keys, the direction and the limit
+   * @param cursor that of the previous page; null or empty for the first page
+   * @return the next groups
+   */
+  default Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor) {
+    return withoutTotals();
+  }
+
+  private <T> Future<T> withoutTotals() {
+    return Future.failedFuture(ErrorCode.UNSUPPORTED.failure(getClass().getName() + " does not read totals"));
+  }
 
   /**
    * Waits until the view has every write that was acknowledged before this call, also the writes of requests and turns.

@@ -46,7 +46,21 @@ public interface ViewFunction {
    * @return the function to declare; one that wraps it skips nothing
    */
   default ViewFunction skippingUnreadable() {
-    return new RangedViewFunction(ActorCalls.declarationOf(this), keys(), this, true);
+    return RangedViewFunction.of(this).skipping();
+  }
+
+  /**
+   * Returns this function for a view that keeps {@link View#totals(Buffer) totals}: a count and sums for every leading
+   * part of its key. Adding, changing or removing totals needs a new version of the view. No node keeps that version
+   * while the cluster's feature level is below 12.
+   *
+   * @param key the record that is the key of every row. A row with another key makes the view stuck
+   * @param sums the names of at most 16 sums, formed as the names of views are; none for a view that only counts. Each
+   *     row gives its amounts to {@link ViewRow#counting}
+   * @return the function to declare; one that wraps it has no totals
+   */
+  default ViewFunction withTotals(Class<? extends Record> key, String... sums) {
+    return RangedViewFunction.of(this).totalling(Objects.requireNonNull(key, "key"), List.of(sums));
   }
 
   /**

@@ -7,19 +7,44 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 
 /**
  * A row that a {@link ViewFunction} makes of an entry. Several rows may have the same key.
  *
  * @param key orders the row; at most {@code maxKeyBytes} - 30 bytes, where a zero byte counts twice
  * @param value what a reader gets without reading the entry; may be empty
+ * @param amounts what the row adds to the sums of a view {@link ViewFunction#withTotals with totals}
  */
-public record ViewRow(Buffer key, Buffer value) {
+public record ViewRow(Buffer key, Buffer value, List<Long> amounts) {
   /** Refuses nulls. */
   public ViewRow {
     Objects.requireNonNull(key, "a row's key is null");
     Objects.requireNonNull(value, "a row's value is null");
+    amounts = List.copyOf(amounts);
+  }
+
+  /**
+   * Makes a row without amounts.
+   *
+   * @param key orders the row
+   * @param value what a reader gets
+   */
+  public ViewRow(Buffer key, Buffer value) {
+    this(key, value, List.of());
+  }
+
+  /**
+   * Returns this row with what it adds to the view's sums.
+   *
+   * @param amounts one for each sum of {@link ViewFunction#withTotals}, in that order. Any other number of them makes
+   *     the view stuck
+   * @return a new row
+   */
+  public ViewRow counting(long... amounts) {
+    return RowTypes.remade(this, new ViewRow(key, value, LongStream.of(amounts).boxed().toList()));
   }
 
   /**

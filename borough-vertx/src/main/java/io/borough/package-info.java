@@ -26,7 +26,8 @@
  *   <dd>{@link ChangeOptions}, {@link ChangeCursor}, {@link TypedChangeStream}, {@link TypedChange},
  *       {@link ChangeStream}, {@link Change}</dd>
  *   <dt>Views</dt>
- *   <dd>{@link View}, {@link ViewFunction}, {@link ViewRow}, {@link ViewPage}</dd>
+ *   <dd>{@link View}, {@link ViewFunction}, {@link ViewRow}, {@link ViewPage}, {@link ViewTotals},
+ *       {@link ViewGroups}</dd>
  *   <dt>Changing an application</dt>
  *   <dd>{@link MethodName}, {@link AddedParameter}, {@link Migration}</dd>
  *   <dt>Identity and interceptors</dt>

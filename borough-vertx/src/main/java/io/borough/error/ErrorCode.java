@@ -131,6 +131,8 @@ public enum ErrorCode {
   INCOMPATIBLE_SCHEMA(142),
   /** The request took effect before, and its stored reply was erased with its partition. It has not run again. */
   ERASED(143),
+  /** The view is declared without totals. */
+  NO_TOTALS(144),
 
   // 2xx unavailable: nothing was written; send it again
 

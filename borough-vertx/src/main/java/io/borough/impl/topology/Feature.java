@@ -33,7 +33,8 @@ public enum Feature {
   NAMED_CAUSES(FeatureLevel.LEVEL_12, "a named cause"),
   NAMED_TIMERS(FeatureLevel.LEVEL_12, "a named timer"),
   ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message"),
-  TASK_SETTINGS(FeatureLevel.LEVEL_12, "an operator's setting for tasks");
+  TASK_SETTINGS(FeatureLevel.LEVEL_12, "an operator's setting for tasks"),
+  VIEW_TOTALS(FeatureLevel.LEVEL_12, "a view with totals");
 
   private final int firstLevel;
   private final String description;

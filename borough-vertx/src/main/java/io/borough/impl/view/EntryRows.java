@@ -28,9 +28,11 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
   /**
    * Encodes the result of a view's function.
    *
+   * @param totals null for a view without totals
    * @throws IllegalArgumentException when the rows cannot be stored
    */
-  static EntryRows of(long generation, String partition, Buffer key, List<ViewRow> rows, BoroughOptions limits) {
+  static EntryRows of(long generation, String partition, Buffer key, List<ViewRow> rows, TotalsShape totals,
+      BoroughOptions limits) {
     require(rows != null, () -> "the function returned null; an entry without rows has an empty list");
     require(rows.size() <= MAX_ROWS, () -> "the function returned " + rows.size() + " rows; at most " + MAX_ROWS);
     Buffer sourceKey = ViewLayout.sourceKey(generation, partition, key);
@@ -38,7 +40,8 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
     Map<Buffer, Integer> counts = new HashMap<>();
     List<Buffer> positions = new ArrayList<>();
     List<Buffer> values = new ArrayList<>();
-    long sourceBytes = Integer.BYTES + key.length();
+    List<List<Long>> amounts = new ArrayList<>();
+    long sourceBytes = Integer.BYTES + key.length() + (totals == null ? 0 : Integer.BYTES);
     long rowBytes = 0;
     for (ViewRow row : rows) {
       require(row != null, () -> "the function returned null as a row");
@@ -47,6 +50,15 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
       int keyBytes = ViewLayout.ROW_PREFIX_BYTES + position.length();
       requireAtMost("a row's key takes ", keyBytes, limits.getMaxKeyBytes(), "maxKeyBytes");
       requireAtMost("a row's value takes ", value.length(), limits.getMaxValueBytes(), "maxValueBytes");
+      if (totals == null) {
+        require(row.amounts().isEmpty(), () -> "a row has amounts, and the function is not declared withTotals");
+      } else {
+        totals.check(row);
+        amounts.add(row.amounts());
+        sourceBytes += Long.BYTES * row.amounts().size();
+        rowBytes += (totals.parts().size() + 1L) // at most, because rows share totals
+            * (WRITE_BYTES + ViewLayout.ROW_PREFIX_BYTES + 1 + row.key().length() + Total.bytes(row.amounts().size()));
+      }
       sourceBytes += Integer.BYTES + position.length();
       rowBytes += WRITE_BYTES + keyBytes + value.length();
       requireAtMost("the rows' keys take ", sourceBytes, limits.getMaxValueBytes(), "maxValueBytes");
@@ -55,13 +67,13 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
       positions.add(position);
       values.add(value);
     }
-    return new EntryRows(sourceKey, new ViewLayout.Source(key, positions), values,
+    return new EntryRows(sourceKey, new ViewLayout.Source(key, positions, amounts), values,
         rowBytes + sourceBytes + sourceKey.length() + WRITE_BYTES, null);
   }
 
   /** Returns what is stored for an entry that the function cannot read. */
   static EntryRows skipped(long generation, ViewInfo.Failure entry, BoroughOptions limits) {
-    EntryRows none = of(generation, entry.partition(), entry.key(), List.of(), limits);
+    EntryRows none = of(generation, entry.partition(), entry.key(), List.of(), null, limits);
     return new EntryRows(none.sourceKey, none.source, none.values, none.bytes, entry);
   }
 

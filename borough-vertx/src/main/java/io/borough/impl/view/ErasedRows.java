@@ -38,7 +38,7 @@ public final class ErasedRows {
     this.writes = writes;
   }
 
-  /** Removes the rows, their sources, and what the head quotes. Does nothing if the partition is not a view's. */
+  /** Removes the rows, their sources, their amounts and what the head quotes, if the partition is a view's. */
   public void remove() {
     Entry stored = get(ViewLayout.HEAD);
     ViewHead head = stored == null ? null : ViewHead.decode(stored);
@@ -46,8 +46,14 @@ public final class ErasedRows {
       return;
     }
     for (long generation : List.of(head.builds().served(), head.builds().building())) {
+      TotalChanges totals = new TotalChanges(generation);
       erased.keySet().forEach(hash ->
-          scan.accept(ViewLayout.sourcesOf(generation, hash), source -> remove(head, generation, source)));
+          scan.accept(ViewLayout.sourcesOf(generation, hash), source -> remove(head, generation, source, totals)));
+      for (Buffer key : totals.keys()) {
+        Entry total = get(key);
+        Buffer value = totals.corrected(key, total == null ? null : total.value());
+        writes.accept(value == null ? new Mutation.Delete(key) : new Mutation.Put(key, value));
+      }
     }
     ViewHead next = head.skipping(-skipped, null).without(Stream.of(head.failure(), head.builds().lastSkipped())
         .filter(Objects::nonNull).map(ViewInfo.Failure::partition).filter(partition -> lacksErasure(head, partition))
@@ -58,14 +64,15 @@ public final class ErasedRows {
   }
 
   /** Only a row tells its partition's name, so the source of an unreadable entry goes even if it is a later one. */
-  private void remove(ViewHead head, long generation, Entry source) {
-    List<Buffer> rows = ViewLayout.Source.decode(source.value()).positions().stream()
-        .map(position -> ViewLayout.rowKey(generation, position)).toList();
+  private void remove(ViewHead head, long generation, Entry source, TotalChanges totals) {
+    ViewLayout.Source decoded = ViewLayout.Source.decode(source.value());
+    List<Buffer> rows = decoded.positions().stream().map(position -> ViewLayout.rowKey(generation, position)).toList();
     Entry first = rows.isEmpty() ? null : get(rows.get(0));
     if (first == null || lacksErasure(head, ViewLayout.row(first).partition())) {
       skipped += rows.isEmpty() && generation == head.written() ? 1 : 0;
       rows.forEach(row -> writes.accept(new Mutation.Delete(row)));
       writes.accept(new Mutation.Delete(source.key()));
+      totals.remove(decoded);
     }
   }
 

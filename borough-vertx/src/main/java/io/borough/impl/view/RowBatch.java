@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The rows and sources that one write of a view changes. It replaces whatever rows the stored sources name, so applying
- * a change for a second time does no harm. Thread: the keeper's context.
+ * The rows, sources and totals that one write of a view changes. It replaces whatever rows the stored sources name, so
+ * applying a change for a second time does no harm. The caller makes the write depend on an entry that it has read
+ * before this batch's reads, and that every other writer of the generation changes. Thread: the keeper's context.
  */
 final class RowBatch {
   private final ViewStore store;
@@ -23,7 +24,8 @@ final class RowBatch {
   private final Map<Buffer, ViewLayout.Source> sources = new HashMap<>(); // with this batch's writes; null if absent
   private final Map<Buffer, Buffer> writes = new HashMap<>(); // null for a delete
   private final Set<String> dropped = new HashSet<>(); // without those that have a skipped entry since
-  private long bytes;
+  private final TotalChanges totals;
+  private long bytes; // without the totals
   private long skipped; // by how much this batch changes the number of unreadable entries
   private ViewInfo.Failure lastSkipped; // null unless this batch skips an entry
 
@@ -32,6 +34,7 @@ final class RowBatch {
     this.store = store;
     this.generation = generation;
     this.maxBytes = maxBytes;
+    this.totals = new TotalChanges(generation);
   }
 
   /** Reads the sources of the entries that will be replaced. */
@@ -52,22 +55,23 @@ final class RowBatch {
   }
 
   boolean isHalfFull() {
-    return bytes >= maxBytes / 2;
+    return bytes + totals.bytes() >= maxBytes / 2;
   }
 
   boolean isFull() {
-    return bytes >= maxBytes;
+    return bytes + totals.bytes() >= maxBytes;
   }
 
   /** Replaces the rows of an entry whose source was loaded. */
   void replace(EntryRows rows) {
     ViewLayout.Source former = sources.get(rows.sourceKey());
     List<Buffer> positions = rows.source().positions();
-    if (former == null || positions.isEmpty() || !former.positions().equals(positions)) {
+    if (positions.isEmpty() || !rows.source().equals(former)) {
       remove(rows.sourceKey(), former);
       if (!positions.isEmpty() || rows.unreadable() != null) {
         sources.put(rows.sourceKey(), rows.source());
         write(rows.sourceKey(), rows.source().encode());
+        totals.add(rows.source());
       }
     }
     if (rows.unreadable() != null) {
@@ -117,6 +121,7 @@ final class RowBatch {
       skipped -= source.positions().isEmpty() ? 1 : 0;
       source.positions().forEach(position -> write(ViewLayout.rowKey(generation, position), null));
       write(sourceKey, null);
+      totals.remove(source);
       sources.put(sourceKey, null);
     }
   }
@@ -131,8 +136,18 @@ final class RowBatch {
     return head.skipping(skipped, lastSkipped).without(dropped);
   }
 
-  /** Returns the last write of each key. */
-  WriteBatch toBatch() {
+  /** Reads the totals that change, and returns the last write of each key. Call it once. */
+  Future<WriteBatch> toBatch() {
+    List<Buffer> keys = totals.keys();
+    return keys.isEmpty() ? Future.succeededFuture(lastWrites()) : store.partition().getMany(keys).map(stored -> {
+      for (int i = 0; i < keys.size(); i++) {
+        writes.put(keys.get(i), totals.corrected(keys.get(i), stored.get(i)));
+      }
+      return lastWrites();
+    });
+  }
+
+  private WriteBatch lastWrites() {
     WriteBatch batch = store.partition().batch();
     writes.forEach((key, value) -> {
       if (value == null) {

@@ -1,22 +1,23 @@
 package io.borough.impl.view;
 
-import io.borough.Entry;
 import io.borough.ScanOptions;
 import io.borough.View;
+import io.borough.ViewGroups;
 import io.borough.ViewPage;
+import io.borough.ViewTotals;
+import io.borough.error.RejectedException;
 import io.borough.impl.async.Deadline;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 
 /** Reads a view from its partition, on any node. Thread: any; each call runs on its caller's context. */
 final class ViewClient implements View {
-  private static final int MAX_PAGE_BYTES = 1 << 20;
   private static final Duration CURRENT_LAG = Duration.ofSeconds(2); // a change's time may be off by one
   private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
@@ -48,12 +49,10 @@ final class ViewClient implements View {
   public Future<ViewPage> list(ScanOptions given, String cursor) {
     ScanOptions options = given == null ? null : new ScanOptions(given);
     return views.call(context -> {
-      if (options == null || !options.isKeys() || !options.isValues()) {
-        throw ViewDeclaration.invalid("the options of a view's list are null, or leave out keys or values");
-      } else if (options.getLimit() == 0 || options.getLimit() > MAX_PAGE_ROWS) {
-        throw ViewDeclaration.invalid("a page has 1 to " + MAX_PAGE_ROWS + " rows, and not " + options.getLimit());
-      }
-      return read(context, options, positionOf(cursor), requestDeadline());
+      ViewPager.check(options);
+      Buffer after = ViewPager.positionOf(cursor, position -> ViewLayout.isPosition(position)
+          && ViewLayout.ROW_PREFIX_BYTES + position.length() <= host.options().getMaxKeyBytes());
+      return read(context, options, after, requestDeadline());
     });
   }
 
@@ -66,50 +65,72 @@ final class ViewClient implements View {
   }
 
   private Future<ViewPage> page(long generation, ScanOptions options, Buffer after) {
-    PageBuilder page = new PageBuilder(options.getLimit() < 0 ? MAX_PAGE_ROWS : (int) options.getLimit(), after);
-    return store.scanWhile(new ScanOptions(options).setLimit(page.limit + 1)
-        .setRange(ViewLayout.rows(generation, options.getRange(), after, options.isReverse())), page::add)
-        .map(all -> new ViewPage(page.rows, !all,
-            page.last == null ? null : Base64.getUrlEncoder().withoutPadding().encodeToString(page.last.getBytes())));
+    ViewPager<ViewPage.Row> page = new ViewPager<>(options, after, ViewLayout::positionOf, ViewLayout::row);
+    return page.read(store, ViewLayout.rows(generation, options.getRange(), after, options.isReverse()))
+        .map(more -> new ViewPage(page.items(), more, page.cursor()));
   }
 
-  private static final class PageBuilder {
-    private final List<ViewPage.Row> rows = new ArrayList<>();
-    private final int limit;
-    private Buffer last; // a position, or null
-    private long bytes;
-
-    PageBuilder(int limit, Buffer after) {
-      this.limit = limit;
-      this.last = after;
-    }
-
-    boolean add(Entry stored) {
-      bytes += stored.key().length() + stored.value().length();
-      if (rows.size() == limit || bytes > MAX_PAGE_BYTES && !rows.isEmpty()) {
-        return false;
-      }
-      rows.add(ViewLayout.row(stored));
-      last = ViewLayout.positionOf(stored.key());
-      return true;
-    }
+  @Override
+  public Future<ViewTotals> totals(Buffer prefix) {
+    return totals(given(prefix));
   }
 
-  private Buffer positionOf(String cursor) {
-    if (cursor == null || cursor.isEmpty()) {
-      return null;
-    }
-    Buffer position;
-    try {
-      position = Buffer.buffer(Base64.getUrlDecoder().decode(cursor));
-    } catch (IllegalArgumentException e) {
-      position = Buffer.buffer();
-    }
-    if (!ViewLayout.isPosition(position)
-        || ViewLayout.ROW_PREFIX_BYTES + position.length() > host.options().getMaxKeyBytes()) {
-      throw ViewDeclaration.invalid("the cursor is not that of a view's page");
-    }
-    return position;
+  @Override
+  public Future<ViewTotals> totals(List<String> parts) {
+    return totals(given(parts));
+  }
+
+  /** A remembered reader may be of a former version, so only the served one can refuse a prefix. */
+  private Future<ViewTotals> totals(Function<TotalsShape, Buffer> prefix) {
+    Function<TotalsReader, Future<ViewTotals>> read = reader -> reader.totals(store, reader.prefix(prefix));
+    return views.call(context -> {
+      Deadline deadline = requestDeadline();
+      return Future.succeededFuture(views.lastReader(name))
+          .compose(last -> last == null ? Future.<ViewTotals>succeededFuture() : read.apply(last))
+          .transform(first -> first.result() != null ? Future.succeededFuture(first.result())
+              : first.failed() && !(first.cause() instanceof RejectedException) ? Future.failedFuture(first.cause())
+              : readServed(context, deadline, read));
+    });
+  }
+
+  @Override
+  public Future<ViewGroups> groups(Buffer prefix, ScanOptions options, String cursor) {
+    return groups(given(prefix), options, cursor);
+  }
+
+  @Override
+  public Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor) {
+    return groups(given(parts), options, cursor);
+  }
+
+  private Future<ViewGroups> groups(Function<TotalsShape, Buffer> prefix, ScanOptions given, String cursor) {
+    ScanOptions options = given == null ? null : new ScanOptions(given);
+    return views.call(context -> {
+      ViewPager.check(options);
+      return readServed(context, requestDeadline(),
+          reader -> reader.groups(store, reader.prefix(prefix), options, cursor));
+    });
+  }
+
+  /** Repeats a read that completes with null, because a build has replaced its generation. */
+  private <T> Future<T> readServed(Context context, Deadline deadline, Function<TotalsReader, Future<T>> read) {
+    return new ViewWait(host, name, store, context, deadline).forTotals(() -> views.keptVersion(name))
+        .compose(head -> read.apply(views.remember(name, TotalsReader.of(head))))
+        .compose(result -> result != null ? Future.succeededFuture(result) : readServed(context, deadline, read));
+  }
+
+  private static Function<TotalsShape, Buffer> given(Buffer prefix) {
+    Buffer copy = prefix == null ? null : prefix.copy();
+    return copy == null ? ViewClient::refuseNull : shape -> copy;
+  }
+
+  private static Function<TotalsShape, Buffer> given(List<String> parts) {
+    List<String> copy = parts == null || parts.stream().anyMatch(Objects::isNull) ? null : List.copyOf(parts);
+    return copy == null ? ViewClient::refuseNull : shape -> shape.prefixOf(copy);
+  }
+
+  private static Buffer refuseNull(TotalsShape shape) {
+    throw new IllegalArgumentException("it is null, or has a null");
   }
 
   @Override

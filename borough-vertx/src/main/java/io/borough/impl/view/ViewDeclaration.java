@@ -33,7 +33,8 @@ record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction f
     } else if (keys == null) {
       throw invalid("the function of the view " + name + ", or its range of keys, is null");
     }
-    return new ViewDeclaration(name, version, new ViewScope(partitions, keys), function, forms);
+    ViewScope scope = new ViewScope(partitions, keys, TotalsShape.of(name, function));
+    return new ViewDeclaration(name, version, scope, function, forms);
   }
 
   /** Calls the function, and throws if it has misread an entry in the form of another version. Thread: a worker. */

@@ -7,6 +7,7 @@ import io.borough.impl.async.Deadline;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
 
@@ -97,11 +98,20 @@ final class ViewErasure {
   /**
    * Nobody writes the served rows any more, so they go without a new head. That would begin the build again, and
    * frequent erasures would never let it end.
+   *
+   * <p>Other erasures, and the switch at the end of the build, may remove served rows meanwhile. Each of them changes
+   * the total of all rows, so this write expects the revision which that total had before the rows were read.
    */
   private Future<Boolean> removeDuringBuild(ViewHead head, List<String> partitions) {
     RowBatch served = new RowBatch(store, head.builds().served(), host.stepBytes());
-    return fill(served, partitions).compose(all -> !served.isEmpty() ? served.toBatch().write().map(false)
-        : followed && head.failure() == null ? waiting("is being built") : remove(head, partitions));
+    Buffer allRows = ViewLayout.totalKey(head.builds().served(), 0, Buffer.buffer());
+    return store.partition().getEntry(allRows).compose(total -> fill(served, partitions).compose(all -> {
+      if (served.isEmpty()) {
+        return followed && head.failure() == null ? waiting("is being built") : remove(head, partitions);
+      }
+      return served.toBatch()
+          .compose(writes -> (total == null ? writes : writes.expect(allRows, total.revision())).write()).map(false);
+    }));
   }
 
   private Future<Boolean> remove(ViewHead head, List<String> partitions) {
@@ -112,8 +122,9 @@ final class ViewErasure {
         return waiting("has lost the rows, but is behind, and a replica could still give it the erased changes");
       }
       // The wait lets the follower stop before the purge, because even a refused write leaves its rows in the log.
-      return store.write(batch.toBatch().put(ViewLayout.HEARTBEAT, ViewLayout.STOP), next).compose(written ->
-          all && replicasPurged ? Contexts.timer(context, STOP_MS).map(true) : Future.succeededFuture(false));
+      return batch.toBatch().compose(writes -> store.write(writes.put(ViewLayout.HEARTBEAT, ViewLayout.STOP), next))
+          .compose(written ->
+              all && replicasPurged ? Contexts.timer(context, STOP_MS).map(true) : Future.succeededFuture(false));
     });
   }
 

@@ -249,8 +249,8 @@ final class ViewFollower {
       RowBatch batch = new RowBatch(store, generation, stepBytes);
       return batch.load(rows.stream().filter(Objects::nonNull).map(EntryRows::sourceKey).distinct().toList())
           .compose(loaded -> fill(batch, taken, rows, 0))
-          .compose(count -> write(batch.toBatch(),
-              batch.countedIn(head.at(queue.positionAfter(count), host.clock().wallMs())), count));
+          .compose(count -> batch.toBatch().compose(writes -> write(writes,
+              batch.countedIn(head.at(queue.positionAfter(count), host.clock().wallMs())), count)));
     }).andThen(done -> calling = false);
   }
 
@@ -295,7 +295,7 @@ final class ViewFollower {
       }
       return EntryRows.skipped(generation, failureAt(change, e, 1), host.options());
     }
-    return EntryRows.of(generation, change.partition(), change.key(), rows, host.options());
+    return EntryRows.of(generation, change.partition(), change.key(), rows, declared.scope().totals(), host.options());
   }
 
   private static KeyRange clearedBy(Change change) {

@@ -32,6 +32,7 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
 
   private static final String FORMAT_FIELD = "boroughView";
   private static final int FORMAT = 1;
+  private static final String TRUE_VERSION_FIELD = "versionWithTotals";
 
   /**
    * The generations of a view's rows.
@@ -41,10 +42,12 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
    * @param building the one that is being built, or {@link #NONE}
    * @param skipped the unreadable entries of the newest generation
    * @param lastSkipped null when there are none
+   * @param servedTotals null unless the served generation has totals
    */
-  record Builds(long served, int servedVersion, long building, long skipped, ViewInfo.Failure lastSkipped) {
+  record Builds(long served, int servedVersion, long building, long skipped, ViewInfo.Failure lastSkipped,
+      TotalsShape servedTotals) {
     Builds(long served, int servedVersion, long building) {
-      this(served, servedVersion, building, 0, null);
+      this(served, servedVersion, building, 0, null, null);
     }
   }
 
@@ -62,13 +65,14 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
   /** Returns the head of a build that begins. Revisions make its generation differ from those of a removed view. */
   ViewHead building() {
     long next = Math.max(revision, Math.max(builds.served, builds.building) + 1);
-    return new ViewHead(id, version, scope, node, new Builds(builds.served, builds.servedVersion, next), null, timeMs,
-        null, revision);
+    return new ViewHead(id, version, scope, node,
+        new Builds(builds.served, builds.servedVersion, next, 0, null, builds.servedTotals), null, timeMs, null,
+        revision);
   }
 
   /** Returns the head that serves the rows which were just built. */
   ViewHead switched(ChangeCursor position, long nowMs) {
-    Builds next = new Builds(builds.building, version, NONE, builds.skipped, builds.lastSkipped);
+    Builds next = new Builds(builds.building, version, NONE, builds.skipped, builds.lastSkipped, scope.totals());
     return new ViewHead(id, version, scope, node, next, position, nowMs, null, revision);
   }
 
@@ -85,7 +89,7 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
   ViewHead skipping(long difference, ViewInfo.Failure last) {
     long skipped = Math.max(0, builds.skipped + difference); // a client of level 10 that follows drops the count
     Builds next = new Builds(builds.served, builds.servedVersion, builds.building, skipped,
-        skipped == 0 ? null : last != null ? last : builds.lastSkipped);
+        skipped == 0 ? null : last != null ? last : builds.lastSkipped, builds.servedTotals);
     return new ViewHead(id, version, scope, node, next, cursor, timeMs, failure, revision);
   }
 
@@ -125,6 +129,16 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
     if (builds.skipped > 0) {
       json.put("skipped", builds.skipped).put("lastSkipped", jsonOf(builds.lastSkipped));
     }
+    if (scope.totals() != null) {
+      json.put("totals", scope.totals().toJson());
+    }
+    if (builds.servedTotals != null) {
+      json.put("servedTotals", builds.servedTotals.toJson());
+    }
+    if (scope.totals() != null || builds.servedTotals != null) {
+      // A client of level 11 would change rows without their totals. It resigns for a higher version, and still reads.
+      json.put("version", Integer.MAX_VALUE).put(TRUE_VERSION_FIELD, version);
+    }
     return json.toBuffer();
   }
 
@@ -163,11 +177,13 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
 
   private static ViewHead read(JsonObject json, long revision) {
     String cursor = json.getString("cursor");
-    return new ViewHead(json.getString("id"), json.getInteger("version"),
-        new ViewScope(json.getString("partitions"), json.getBuffer("start"), json.getBuffer("end")),
+    return new ViewHead(json.getString("id"), json.getInteger(TRUE_VERSION_FIELD, json.getInteger("version")),
+        new ViewScope(json.getString("partitions"), json.getBuffer("start"), json.getBuffer("end"),
+            TotalsShape.fromJson(json.getJsonObject("totals"))),
         json.getString("node"),
         new Builds(json.getLong("served"), json.getInteger("servedVersion"), json.getLong("building"),
-            json.getLong("skipped", 0L), failureOf(json.getJsonObject("lastSkipped"))),
+            json.getLong("skipped", 0L), failureOf(json.getJsonObject("lastSkipped")),
+            TotalsShape.fromJson(json.getJsonObject("servedTotals"))),
         cursor == null ? null : ChangeCursor.parse(cursor), json.getLong("timeMs"),
         failureOf(json.getJsonObject("failure")), revision);
   }

@@ -11,6 +11,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
+import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -131,6 +132,9 @@ final class ViewKeeper {
 
   /** Returns whether to read the head again at once. */
   private Future<Boolean> decide(List<Entry> entries) {
+    if (declared.scope().totals() != null) {
+      Feature.VIEW_TOTALS.require(host.featureLevel().getAsInt());
+    }
     ViewHead head = entries.get(0) == null ? null : store.decode(entries.get(0));
     if (viewId != null && (head == null || !viewId.equals(head.id()))) {
       return resign("it was removed");
@@ -146,7 +150,7 @@ final class ViewKeeper {
       return resign("another node has declared the version " + head.version());
     } else if (head.version() == declared.version() && !head.scope().equals(declared.scope())) {
       LOG.warn("another node has declared the same version of the view " + declared.name()
-          + " with other partitions or keys; raise the version");
+          + " with other partitions, keys or totals; raise the version");
       return resign("its declaration differs");
     } else if (follower != null && head.revision() > follower.head().revision()
         && (!node.equals(head.node()) || !head.id().equals(follower.head().id()) || stopsFollower(entries.get(1)))) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * The partitions, keys and values of views. They are a stored format.
@@ -21,12 +22,16 @@ import java.util.Objects;
  * b                                          the heartbeat of a follower that is busy; empty, or STOP
  * g GENERATION r ROWKEY 00 00 ENTRY ORDINAL  a row: the sizes and bytes of its partition and source key, and its value
  * g GENERATION s PARTITION KEY               a source: the sizes and bytes of its key and of its rows' positions
+ * g GENERATION t DEPTH GROUP                 a total: the count (8) and each sum (16) of the rows that begin with GROUP
  * </pre>
  *
  * GENERATION has 8 bytes, and tells one build from another. ROWKEY has {@code 00 ff} for each {@code 00}, so that rows
  * sort by it. ENTRY and PARTITION are the first 16 bytes of a SHA-256, and ORDINAL counts the entry's rows of one key.
  * A KEY above {@value #WHOLE_KEY_BYTES} bytes is cut there and followed by its digest, so that an entry with the
  * longest name and key has a source too. A row's <em>position</em> is its key from ROWKEY on.
+ *
+ * <p>GROUP is the first DEPTH components of a record, and DEPTH has one byte. A group without rows has no total. In a
+ * view with totals, a source that has rows ends with the size -1 and the amounts (8) of one row after the other.
  */
 final class ViewLayout {
   static final String PREFIX = OwnPartitions.VIEWS.prefix();
@@ -41,6 +46,7 @@ final class ViewLayout {
 
   private static final int WHOLE_KEY_BYTES = 200;
   private static final int DIGEST_BYTES = 16;
+  private static final int AMOUNTS_FOLLOW = -1;
   private static final int SECTION_BYTES = 1 + Long.BYTES + 1;
   private static final int SUFFIX_BYTES = 2 + DIGEST_BYTES + Short.BYTES;
 
@@ -51,20 +57,33 @@ final class ViewLayout {
    * What the view remembers of an entry.
    *
    * @param positions of its rows. A source is stored without any only when its entry was skipped as unreadable
+   * @param amounts of each row; empty in a view without totals
    */
-  record Source(Buffer key, List<Buffer> positions) {
+  record Source(Buffer key, List<Buffer> positions, List<List<Long>> amounts) {
     Buffer encode() {
       Buffer bytes = sized(Buffer.buffer(), key);
       positions.forEach(position -> sized(bytes, position));
+      if (!amounts.isEmpty()) {
+        bytes.appendInt(AMOUNTS_FOLLOW);
+        amounts.forEach(row -> row.forEach(bytes::appendLong));
+      }
       return bytes;
     }
 
     static Source decode(Buffer bytes) {
       List<Buffer> parts = new ArrayList<>();
-      for (int at = 0; at < bytes.length(); at += Integer.BYTES + bytes.getInt(at)) {
+      int at = 0;
+      for (; at < bytes.length() && bytes.getInt(at) != AMOUNTS_FOLLOW; at += Integer.BYTES + bytes.getInt(at)) {
         parts.add(sizedAt(bytes, at));
       }
-      return new Source(parts.get(0), parts.subList(1, parts.size()));
+      return new Source(parts.get(0), parts.subList(1, parts.size()), at == bytes.length() ? List.of()
+          : amounts(bytes.slice(at + Integer.BYTES, bytes.length()), parts.size() - 1));
+    }
+
+    private static List<List<Long>> amounts(Buffer bytes, int rows) {
+      int sums = bytes.length() / Long.BYTES / rows;
+      return IntStream.range(0, rows).mapToObj(row ->
+          IntStream.range(0, sums).mapToObj(sum -> bytes.getLong((row * sums + sum) * Long.BYTES)).toList()).toList();
     }
   }
 
@@ -79,7 +98,7 @@ final class ViewLayout {
     return signs.stream().filter(Objects::nonNull).mapToLong(Entry::revision).max().orElse(0);
   }
 
-  /** Returns the rows and the sources of one build. */
+  /** Returns the rows, the sources and the totals of one build. */
   static KeyRange generation(long generation) {
     return KeyRange.prefix(Buffer.buffer("g").appendLong(generation));
   }
@@ -113,13 +132,13 @@ final class ViewLayout {
     return sized(sized(Buffer.buffer(), Buffer.buffer(partition)), sourceKey).appendBuffer(value);
   }
 
+  /** Returns the key that the function has given the row at a position. */
+  static Buffer keyOf(Buffer position) {
+    return unescaped(position, 0, position.length() - SUFFIX_BYTES);
+  }
+
   static ViewPage.Row row(Entry stored) {
-    Buffer key = Buffer.buffer();
-    for (int at = SECTION_BYTES; at < stored.key().length() - SUFFIX_BYTES; at++) {
-      byte each = stored.key().getByte(at);
-      key.appendByte(each);
-      at += each == 0 ? 1 : 0;
-    }
+    Buffer key = unescaped(stored.key(), SECTION_BYTES, stored.key().length() - SUFFIX_BYTES);
     Buffer bytes = stored.value();
     Buffer partition = sizedAt(bytes, 0);
     Buffer sourceKey = sizedAt(bytes, Integer.BYTES + partition.length());
@@ -136,13 +155,72 @@ final class ViewLayout {
     Buffer start = rowKey(generation, escaped(keys.startInclusive()));
     Buffer end = keys.endExclusive() == null ? section(generation, 's')
         : rowKey(generation, escaped(keys.endExclusive()));
-    Buffer last = after == null ? null : rowKey(generation, after);
+    return behind(start, end, after == null ? null : rowKey(generation, after), reverse);
+  }
+
+  /** Returns the stored keys of the totals of a depth whose groups have a prefix, otherwise as {@link #rows}. */
+  static KeyRange groups(long generation, int depth, Buffer prefix, KeyRange keys, Buffer after, boolean reverse) {
+    Buffer start = totalKey(generation, depth, compare(keys.startInclusive(), prefix) > 0 ? keys.startInclusive()
+        : prefix);
+    Buffer end = KeyRange.prefix(totalKey(generation, depth, prefix)).endExclusive();
+    Buffer bound = keys.endExclusive() == null ? end : totalKey(generation, depth, keys.endExclusive());
+    return behind(start, compare(bound, end) < 0 ? bound : end,
+        after == null ? null : totalKey(generation, depth, after), reverse);
+  }
+
+  private static KeyRange behind(Buffer start, Buffer end, Buffer last, boolean reverse) {
     if (last != null && reverse && compare(last, end) < 0) {
       return KeyRange.all().gte(start).lt(last);
     } else if (last != null && !reverse && compare(last, start) >= 0) {
       return KeyRange.all().gt(last).lt(end);
     }
     return KeyRange.all().gte(start).lt(end);
+  }
+
+  static Buffer totalKey(long generation, int depth, Buffer group) {
+    return section(generation, 't').appendByte((byte) depth).appendBuffer(group);
+  }
+
+  /** Returns the stored keys of the totals that count a row, beginning with that of all rows. */
+  static List<Buffer> totalKeys(long generation, Buffer rowKey) {
+    List<Buffer> keys = new ArrayList<>();
+    keys.add(totalKey(generation, 0, Buffer.buffer()));
+    for (int at = 0; at < rowKey.length();) {
+      at = endOfComponent(rowKey, at);
+      keys.add(totalKey(generation, keys.size(), rowKey.slice(0, at)));
+    }
+    return keys;
+  }
+
+  static Buffer groupOf(Buffer totalKey) {
+    return totalKey.getBuffer(SECTION_BYTES + 1, totalKey.length());
+  }
+
+  /** Returns the bytes that a record's key has for one component. */
+  static Buffer component(Buffer bytes) {
+    return escaped(bytes).appendShort((short) 0);
+  }
+
+  /** Splits a record's key. Throws {@link IllegalArgumentException} for other bytes. */
+  static List<Buffer> components(Buffer key) {
+    List<Buffer> components = new ArrayList<>();
+    for (int at = 0; at < key.length();) {
+      int end = endOfComponent(key, at);
+      components.add(unescaped(key, at, end - Short.BYTES));
+      at = end;
+    }
+    return components;
+  }
+
+  private static int endOfComponent(Buffer key, int start) {
+    for (int at = start; at < key.length() - 1; at++) {
+      if (key.getByte(at) == 0 && key.getByte(at + 1) == 0) {
+        return at + Short.BYTES;
+      } else if (key.getByte(at) == 0 && key.getByte(at + 1) != (byte) 0xff) {
+        break;
+      }
+    }
+    throw new IllegalArgumentException("its bytes are not whole components of a record");
   }
 
   static Buffer sourceKey(long generation, String partition, Buffer key) {
@@ -182,6 +260,16 @@ final class ViewLayout {
       }
     }
     return bytes;
+  }
+
+  private static Buffer unescaped(Buffer bytes, int start, int end) {
+    Buffer key = Buffer.buffer();
+    for (int at = start; at < end; at++) {
+      byte each = bytes.getByte(at);
+      key.appendByte(each);
+      at += each == 0 ? 1 : 0;
+    }
+    return key;
   }
 
   private static Buffer sized(Buffer target, Buffer part) {

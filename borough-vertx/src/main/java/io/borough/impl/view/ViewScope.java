@@ -6,15 +6,16 @@ import io.borough.KeyRange;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * The entries that a view follows.
+ * The entries that a view follows, and the totals that it keeps. Neither changes within a version.
  *
  * @param partitions a pattern of names
  * @param start the first key
  * @param end the key behind the last one; null for none
+ * @param totals null for none
  */
-record ViewScope(String partitions, Buffer start, Buffer end) {
-  ViewScope(String partitions, KeyRange keys) {
-    this(partitions, keys.startInclusive(), keys.endExclusive());
+record ViewScope(String partitions, Buffer start, Buffer end, TotalsShape totals) {
+  ViewScope(String partitions, KeyRange keys, TotalsShape totals) {
+    this(partitions, keys.startInclusive(), keys.endExclusive(), totals);
   }
 
   /** Returns the prefix of the feed, which may have further partitions. */

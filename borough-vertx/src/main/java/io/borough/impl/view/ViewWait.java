@@ -9,12 +9,14 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /** One caller's wait for a view: it reads the view's head until that is far enough. Thread: the caller's context. */
 final class ViewWait {
@@ -50,6 +52,27 @@ final class ViewWait {
   Future<ViewHead> forRows(BooleanSupplier declared) {
     return until(head -> head == null && !declared.getAsBoolean() ? Future.failedFuture(absent(name))
         : Future.succeededFuture(head != null && head.builds().served() != ViewHead.NONE));
+  }
+
+  /**
+   * Waits for the end of the first build that has totals.
+   *
+   * @param declared returns the version that this node keeps, which may not be stored yet; or 0
+   */
+  Future<ViewHead> forTotals(IntSupplier declared) {
+    return until(head -> {
+      if (head != null && head.builds().servedTotals() != null) {
+        return Future.succeededFuture(true);
+      }
+      Feature.VIEW_TOTALS.require(host.featureLevel().getAsInt());
+      if (head == null && declared.getAsInt() == 0) {
+        throw absent(name);
+      } else if (head != null && head.scope().totals() == null && head.version() >= declared.getAsInt()) {
+        throw Failures.received(ErrorCode.NO_TOTALS.failure("the view " + name + " has no totals in its version "
+            + head.version() + "; declare a higher version whose function is made by withTotals"));
+      }
+      return Future.succeededFuture(false);
+    });
   }
 
   /**

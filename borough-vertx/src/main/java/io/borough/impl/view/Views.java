@@ -29,8 +29,11 @@ import java.util.function.Supplier;
  * Thread: any.
  */
 public final class Views {
+  private static final int MAX_READERS = 1_024;
+
   private final ViewHost host;
   private final Map<String, Declared> declared = new ConcurrentHashMap<>(); // changed under this lock
+  private final Map<String, TotalsReader> readers = new ConcurrentHashMap<>(); // of the views whose totals were read
   private volatile Run run; // changed under this lock; null while the node does not run
   private volatile Supplier<Future<?>> accepted = Future::succeededFuture;
   private volatile SourceForms forms = SourceForms.NONE;
@@ -206,6 +209,20 @@ public final class Views {
   int keptVersion(String name) {
     Declared each = declared.get(name);
     return each == null || each.resigned().get() ? 0 : each.view().version();
+  }
+
+  /** Returns the reader that has last read a view's totals, or null. Its generation may no longer be served. */
+  TotalsReader lastReader(String name) {
+    return readers.get(name);
+  }
+
+  /** Remembers a reader, so that the next total of its view takes one read. */
+  TotalsReader remember(String name, TotalsReader reader) {
+    if (readers.size() >= MAX_READERS) {
+      readers.clear();
+    }
+    readers.put(name, reader);
+    return reader;
   }
 
   /** Runs a call on its caller's context, and returns what it throws as a failure. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.ChangeCursor;
 import io.borough.Entry;
 import io.borough.KeyRange;
+import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CompleteErasure;
@@ -25,10 +26,12 @@ class ErasedRowsTest {
 
   private final Map<Buffer, Buffer> stored = new HashMap<>();
 
+  private record Sale(String day, String customer) {}
+
   private void addRow(long generation, String partition, String text) {
     Buffer bytes = Buffer.buffer(text);
     List<ViewRow> rows = List.of(new ViewRow(bytes, bytes));
-    add(generation, EntryRows.of(generation, partition, bytes, rows, new BoroughOptions()));
+    add(generation, EntryRows.of(generation, partition, bytes, rows, null, new BoroughOptions()));
   }
 
   private void add(long generation, EntryRows rows) {
@@ -41,7 +44,8 @@ class ErasedRowsTest {
   /** Returns the head after the removal. */
   private ViewHead remove(ViewHead.Builds builds, ChangeCursor cursor, ViewInfo.Failure failure, long erasedAt) {
     stored.put(ViewLayout.HEAD,
-        new ViewHead("id", 1, new ViewScope("order/*", KeyRange.all()), "n1", builds, cursor, 0, failure, 0).encode());
+        new ViewHead("id", 1, new ViewScope("order/*", KeyRange.all(), null), "n1", builds, cursor, 0, failure, 0)
+            .encode());
     new ErasedRows(Map.of(CompleteErasure.hashOf("order/1"), erasedAt),
         (keys, entries) -> stored.keySet().stream().filter(keys::contains).toList()
             .forEach(key -> entries.accept(new Entry(key, stored.get(key), 1))),
@@ -64,12 +68,32 @@ class ErasedRowsTest {
       add(generation, EntryRows.skipped(generation, failure, new BoroughOptions()));
     }
 
-    ViewHead head = remove(new ViewHead.Builds(5, 1, 6, 2, failure), null, failure, 1);
+    ViewHead head = remove(new ViewHead.Builds(5, 1, 6, 2, failure, null), null, failure, 1);
 
     assertThat(stored.toString()).contains("kept").doesNotContain("secret");
     assertThat(stored).as("the head, and two sources with their rows").hasSize(5);
     assertThat(head.failure()).isNull();
     assertThat(head.builds().skipped()).isOne();
+  }
+
+  @Test
+  void totalsLoseTheAmountsAndTheGroupsOfThePartition() {
+    ViewFunction none = (partition, entry) -> List.of();
+    TotalsShape shape = TotalsShape.of("sales", none.withTotals(Sale.class, "cents"));
+    TotalChanges totals = new TotalChanges(5);
+    Map.of("order/1", "secret", "order/2", "kept").forEach((partition, customer) -> {
+      ViewRow row = ViewRow.of(new Sale("monday", customer), "").counting(customer.length());
+      EntryRows rows = EntryRows.of(5, partition, Buffer.buffer(), List.of(row), shape, new BoroughOptions());
+      add(5, rows);
+      totals.add(rows.source());
+    });
+    totals.keys().forEach(key -> stored.put(key, totals.corrected(key, null)));
+
+    remove(new ViewHead.Builds(5, 1, ViewHead.NONE), AT_300, null, 301);
+
+    assertThat(stored.toString()).doesNotContain("secret");
+    assertThat(ViewLayout.totalKeys(5, ViewRow.keyOf(new Sale("monday", "kept"))))
+        .map(key -> Total.decode(stored.get(key))).hasSize(3).containsOnly(Total.ofRow(List.of(4L), 1));
   }
 
   @Test

@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ViewLayoutTest {
   private static final Buffer KEY = Buffer.buffer("k");
+  private static final TotalsShape SHAPE = new TotalsShape(List.of(new KeyPart("name", "String")), List.of("cents"));
+
+  private record Name(String name) {}
 
   private static String hex(Buffer bytes) {
     return HexFormat.of().formatHex(bytes.getBytes());
@@ -26,7 +29,7 @@ class ViewLayoutTest {
 
   @Test
   void rowsAndSourcesAreTheseBytes() {
-    EntryRows rows = EntryRows.of(7, "p", KEY, List.of(ViewRow.of("a\0", "v")), new BoroughOptions());
+    EntryRows rows = EntryRows.of(7, "p", KEY, List.of(ViewRow.of("a\0", "v")), null, new BoroughOptions());
     String position = "6100ff" + "0000" + "29151198d87d8e8881ac0354dcebe526" + "0000";
 
     assertThat(hex(ViewLayout.rowKey(7, rows.source().positions().get(0))))
@@ -43,8 +46,8 @@ class ViewLayoutTest {
         + "\"start\":\"aw\",\"end\":null,\"node\":\"n\",\"served\":5,\"servedVersion\":1,\"building\":9,"
         + "\"cursor\":null,\"timeMs\":1000,"
         + "\"failure\":{\"partition\":\"order/1\",\"key\":\"aw\",\"message\":\"m\",\"attempts\":3}}");
-    ViewHead head = new ViewHead("i", 2, new ViewScope("order/*", KEY, null), "n", new ViewHead.Builds(5, 1, 9), null,
-        1_000, new ViewInfo.Failure("order/1", KEY, "m", 3), 11);
+    ViewHead head = new ViewHead("i", 2, new ViewScope("order/*", KEY, null, null), "n", new ViewHead.Builds(5, 1, 9),
+        null, 1_000, new ViewInfo.Failure("order/1", KEY, "m", 3), 11);
 
     assertThat(head.encode()).isEqualTo(stored);
     assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, stored, 11))).isEqualTo(head);
@@ -53,13 +56,43 @@ class ViewLayoutTest {
   @Test
   void aSkippedEntryIsASourceWithoutPositionsAndTwoFieldsOfTheHead() {
     ViewInfo.Failure entry = new ViewInfo.Failure("p", KEY, "m", 1);
-    ViewHead head = new ViewHead("i", 1, new ViewScope("p", KEY, null), "n", new ViewHead.Builds(0, 0, 9), null, 1_000,
-        null, 11).skipping(2, entry);
+    ViewHead head = new ViewHead("i", 1, new ViewScope("p", KEY, null, null), "n", new ViewHead.Builds(0, 0, 9), null,
+        1_000, null, 11).skipping(2, entry);
 
     assertThat(hex(EntryRows.skipped(7, entry, new BoroughOptions()).source().encode())).isEqualTo("000000016b");
     assertThat(head.encode().toString()).endsWith("\"timeMs\":1000,\"skipped\":2,"
         + "\"lastSkipped\":{\"partition\":\"p\",\"key\":\"aw\",\"message\":\"m\",\"attempts\":1}}");
     assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, head.encode(), 11))).isEqualTo(head);
+  }
+
+  @Test
+  void totalsAndTheAmountsOfASourceAreTheseBytes() {
+    ViewLayout.Source source = EntryRows.of(7, "p", KEY, List.of(ViewRow.of(new Name("a"), "v").counting(-2)), SHAPE,
+        new BoroughOptions()).source();
+    TotalChanges changes = new TotalChanges(7);
+    changes.add(source);
+
+    assertThat(hex(source.encode())).isEqualTo("000000016b" + "00000019" + "6100ff00ff" + "0000"
+        + "29151198d87d8e8881ac0354dcebe526" + "0000" + "ffffffff" + "fffffffffffffffe");
+    assertThat(ViewLayout.Source.decode(source.encode())).isEqualTo(source);
+    assertThat(changes.keys()).map(ViewLayoutTest::hex).containsExactlyInAnyOrder(
+        "67" + "0000000000000007" + "74" + "00", "67" + "0000000000000007" + "74" + "01" + "610000");
+    assertThat(changes.keys()).map(key -> hex(changes.corrected(key, null)))
+        .containsOnly("0000000000000001" + "fffffffffffffffffffffffffffffffe");
+  }
+
+  @Test
+  void aHeadWithTotalsShowsEarlierKeepersTheHighestVersion() {
+    String shape = "{\"parts\":[\"name\"],\"types\":[\"String\"],\"sums\":[\"cents\"]}";
+    Buffer stored = Buffer.buffer("{\"boroughView\":1,\"id\":\"i\",\"version\":2147483647,\"partitions\":\"p\","
+        + "\"start\":\"aw\",\"end\":null,\"node\":\"n\",\"served\":5,\"servedVersion\":1,\"building\":9,"
+        + "\"cursor\":null,\"timeMs\":1000,\"totals\":" + shape + ",\"servedTotals\":" + shape
+        + ",\"versionWithTotals\":2}");
+    ViewHead head = new ViewHead("i", 2, new ViewScope("p", KEY, null, SHAPE), "n",
+        new ViewHead.Builds(5, 1, 9, 0, null, SHAPE), null, 1_000, null, 11);
+
+    assertThat(head.encode()).isEqualTo(stored);
+    assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, stored, 11))).isEqualTo(head);
   }
 
   @Test

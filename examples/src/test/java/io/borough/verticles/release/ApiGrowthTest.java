@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
   private static final List<String> INTENDED = List.of("Answer", "MessageFailure", "Question", "ServiceCall",
-      "error.RetryLater", "info.TaskLimits", "info.TaskLimits$Limits",
+      "ViewGroups", "ViewTotals", "error.RetryLater", "info.TaskLimits", "info.TaskLimits$Limits",
       "workflows.Flow", "workflows.ReplayReport", "workflows.Settlement", "workflows.Signal", "workflows.Step",
       "workflows.UndoableStep", "workflows.Workflow", "workflows.WorkflowActor", "workflows.WorkflowDeclaration",
       "workflows.WorkflowFailure", "workflows.WorkflowState", "workflows.WorkflowStatus", "workflows.UndoableStep$Undo",
