@@ -2,6 +2,7 @@ package io.borough.verticles.cli.offline;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.verticles.backup.store.AvailableRoute;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
@@ -96,15 +97,32 @@ public final class BackupChoice {
     return "--of-cluster " + newest.cluster() + " (backup " + newest + " " + state + ")";
   }
 
+  /** Returns advice if a target lacks files of its newest state, and has all those of an earlier one. */
+  static Optional<String> wayAroundMissingFiles(BackupTarget target, BackupId any) {
+    try {
+      AvailableRoute available = AvailableRoute.find(target, target.log().chain(any), any);
+      Chain.Route route = available.route();
+      return available.obstacles().isEmpty() ? Optional.empty()
+          : Optional.of("the newest state that has all its files is that of " + TimeFlag.text(route.timeMs())
+              + ", from backup " + route.base().id() + "; 'borough restore --skip-incomplete' restores it");
+    } catch (BoroughException e) { // the caller reports the damage itself, which a failed search must not hide
+      return Optional.empty();
+    }
+  }
+
   /**
    * Returns a warning if the log has moments after the end of a route.
    *
    * @param isNewest whether the route is the one to the newest state, so that only a gap can have ended it
    */
   public static Optional<String> leftOut(Chain chain, Chain.Route route, boolean isNewest) {
+    return leftOut(chain, route).map(warning -> warning + (isNewest ? ", since " + chain.gapAfter(route)
+        : "; --of-cluster " + route.base().id().cluster() + " alone gives the newest state"));
+  }
+
+  /** Returns that warning without a cause or advice. */
+  static Optional<String> leftOut(Chain chain, Chain.Route route) {
     return chain.lastAfter(route).map(last -> "the log goes on until " + TimeFlag.text(last.timeMs())
-        + ", and the writes after " + TimeFlag.text(route.timeMs()) + " are left out"
-        + (isNewest ? ", since " + chain.gapAfter(route)
-            : "; --of-cluster " + route.base().id().cluster() + " alone gives the newest state"));
+        + ", and the writes after " + TimeFlag.text(route.timeMs()) + " are left out");
   }
 }

@@ -81,10 +81,10 @@ public final class BackupVerifyCommand implements Callable<Integer> {
         if (e.code() != ErrorCode.CORRUPT_DATA) {
           throw e;
         }
-        return report(id, 0, List.of(), List.of(e.getMessage()), verifyLog(target, id));
+        return report(target, id, 0, List.of(), List.of(e.getMessage()), verifyLog(target, id));
       }
       List<BackupVerifier.Found> found = verify(target, backup);
-      return report(id, backup.info().bytes(), found,
+      return report(target, id, backup.info().bytes(), found,
           found.stream().flatMap(each -> each.problems().stream()).toList(), verifyLog(target, id));
     } catch (BoroughException e) {
       throw CommandException.of(e);
@@ -116,8 +116,8 @@ public final class BackupVerifyCommand implements Callable<Integer> {
     return found;
   }
 
-  private int report(BackupId id, long bytes, List<BackupVerifier.Found> found, List<String> ofBackup,
-      ChainVerifier.Found log) throws IOException {
+  private int report(BackupTarget target, BackupId id, long bytes, List<BackupVerifier.Found> found,
+      List<String> ofBackup, ChainVerifier.Found log) throws IOException {
     List<String> problems = Stream.concat(ofBackup.stream(), log.problems().stream()).toList();
     JsonArray spans = new JsonArray(log.spans().stream().map(BackupSpan::toJson).toList());
     TextTable table = new TextTable("SHARD", "FILES", "ENTRIES", "PROBLEMS");
@@ -136,6 +136,10 @@ public final class BackupVerifyCommand implements Callable<Integer> {
             + bytes + " bytes, "
             + (log.moments() == 0 ? "" : log.bytes() + " bytes of log in " + log.moments() + " moments, ")
             + problems.size() + " problems\n");
-    return problems.isEmpty() ? ExitCodes.DONE : ExitCodes.DAMAGED;
+    if (problems.isEmpty()) {
+      return ExitCodes.DONE;
+    }
+    BackupChoice.wayAroundMissingFiles(target, id).ifPresent(way -> console.warn(command.qualifiedName(), way));
+    return ExitCodes.DAMAGED;
   }
 }

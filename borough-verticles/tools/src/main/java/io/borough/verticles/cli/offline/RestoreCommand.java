@@ -1,9 +1,11 @@
 package io.borough.verticles.cli.offline;
 
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.topology.Ring;
 import io.borough.info.BackupInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.verticles.backup.store.AvailableRoute;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
@@ -49,6 +51,11 @@ public final class RestoreCommand implements Callable<Integer> {
   })
   private Long atMs;
 
+  @Option(names = "--skip-incomplete", description = {
+    "Restores the newest state that has all its files, as in a copy of the target that lags, and names what it skips."
+  })
+  private boolean skipsIncomplete;
+
   @Option(names = "--data", required = true, paramLabel = "FOLDER",
       description = "The new data folder: missing or empty, with space for all shards.")
   private Path data;
@@ -68,6 +75,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, CommandException {
+    if (skipsIncomplete && (atMs != null || choice.isNamed())) {
+      throw new CommandException(ExitCodes.FAILED, "--skip-incomplete: has no use with --at or --backup");
+    }
     String name = checkedName();
     Integer redundancy = copies.redundancy();
     BackupInfo backup;
@@ -75,14 +85,19 @@ public final class RestoreCommand implements Callable<Integer> {
     Restore restore;
     Ring ring;
     try (BackupTarget target = choice.open()) {
-      route = route(target);
-      backup = route.base().info();
-      ProgressLines lines = new ProgressLines(console);
-      LongConsumer progress = route.moments().isEmpty() ? lines.adding("restoring " + backup.id(), backup.bytes())
-          : lines.adding("restoring " + backup.id() + " and its log");
-      restore = new Restore(target, route, progress);
-      ring = restore.into(data, name == null ? backup.clusterName() : name,
-          redundancy == null ? route.base().redundancy() : redundancy);
+      BackupId id = choice.in(target);
+      try {
+        route = skipsIncomplete ? availableRoute(target, id) : route(target, id);
+        backup = route.base().info();
+        restore = new Restore(target, route, progress(route, backup));
+        ring = restore.into(data, name == null ? backup.clusterName() : name,
+            redundancy == null ? route.base().redundancy() : redundancy);
+      } catch (BoroughException e) {
+        if (e.code() == ErrorCode.CORRUPT_DATA && !skipsIncomplete) {
+          BackupChoice.wayAroundMissingFiles(target, id).ifPresent(this::warn);
+        }
+        throw e;
+      }
     } catch (BoroughException e) {
       throw CommandException.of(e);
     } catch (IOException e) {
@@ -115,14 +130,31 @@ public final class RestoreCommand implements Callable<Integer> {
             + TextTable.cell(String.join(", ", erased.peers())) + "\n");
   }
 
-  private Chain.Route route(BackupTarget target) {
-    BackupId id = choice.in(target);
+  private LongConsumer progress(Chain.Route route, BackupInfo backup) {
+    ProgressLines lines = new ProgressLines(console);
+    return route.moments().isEmpty() ? lines.adding("restoring " + backup.id(), backup.bytes())
+        : lines.adding("restoring " + backup.id() + " and its log");
+  }
+
+  private Chain.Route availableRoute(BackupTarget target, BackupId id) {
+    Chain chain = target.log().chain(id);
+    AvailableRoute available = AvailableRoute.find(target, chain, id);
+    available.obstacles().forEach(this::warn);
+    BackupChoice.leftOut(chain, available.route()).ifPresent(this::warn);
+    return available.route();
+  }
+
+  private Chain.Route route(BackupTarget target, BackupId id) {
     Chain chain = target.log().chain(id);
     boolean isNewest = atMs == null && !choice.isNamed();
     Chain.Route route = isNewest ? chain.toNewest() : atMs != null ? chain.toMoment(atMs)
         : Chain.Route.of(target.manifest(id));
-    BackupChoice.leftOut(chain, route, isNewest).ifPresent(warning -> console.warn("borough restore", warning));
+    BackupChoice.leftOut(chain, route, isNewest).ifPresent(this::warn);
     return route;
+  }
+
+  private void warn(String warning) {
+    console.warn("borough restore", warning);
   }
 
   private String checkedName() throws CommandException {

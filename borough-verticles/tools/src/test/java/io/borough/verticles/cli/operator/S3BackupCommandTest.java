@@ -137,6 +137,11 @@ class S3BackupCommandTest {
     try (LocalCluster cluster = new LocalCluster(folder.resolve("new"))) {
       assertThat(await(cluster.add(cluster.options(0)).partition("p").get(LATER))).isEqualTo(LATER);
     }
+
+    Files.delete(filesIn(stored.resolve("files/" + newest.id())).get(0));
+    Run lagging = Run.of("restore", "--from", target, "--skip-incomplete", "--data=" + folder.resolve("lagging"));
+    assertThat(lagging.err()).contains("backup " + newest.id() + " is incomplete", log.getFileName().toString());
+    assertThat(lagging.out()).contains("backup " + oldest.id() + " of", "from the backup and its log");
   }
 
   @Test
