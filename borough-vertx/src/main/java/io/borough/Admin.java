@@ -236,12 +236,12 @@ public interface Admin {
    * <p>Like the limits below, a pause is stored in the cluster, so it survives restarts, and backups have it.
    *
    * @param name as {@link #taskLimits} lists it
-   * @return completes when the setting is stored, and in force on each data node that can read it within three
-   *     seconds. Any other node follows within seconds of reaching the cluster. Fails with {@code NOT_FOUND} for a name
+   * @return the ids of the ring's nodes that have not confirmed the stored setting within three seconds. It is in force
+   *     on all others, and these follow within seconds of reaching the cluster. Fails with {@code NOT_FOUND} for a name
    *     that is not listed, with {@code INVALID_ARGUMENT} for a malformed one, with {@code UNSUPPORTED} below feature
    *     level 12, and as a write does; the call may then be repeated
    */
-  default Future<Void> pauseTasks(String name) {
+  default Future<List<String>> pauseTasks(String name) {
     return Unimplemented.future(this, "pauseTasks");
   }
 
@@ -251,7 +251,7 @@ public interface Admin {
    * @param name as {@link #taskLimits} lists it
    * @return completes and fails as {@link #pauseTasks} does
    */
-  default Future<Void> resumeTasks(String name) {
+  default Future<List<String>> resumeTasks(String name) {
     return Unimplemented.future(this, "resumeTasks");
   }
 
@@ -263,7 +263,7 @@ public interface Admin {
    * @param per a millisecond to a day
    * @return completes and fails as {@link #pauseTasks} does; fails with {@code INVALID_ARGUMENT} out of these ranges
    */
-  default Future<Void> limitTaskRate(String name, int attempts, Duration per) {
+  default Future<List<String>> limitTaskRate(String name, int attempts, Duration per) {
     return Unimplemented.future(this, "limitTaskRate");
   }
 
@@ -275,7 +275,7 @@ public interface Admin {
    * @param attempts at least 1
    * @return completes and fails as {@link #pauseTasks} does; fails with {@code INVALID_ARGUMENT} below 1
    */
-  default Future<Void> limitRunningTasks(String name, int attempts) {
+  default Future<List<String>> limitRunningTasks(String name, int attempts) {
     return Unimplemented.future(this, "limitRunningTasks");
   }
 
@@ -285,7 +285,7 @@ public interface Admin {
    * @param name as {@link #taskLimits} lists it; the code need not have it any more
    * @return completes and fails as {@link #pauseTasks} does
    */
-  default Future<Void> resetTaskLimits(String name) {
+  default Future<List<String>> resetTaskLimits(String name) {
     return Unimplemented.future(this, "resetTaskLimits");
   }
 }

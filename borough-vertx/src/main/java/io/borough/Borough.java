@@ -250,8 +250,7 @@ public interface Borough {
    * <p>The stream calls its exception handler once when a shard does not answer in time, and with {@code UNSUPPORTED}
    * while a node of an earlier version is in the cluster. Its handlers run on the caller's context.
    *
-   * @param prefix the beginning of the names; empty for all but Borough's own {@code .schema/}, {@code .tasks/} and
-   *     {@code .shared/…}
+   * @param prefix the beginning of the names; empty for all but Borough's own {@code .schema/} and {@code .shared/…}
    * @return a stream that begins when its handler is set
    */
   default ReadStream<String> partitions(String prefix) {

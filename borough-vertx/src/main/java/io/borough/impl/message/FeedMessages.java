@@ -43,8 +43,7 @@ public sealed interface FeedMessages extends RecordMessage {
       }
       return partition.startsWith(name) && hasPoint(PartitionHash.of(partition))
           && !OwnPartitions.VIEWS.covers(partition)
-          && (!OwnPartitions.SCHEMAS.covers(partition) && !OwnPartitions.TASKS.covers(partition)
-              || OwnPartitions.isListed(name, partition));
+          && (!OwnPartitions.SCHEMAS.covers(partition) || OwnPartitions.isListed(name, partition));
     }
 
     private boolean hasPoint(long point) {

@@ -10,8 +10,6 @@ import java.util.regex.Pattern;
 public enum OwnPartitions {
   /** The one partition of the cluster's schemas. */
   SCHEMAS(".schema", ""),
-  /** The one partition of the operators' settings for tasks. */
-  TASKS(".tasks", ""),
   /** The list of the views, and each view's rows. */
   VIEWS(".view", "(?:[A-Za-z0-9][\\w.-]{0,63})?"),
   /** The cluster's schedules. An application's actors may have partitions of the same form. */

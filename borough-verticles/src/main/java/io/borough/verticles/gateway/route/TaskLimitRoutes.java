@@ -5,7 +5,6 @@ import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.info.TaskLimits;
 import io.borough.verticles.gateway.exchange.HttpExchange;
-import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.BodyReader;
 import io.borough.verticles.gateway.syntax.JsonArrayReader;
 import io.borough.verticles.gateway.syntax.QueryParameters;
@@ -41,7 +40,7 @@ public final class TaskLimitRoutes {
   }
 
   /** Makes a change that needs only the name. */
-  void change(HttpExchange exchange, RawPath path, BiFunction<Admin, String, Future<Void>> call) {
+  void change(HttpExchange exchange, RawPath path, BiFunction<Admin, String, Future<List<String>>> call) {
     readQuery(exchange, path);
     String name = nameOf(path);
     exchange.mayWrite();
@@ -59,7 +58,7 @@ public final class TaskLimitRoutes {
   }
 
   private void limit(HttpExchange exchange, RawPath path, List<String> fields,
-      BiFunction<String, JsonObject, Future<Void>> call) {
+      BiFunction<String, JsonObject, Future<List<String>>> call) {
     readQuery(exchange, path);
     String name = nameOf(path);
     JsonArrayReader.checkContentType(exchange.request());
@@ -112,11 +111,7 @@ public final class TaskLimitRoutes {
     return node.cluster().admin(exchange.remainingMs());
   }
 
-  private static void respond(HttpExchange exchange, Future<Void> change) {
-    change.onSuccess(stored -> {
-      if (exchange.isOpen()) {
-        HttpResponses.empty(exchange.request(), 204);
-      }
-    }).onFailure(exchange::fail);
+  private static void respond(HttpExchange exchange, Future<List<String>> change) {
+    exchange.respond(200, change.map(nodes -> JsonObject.of("unconfirmed", new JsonArray(nodes)).toBuffer()));
   }
 }

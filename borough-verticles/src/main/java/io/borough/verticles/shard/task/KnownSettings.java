@@ -1,5 +1,6 @@
 package io.borough.verticles.shard.task;
 
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.TaskSettings;
@@ -82,7 +83,7 @@ final class KnownSettings {
     Promise<Void> waiting = next;
     next = null;
     reading = true;
-    reader.get().onComplete(read -> {
+    reader.get().recover(this::noneIfUnusable).onComplete(read -> {
       reading = false;
       dueNanos = ticker.nanos() + (read.succeeded() ? FRESH_NANOS : RETRY_NANOS);
       if (doubted || read.succeeded() && !read.result().equals(known)) {
@@ -98,5 +99,17 @@ final class KnownSettings {
       waiting.handle(read.mapEmpty());
       readIfWanted();
     });
+  }
+
+  /** No retry would help with an entry that somebody else has written, or with a tiny {@code maxKeyBytes}. */
+  private Future<TaskSettings> noneIfUnusable(Throwable cause) {
+    ErrorCode code = Failures.of(cause).code();
+    if (code != ErrorCode.INVALID_ARGUMENT && code != ErrorCode.KEY_TOO_LARGE) {
+      return Future.failedFuture(cause);
+    }
+    if (warnings.allows()) {
+      LOG.warn("No setting of an operator applies to tasks: {}", Failures.messageOf(cause));
+    }
+    return Future.succeededFuture(TaskSettings.NONE);
   }
 }

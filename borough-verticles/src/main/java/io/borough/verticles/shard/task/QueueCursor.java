@@ -44,9 +44,14 @@ final class QueueCursor {
     return reading;
   }
 
+  /** Returns whether no read has told the first position yet. */
+  boolean isUnread() {
+    return next.equals(TaskPosition.FIRST);
+  }
+
   /** Returns for how long the first unread task has been due, or 0 when that is not known or it is not due. */
   long lateMs() {
-    return next.equals(TaskPosition.FIRST) ? 0 : Math.max(0, led.tasksMs() - next.atMs());
+    return isUnread() ? 0 : Math.max(0, led.tasksMs() - next.atMs());
   }
 
   /** Returns whether a page should be read now. */

@@ -81,7 +81,7 @@ final class ShardTasks implements TermDriver.Work {
   @Override
   public void poll() {
     Map<String, TaskTotals> totals = led.store().taskTotals();
-    totals.keySet().stream().map(this::attemptsOf).filter(Objects::nonNull).forEach(TaskAttempts::proceed);
+    totals.keySet().stream().map(this::attemptsOf).filter(Objects::nonNull).forEach(TaskAttempts::poll);
     if (!totals.isEmpty() || !names.isEmpty()) { // a shard that has had no task is not read
       outcomes.poll();
     }

@@ -80,6 +80,14 @@ final class TaskAttempts implements TaskSlots.Taker {
     }
   }
 
+  /** A queue that gets no slots, as during a pause, reads an empty page, which tells how late its first task is. */
+  void poll() {
+    proceed();
+    if (cursor.isUnread() && slots.restraint() != TaskLoad.Restraint.UNKNOWN_SETTING) {
+      take(0);
+    }
+  }
+
   void end() {
     slots.forget(this);
     List.copyOf(open.values()).forEach(each -> each.interrupt().run());

@@ -95,6 +95,7 @@ final class FeatureCalls {
     erase();
     schedule();
     callAsSomebody();
+    limitTasks();
     previousNames = names;
     previousErrands = errands;
   }
@@ -217,6 +218,17 @@ final class FeatureCalls {
     Future<Payload> other =
         client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("eve")));
     assertThat(await(other.map("replayed").otherwise(Throwable::getMessage))).contains("had the same id");
+  }
+
+  /** Limits the errands' tasks, which a cluster below its level refuses. The next round runs under this limit. */
+  private void limitTasks() {
+    boolean available = Feature.TASK_SETTINGS.isAvailable(await(client.ring()).featureLevel());
+    try {
+      await(client.admin().limitRunningTasks("errand", round));
+      assertThat(await(client.admin().taskLimits())).map(each -> each.inForce().running()).containsExactly(round);
+    } catch (RejectedException e) {
+      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
+    }
   }
 
   private static ConditionFactory patiently() {

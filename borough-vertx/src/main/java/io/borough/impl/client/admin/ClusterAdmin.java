@@ -108,27 +108,27 @@ public record ClusterAdmin(BackupClient ofBackups, SweepClient sweeps, ErasureCl
   }
 
   @Override
-  public Future<Void> pauseTasks(String name) {
+  public Future<List<String>> pauseTasks(String name) {
     return ofTasks.setPaused(name, true);
   }
 
   @Override
-  public Future<Void> resumeTasks(String name) {
+  public Future<List<String>> resumeTasks(String name) {
     return ofTasks.setPaused(name, false);
   }
 
   @Override
-  public Future<Void> limitTaskRate(String name, int attempts, Duration per) {
+  public Future<List<String>> limitTaskRate(String name, int attempts, Duration per) {
     return ofTasks.limitRate(name, attempts, per);
   }
 
   @Override
-  public Future<Void> limitRunningTasks(String name, int attempts) {
+  public Future<List<String>> limitRunningTasks(String name, int attempts) {
     return ofTasks.limitRunning(name, attempts);
   }
 
   @Override
-  public Future<Void> resetTaskLimits(String name) {
+  public Future<List<String>> resetTaskLimits(String name) {
     return ofTasks.reset(name);
   }
 }

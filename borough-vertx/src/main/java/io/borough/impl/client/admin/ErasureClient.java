@@ -79,7 +79,6 @@ public final class ErasureClient {
    */
   public static String refusalOf(String partition) {
     return OwnPartitions.VIEWS.prefix().equals(partition) || OwnPartitions.SCHEMAS.prefix().equals(partition)
-        || OwnPartitions.TASKS.prefix().equals(partition)
         ? "the partition " + partition + " is the cluster's own, and cannot be erased" : null;
   }
 

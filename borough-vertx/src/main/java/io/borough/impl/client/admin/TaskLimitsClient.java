@@ -14,12 +14,17 @@ import io.borough.impl.message.TaskMessages.NameLoad;
 import io.borough.impl.message.TaskMessages.NameLoads;
 import io.borough.impl.message.TaskMessages.NameLoadsRequest;
 import io.borough.impl.topology.Feature;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.Ring;
+import io.borough.impl.topology.RingNode;
+import io.borough.info.NodeState;
 import io.borough.info.TaskLimits;
 import io.borough.info.TaskLimits.Limits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,7 +58,7 @@ public final class TaskLimitsClient {
     try {
       Feature.TASK_SETTINGS.require(state.parts().routes().featureLevel());
       return settings().compose(settings -> {
-        List<Future<NameLoads>> asked = askNodes(false);
+        List<Future<NameLoads>> asked = List.copyOf(askNodes(false).values());
         return ended(Future.join(asked)).map(all -> listOf(settings, asked));
       });
     } catch (BoroughException e) {
@@ -81,11 +86,11 @@ public final class TaskLimitsClient {
         Duration.ofMillis(loads.stream().mapToLong(NameLoad::lateMs).max().orElse(0)));
   }
 
-  Future<Void> setPaused(String name, boolean paused) {
+  Future<List<String>> setPaused(String name, boolean paused) {
     return change(name, former -> new Setting(paused, former.limits()));
   }
 
-  Future<Void> limitRate(String name, int attempts, Duration per) {
+  Future<List<String>> limitRate(String name, int attempts, Duration per) {
     if (attempts < 1) {
       return invalid("the rate " + attempts + " of the tasks \"" + name + "\" is below 1");
     } else if (per == null || per.compareTo(Duration.ofMillis(1)) < 0 || per.compareTo(Duration.ofDays(1)) > 0) {
@@ -96,17 +101,17 @@ public final class TaskLimitsClient {
         former -> new Setting(former.paused(), new Limits(attempts, rounded, former.limits().running())));
   }
 
-  Future<Void> limitRunning(String name, int attempts) {
+  Future<List<String>> limitRunning(String name, int attempts) {
     return attempts < 1 ? invalid("the limit " + attempts + " for the running tasks \"" + name + "\" is below 1")
         : change(name, former ->
             new Setting(former.paused(), new Limits(former.limits().rate(), former.limits().per(), attempts)));
   }
 
-  Future<Void> reset(String name) {
+  Future<List<String>> reset(String name) {
     return change(name, former -> Setting.NONE);
   }
 
-  private Future<Void> change(String name, UnaryOperator<Setting> change) {
+  private Future<List<String>> change(String name, UnaryOperator<Setting> change) {
     if (!TaskRules.isName(name)) {
       return invalid("\"" + name + "\" cannot be the name of a task");
     }
@@ -115,7 +120,7 @@ public final class TaskLimitsClient {
       return settings()
           .compose(settings -> settings.byName().containsKey(name) ? Future.<Void>succeededFuture() : find(name))
           .compose(known -> store(name, change, 0))
-          .compose(stored -> ended(Future.join(askNodes(true))));
+          .compose(stored -> putInForce());
     } catch (BoroughException e) {
       return state.failed(e);
     }
@@ -123,7 +128,7 @@ public final class TaskLimitsClient {
 
   /** Succeeds with the first node that knows the name, so that a silent node does not delay a pause. */
   private Future<Void> find(String name) {
-    List<Future<NameLoads>> asked = askNodes(false);
+    List<Future<NameLoads>> asked = List.copyOf(askNodes(false).values());
     Future<?> found = Future.any(asked.stream()
         .map(node -> node.expecting(loads -> loads.names().stream().anyMatch(load -> load.name().equals(name))))
         .toList());
@@ -144,11 +149,22 @@ public final class TaskLimitsClient {
         ? store(name, change, conflicts + 1) : Future.failedFuture(cause));
   }
 
-  private List<Future<NameLoads>> askNodes(boolean rereads) {
+  /** Returns the ids of the nodes that have not confirmed. One that this node cannot reach may still run tasks. */
+  private Future<List<String>> putInForce() {
+    Ring ring = state.parts().routes().ring();
+    Map<NodeId, Future<NameLoads>> asked = askNodes(true);
+    return ended(Future.join(List.copyOf(asked.values()))).map(all -> ring.nodes().stream()
+        .filter(node -> node.state() != NodeState.LEFT).map(RingNode::nodeId)
+        .filter(node -> !asked.containsKey(node) || asked.get(node).failed()).map(NodeId::text).toList());
+  }
+
+  private Map<NodeId, Future<NameLoads>> askNodes(boolean rereads) {
     ClientState.Parts parts = state.parts();
-    return parts.membership().all().stream().filter(NodeAnnouncement::data).filter(parts.membership()::isOurs)
-        .map(node -> parts.messenger().<NameLoads>request(node.busId(), new NameLoadsRequest(rereads), NODE_MS))
-        .toList();
+    Map<NodeId, Future<NameLoads>> asked = new LinkedHashMap<>();
+    parts.membership().all().stream().filter(NodeAnnouncement::data).filter(parts.membership()::isOurs)
+        .forEach(node -> asked.put(node.node().nodeId(),
+            parts.messenger().request(node.busId(), new NameLoadsRequest(rereads), NODE_MS)));
+    return asked;
   }
 
   /** Succeeds on the caller's context when some work has ended in any way. */
@@ -158,7 +174,7 @@ public final class TaskLimitsClient {
     return ended.future();
   }
 
-  private Future<Void> invalid(String text) {
+  private Future<List<String>> invalid(String text) {
     return state.failed(ErrorCode.INVALID_ARGUMENT.failure(text));
   }
 }

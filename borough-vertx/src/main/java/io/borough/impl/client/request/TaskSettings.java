@@ -24,8 +24,8 @@ import java.util.TreeMap;
  * <p>Thread: any.
  */
 public record TaskSettings(SortedMap<String, Setting> byName) {
-  /** The partition of the entry. */
-  public static final String PARTITION = OwnPartitions.TASKS.prefix();
+  /** The partition of the entry, which it shares with the schemas: any other name may be an application's. */
+  public static final String PARTITION = OwnPartitions.SCHEMAS.prefix();
   /** Sets nothing. */
   public static final TaskSettings NONE = new TaskSettings(Collections.emptySortedMap());
 
@@ -39,7 +39,7 @@ public record TaskSettings(SortedMap<String, Setting> byName) {
 
   /** Returns the key of the entry. */
   public static Buffer key() {
-    return Buffer.buffer("settings");
+    return Buffer.buffer("tasks");
   }
 
   /**

@@ -62,9 +62,11 @@ function actions(page, task, outcome) {
 }
 
 async function change(page, task, method, route, done, body) {
-  await request(method, ['task-limits', task.name, ...route],
+  const response = await request(method, ['task-limits', task.name, ...route],
     body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
-  announce(name(task.name), ` ${done}.`);
+  const { unconfirmed } = await response.json();
+  announce(name(task.name), ` ${done}.`,
+    unconfirmed.length === 0 ? '' : ` These nodes have not confirmed it: ${unconfirmed.join(', ')}.`);
   leave(page);
 }
 

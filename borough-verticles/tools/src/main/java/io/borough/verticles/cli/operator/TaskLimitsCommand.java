@@ -104,8 +104,11 @@ public final class TaskLimitsCommand extends ClientCommand {
 
   private void change(GatewayClient gateway, GatewayRequest request, JsonObject change, String text)
       throws IOException, CommandException {
-    send(gateway, request).orFail();
-    print(JsonObject.of("name", name).mergeIn(change), TextTable.cell(name) + " is " + text);
+    JsonObject answer = send(gateway, request).orFail().object();
+    print(JsonObject.of("name", name).mergeIn(change).mergeIn(answer), TextTable.cell(name) + " is " + text);
+    for (Object node : answer.getJsonArray("unconfirmed")) {
+      console().warn("borough task-limits", "node " + node + " has not confirmed this, and may not follow it yet");
+    }
   }
 
   private void list(GatewayClient gateway) throws IOException, CommandException {

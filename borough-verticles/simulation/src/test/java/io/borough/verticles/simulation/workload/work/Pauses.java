@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.info.TaskLimits;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
@@ -15,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -24,14 +26,14 @@ import java.util.Set;
 public final class Pauses implements Workload {
   private static final String PATTERN = "pause/*";
   private static final String NAME = "pausable";
-  private static final int NOT_PAUSED = Integer.MAX_VALUE;
 
   private final Scripts scripts = new Scripts();
   private final Set<String> started = new HashSet<>(); // the keys of the tasks of confirmed turns
   private final Set<String> attempted = new HashSet<>();
   private Users users;
-  private int lives; // of all nodes
-  private int livesAtPause = NOT_PAUSED; // at a confirmed pause that no resume can have followed
+  // The nodes' lives at a confirmed pause that no resume can have followed, or null. A life may read the settings
+  // before it deploys the application.
+  private List<Borough> livesAtPause;
   private int resumes;
   private int openResumes;
 
@@ -44,9 +46,9 @@ public final class Pauses implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    int life = ++lives;
     node.task(NAME, new TaskOptions(), task -> {
-      require(life <= livesAtPause, "a node that has started during a pause attempts " + task);
+      require(livesAtPause == null || livesAtPause.contains(node),
+          "a node that has started during a pause attempts " + task);
       attempted.add(task.key());
       return Future.succeededFuture();
     });
@@ -66,20 +68,23 @@ public final class Pauses implements Workload {
 
   private Future<?> operate(Admin admin) {
     int resumesBefore = openResumes == 0 ? resumes : -1;
-    boolean wasPaused = livesAtPause != NOT_PAUSED;
+    boolean wasPaused = livesAtPause != null;
     return switch (users.random().nextInt(8)) {
       case 0 -> resume(admin);
       case 1 -> admin.limitTaskRate(NAME, 1 + users.random().nextInt(50), Duration.ofSeconds(1));
       case 2 -> admin.limitRunningTasks(NAME, 1 + users.random().nextInt(5));
       case 3, 4 -> admin.taskLimits().onSuccess(all -> require(!wasPaused || resumes != resumesBefore
           || all.stream().filter(each -> each.name().equals(NAME)).anyMatch(TaskLimits::paused), "a pause is lost"));
-      default -> admin.pauseTasks(NAME)
-          .onSuccess(done -> livesAtPause = resumes == resumesBefore ? Math.min(livesAtPause, lives) : livesAtPause);
+      default -> admin.pauseTasks(NAME).onSuccess(done -> {
+        if (resumes == resumesBefore && livesAtPause == null) {
+          livesAtPause = users.cluster().nodes().stream().map(SimulatedNode::borough).toList();
+        }
+      });
     };
   }
 
-  private Future<Void> resume(Admin admin) {
-    livesAtPause = NOT_PAUSED;
+  private Future<?> resume(Admin admin) {
+    livesAtPause = null;
     resumes++;
     openResumes++;
     return admin.resumeTasks(NAME).onComplete(ended -> openResumes--);
@@ -93,7 +98,7 @@ public final class Pauses implements Workload {
 
   @Override
   public String verify(Users own) {
-    livesAtPause = NOT_PAUSED;
+    livesAtPause = null;
     resumes++;
     drain(users);
     assertThat(attempted).as("the tasks that have run").containsAll(started);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,6 +147,20 @@ class SimulatedPacingTest {
     List<Long> times = beginsMs.get("busy");
     assertThat(times).hasSize(4);
     assertThat(times.subList(2, 4)).allSatisfy(time -> assertThat(time - times.get(0)).isBetween(5_000L, 5_500L));
+  }
+
+  /** The first task finds a token, and each of the others waits four seconds for one. */
+  @Test
+  void theCounterHasTheTimeInWhichTasksWaitForTheRate() {
+    register("slow", new TaskOptions().setClusterRate(1, Duration.ofSeconds(4)), task -> Future.succeededFuture());
+    start(1);
+    run(5_000);
+    scenario.await(startTasks("paced/slow", "slow", 4));
+    run(20_000);
+
+    Map<String, LongSupplier> metrics = new HashMap<>();
+    cluster.node(0).shards().registerMetrics((name, description, value) -> metrics.put(name, value));
+    assertThat(metrics.get("borough.tasks.throttled.seconds.total").getAsLong()).isBetween(11L, 12L);
   }
 
   private void register(String name, TaskOptions options, Function<Task, Future<?>> function) {

@@ -30,6 +30,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -69,6 +70,10 @@ class SimulatedTaskSettingsTest {
     public Future<Void> taskEnded(Turn turn, TaskResult result) {
       return Future.succeededFuture();
     }
+  }
+
+  private interface Route {
+    Chain.Route in(BackupTarget target) throws IOException;
   }
 
   @BeforeEach
@@ -122,10 +127,10 @@ class SimulatedTaskSettingsTest {
     caller = cluster.node(0);
   }
 
-  private void restore(String backup) throws IOException {
+  private void restore(Route choice) throws IOException {
     cluster = cluster.replace();
     try (BackupTarget from = new BackupTarget(BackupStores.open("--from", target))) {
-      Chain.Route route = Chain.Route.of(from.manifest(BackupId.parse(backup)));
+      Chain.Route route = choice.in(from);
       new Restore(from, route, bytes -> { }, cluster.world().start("restore").ticker().environment())
           .into(cluster.firstDataFolder(), route.base().clusterName());
     }
@@ -147,6 +152,7 @@ class SimulatedTaskSettingsTest {
     assertThat(attempts).doesNotContain(CHARGE);
     scenario.until(PATIENCE, () -> listed(CHARGE).waiting() == SHOPS);
     assertThat(listed(CHARGE).paused()).isTrue();
+    scenario.until(PATIENCE, () -> listed(CHARGE).late().compareTo(QUIET) >= 0);
     List<TaskInfo> tasks = call(node -> node.partition("shop/0").tasks(null, 9));
     assertThat(tasks).filteredOn(task -> task.name().equals(CHARGE)).singleElement()
         .returns(TaskInfo.State.WAITING, TaskInfo::state).returns(0, TaskInfo::failures);
@@ -170,8 +176,62 @@ class SimulatedTaskSettingsTest {
     assertThat(attempts).doesNotContain(CHARGE);
     assertThat(listed(CHARGE).inForce()).isEqualTo(new Limits(2, Duration.ofSeconds(1), 5));
     assertThat(TaskSettings.of(paused).toBuffer()).isEqualTo(paused);
-    call(node -> node.partition(TaskSettings.PARTITION).drop());
+    call(node -> node.partition(TaskSettings.PARTITION).delete(TaskSettings.key()));
     awaitAttempts(CHARGE);
+  }
+
+  @Test
+  void anEntryThatHoldsNoSettingsStopsNoTaskAndIsKept() {
+    startWithClient();
+    call(node -> node.partition(TaskSettings.PARTITION).put(TaskSettings.key(), Buffer.buffer("mine")));
+    restartAll();
+    startTasks(CHARGE);
+    awaitAttempts(CHARGE);
+    assertThat(refusal(admin -> admin.pauseTasks(CHARGE))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+  }
+
+  @Test
+  void aChangeNamesTheNodeThatHasNotConfirmedIt() {
+    startWithClient();
+    awaitUnconfirmed(List.of());
+    cluster.node(2).pause();
+    awaitUnconfirmed(List.of(cluster.node(2).nodeId().text()));
+    cluster.node(2).crash();
+    cluster.runFor(QUIET);
+    awaitUnconfirmed(List.of(cluster.node(2).nodeId().text()));
+  }
+
+  /** During an election a change may fail, or further nodes may not confirm it. */
+  private void awaitUnconfirmed(List<String> nodes) {
+    scenario.until(PATIENCE, () -> admin(admin -> admin.pauseTasks(CHARGE).map(nodes::equals).otherwise(false)));
+  }
+
+  @Test
+  void aRestoreToATimeHasTheSettingOfThatTime() throws IOException {
+    cluster.options(options -> options.getBackup().setLogEveryMs(3_600_000));
+    startWithClient();
+    backUpLog();
+    admin(admin -> admin.pauseTasks(CHARGE));
+    startTasks(CHARGE);
+    long pausedMs = backUpLog();
+    cluster.runFor(QUIET);
+    admin(admin -> admin.resetTaskLimits(CHARGE));
+    awaitAttempts(CHARGE);
+    backUpLog();
+
+    restore(from -> from.log().chain(from.ids().get(0)).toMoment(pausedMs));
+    attempts.clear();
+    admin(Admin::resume);
+    cluster.runFor(QUIET);
+    assertThat(attempts).isEmpty();
+    assertThat(listed(CHARGE)).returns(true, TaskLimits::paused).returns((long) SHOPS, TaskLimits::waiting);
+  }
+
+  /** Returns the time that can be restored. An attempt that meets an election fails, and is made again. */
+  private long backUpLog() {
+    List<Instant> times = new ArrayList<>();
+    scenario.until(PATIENCE, () -> admin(admin -> admin.backupLog().map(times::add).otherwise(false)));
+    return times.get(0).toEpochMilli();
   }
 
   @Test
@@ -216,7 +276,8 @@ class SimulatedTaskSettingsTest {
     startWithClient();
     names.forEach(name -> admin(admin -> admin.pauseTasks(name)));
     names.forEach(this::startTasks);
-    restore(admin(Admin::backup).id());
+    BackupId backup = BackupId.parse(admin(Admin::backup).id());
+    restore(from -> Chain.Route.of(from.manifest(backup)));
     admin(admin -> admin.resumeTasks(MAIL));
     admin(admin -> admin.pauseTasks(MAIL));
     admin(Admin::resume);
