@@ -42,6 +42,11 @@
         <artifactId>scala-reflect</artifactId>
         <version>${scala.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.apache.logging.log4j</groupId>
+        <artifactId>log4j-api</artifactId>
+        <version>${log4j.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -68,19 +73,29 @@
       <artifactId>borough-verticles</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- The broker, which the example starts as a process. An application that has a broker does not need it. -->
+    <!-- The broker, which the example starts in its process. An application that has a broker does not need it. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
-      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server</artifactId>
+      <version>${kafka.version}</version>
       <exclusions>
-        <!-- The broker logs through SLF4J. -->
         <exclusion>
           <groupId>org.apache.logging.log4j</groupId>
-          <artifactId>*</artifactId>
+          <artifactId>log4j-core</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- A few of the broker's classes log through Log4j's API. -->
+    <dependency>
+      <groupId>org.apache.logging.log4j</groupId>
+      <artifactId>log4j-to-slf4j</artifactId>
+      <version>${log4j.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -90,6 +105,12 @@
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the command "borough restore". -->
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-tools</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -7,6 +7,7 @@ import io.borough.ValueDeclaration;
 import io.borough.error.HandlerException;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 
 /** An account in its partition. */
 public final class AccountActor extends ServiceActor implements Account {
@@ -31,6 +32,15 @@ public final class AccountActor extends ServiceActor implements Account {
     debit(cents);
     turn().send(Account.class, "account/" + to, other -> other.credit(cents));
   }
+
+  // snippet: bridge-event
+  @Override
+  public void withdraw(long cents, String note) {
+    debit(cents);
+    String event = JsonObject.of("cents", cents, "note", note).encode();
+    turn().send(Outlet.class, Outlet.of(turn().partition()), outlet -> outlet.append(event));
+  }
+  // end
 
   @Override
   public long balance() {
