@@ -1,10 +1,10 @@
 package io.borough;
 
 /**
- * Names a call of a task's method that blocks, as in {@code billing -> billing.charge(cents)}. The method is only
+ * Names a call of a method with a plain result, as in {@code billing -> billing.charge(cents)}. The method is only
  * noted here, and runs later, so the checked exceptions that it declares need no handling.
  *
- * @param <T> the interface of tasks
+ * @param <T> the interface of tasks or of a service
  * @param <R> the method's result
  * @see Turn#callBlockingTask
  */

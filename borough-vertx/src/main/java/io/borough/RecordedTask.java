@@ -2,7 +2,6 @@ package io.borough;
 
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
-import io.borough.error.BoroughException;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;
 import io.vertx.core.Future;
@@ -12,11 +11,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Records the call that starts a task, and those of its callbacks. Thread: the actor's context. */
 final class RecordedTask<R> implements StartedTask<R> {
@@ -35,66 +32,38 @@ final class RecordedTask<R> implements StartedTask<R> {
     this.result = result;
   }
 
-  /** Starts the task that a function calls. */
-  static <T, R> StartedTask<R> start(Turn turn, String key, Class<T> tasks, Function<T, Future<R>> call) {
+  /**
+   * Starts the task that a function calls.
+   *
+   * @param blocking whether its method must return no future; otherwise it must return one
+   */
+  static <T, R> StartedTask<R> start(Turn turn, String key, Class<T> tasks, Function<T, Future<R>> call,
+      boolean blocking) {
     if (!(turn instanceof TypedTasks starter && turn instanceof TurnWrites writes)) {
       throw Unimplemented.failure(turn, "callTask");
     }
-    Start start = record(writes, tasks, call);
+    Start start = RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call, RecordedCall::noResult,
+        recorded -> requireKind(recorded, blocking))));
     return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
   }
 
-  /** Starts the task of a call that a function describes. */
-  static <R> StartedTask<R> start(Turn turn, String key, Supplier<ServiceCall<R>> describing) {
-    return RecordedCall.refusing(turn instanceof TurnWrites writes ? writes : null, () -> {
-      ServiceCall<R> call = describing.get();
-      call.request(); // arguments without a JSON form fail the turn too
-      return call;
-    }).startTask(turn, key);
-  }
-
-  /** Records a call of a method that returns no future, and checks that the function returns that method's result. */
-  static <T> RecordedCall recordBlocking(Class<T> tasks, BlockingCall<T, ?> call) {
-    AtomicReference<Object> returned = new AtomicReference<>();
-    RecordedCall recorded = RecordedCall.record(tasks, call == null ? null : each -> {
-      try {
-        returned.set(call.call(each));
-      } catch (BoroughException e) {
-        throw e;
-      } catch (Exception e) { // above all when the function uses a stand-in that is null
-        throw RecordedCall.refused("the function runs before the task, and must only call a method of "
-            + tasks.getSimpleName() + " and return its result as it is. It has thrown " + e);
-      }
-    }, method -> method.getReturnType() == Future.class ? null : standIn(tasks, method));
-    if (recorded.called().getReturnType() == Future.class) {
-      throw RecordedCall.refused(recorded.name() + " returns a Future, so it is not started as a blocking task");
-    } else if (!Objects.equals(returned.get(), recorded.returned())) { // the result might not have the checked type
-      throw RecordedCall.refused("the function must return the result of " + recorded.name() + " as it is");
+  private static void requireKind(RecordedCall recorded, boolean blocking) {
+    if (ResultCalls.returnsFuture(recorded.called()) == blocking) {
+      throw RecordedCall.refused(recorded.name() + (blocking ? " returns a Future, so callTask starts it"
+          : " returns no Future, so callBlockingTask or runBlockingTask starts it"));
     }
-    return recorded;
-  }
-
-  /** Records a call of a {@code void} method. */
-  static <T> RecordedCall recordBlockingRun(Class<T> tasks, BlockingRun<T> call) {
-    RecordedCall recorded = recordBlocking(tasks, call == null ? null : each -> {
-      call.run(each);
-      return null;
-    });
-    if (recorded.method().result() != Void.class) {
-      throw RecordedCall.refused("the function must return the result of " + recorded.name() + " as it is");
-    }
-    return recorded;
   }
 
   /** A call, with the type of its result. */
-  record Start(Type result, Payload request) {}
+  record Start(Type result, Payload request) {
+    static Start of(RecordedCall recorded) {
+      return new Start(boxed(recorded.method().result()), recorded.request(0));
+    }
+  }
 
   /** Records a call whose result a callback may take. */
   static <T, R> Start record(TurnWrites writes, Class<T> tasks, Function<T, Future<R>> call) {
-    return RecordedCall.refusing(writes, () -> {
-      RecordedCall recorded = ResultCalls.record(tasks, call, RecordedCall::noResult);
-      return new Start(boxed(recorded.method().result()), recorded.request(0));
-    });
+    return RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call, RecordedCall::noResult)));
   }
 
   @Override

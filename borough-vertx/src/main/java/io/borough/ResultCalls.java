@@ -28,8 +28,15 @@ final class ResultCalls {
    *     function returns something else than the method's future, or a succeeded future of its plain result
    */
   static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Function<Method, Object> noResult) {
+    return record(service, call, noResult, any -> { });
+  }
+
+  /** Records as {@link #record(Class, Function, Function)} does, and lets a check refuse the called method first. */
+  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Function<Method, Object> noResult,
+      Consumer<RecordedCall> check) {
     Recording<S, Future<R>> recording = new Recording<>(service, call, noResult);
     RecordedCall recorded = RecordedCall.record(service, call == null ? null : recording, recording::placeholder);
+    check.accept(recorded);
     Future<R> returned = recording.returned;
     if (returnsFuture(recorded.called())) {
       if (returned != recorded.returned()) {
@@ -38,9 +45,20 @@ final class ResultCalls {
     } else if (returned == null || !returned.succeeded() || !Objects.equals(returned.result(), recorded.returned())
         || returned == VOID && recorded.method().result() != Void.class) {
       throw RecordedCall.refused("the function must return the result of " + recorded.name()
-          + " as it is, through ServiceCall.plain, or through plainVoid if the method is void");
+          + " as it is. Only a void method takes runBlockingTask or ServiceCall.plainVoid");
     }
     return recorded;
+  }
+
+  /** Runs a function that records a call. The recorded method does not run, and so throws none of its exceptions. */
+  static <S, R> R unchecked(BlockingCall<S, R> call, S recorder) {
+    try {
+      return call.call(recorder);
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw RecordedCall.refused("the function must only call a method, and has thrown " + e);
+    }
   }
 
   /** Implements {@link Borough#call}. Throws nothing. */
@@ -72,7 +90,7 @@ final class ResultCalls {
     }
   }
 
-  private static boolean returnsFuture(Method method) {
+  static boolean returnsFuture(Method method) {
     return method.getReturnType() == Future.class;
   }
 

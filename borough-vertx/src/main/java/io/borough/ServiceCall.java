@@ -52,8 +52,8 @@ public final class ServiceCall<R> {
   }
 
   /**
-   * Adapts the call of a method with a plain result for whatever takes a function that returns the method's future,
-   * such as {@link Turn#ask} and a workflow's call of a service.
+   * Adapts the call of a method with a plain result for {@link #of}, {@link Turn#ask} and a workflow's call of a
+   * service. A task's method is started by {@link Turn#callBlockingTask} instead.
    *
    * <pre>{@code
    * turn().ask(Stock.class, "stock/tea", plain(stock -> stock.reserve(2))).onSuccess(Order.class, Order::reserved);
@@ -64,8 +64,8 @@ public final class ServiceCall<R> {
    * @param <R> the method's result
    * @return a function that returns the result as a succeeded future; null for null
    */
-  public static <S, R> Function<S, Future<R>> plain(Function<S, R> call) {
-    return call == null ? null : service -> Future.succeededFuture(call.apply(service));
+  public static <S, R> Function<S, Future<R>> plain(BlockingCall<S, R> call) {
+    return call == null ? null : service -> Future.succeededFuture(ResultCalls.unchecked(call, service));
   }
 
   /**
@@ -75,36 +75,11 @@ public final class ServiceCall<R> {
    * @param <S> the interface
    * @return a function that returns a succeeded future; null for null
    */
-  public static <S> Function<S, Future<Void>> plainVoid(Consumer<S> call) {
-    return call == null ? null : service -> {
-      call.accept(service);
+  public static <S> Function<S, Future<Void>> plainVoid(BlockingRun<S> call) {
+    return call == null ? null : service -> ResultCalls.unchecked(same -> {
+      call.run(same);
       return ResultCalls.VOID;
-    };
-  }
-
-  /**
-   * Describes a call of a method with a plain result; otherwise as {@link #of}.
-   *
-   * @param service the interface
-   * @param call as for {@link Turn#callBlockingTask}
-   * @param <S> the interface
-   * @param <R> the method's result
-   * @return the description
-   */
-  public static <S, R> ServiceCall<R> ofBlocking(Class<S> service, BlockingCall<S, R> call) {
-    return new ServiceCall<>(RecordedTask.recordBlocking(service, call));
-  }
-
-  /**
-   * Describes a call of a {@code void} method; otherwise as {@link #of}.
-   *
-   * @param service the interface
-   * @param call as for {@link Turn#runBlockingTask}
-   * @param <S> the interface
-   * @return the description
-   */
-  public static <S> ServiceCall<Void> ofBlockingRun(Class<S> service, BlockingRun<S> call) {
-    return new ServiceCall<>(RecordedTask.recordBlockingRun(service, call));
+    }, service);
   }
 
   /**
@@ -134,7 +109,7 @@ public final class ServiceCall<R> {
     return request().rawBody() instanceof JsonText json ? json.bytes().copy() : Buffer.buffer();
   }
 
-  Payload request() {
+  private Payload request() {
     if (encoded == null) {
       encoded = recorded.request(0);
     }

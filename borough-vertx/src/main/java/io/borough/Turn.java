@@ -397,7 +397,7 @@ public interface Turn extends ReadTurn {
    *     {@code UNSUPPORTED} below feature level 11
    */
   default <T, R> StartedTask<R> callTask(String key, Class<T> tasks, Function<T, Future<R>> call) {
-    return RecordedTask.start(this, key, tasks, call);
+    return RecordedTask.start(this, key, tasks, call, false);
   }
 
   /**
@@ -417,7 +417,7 @@ public interface Turn extends ReadTurn {
    * @return the task, which can be told which methods to call at its end
    */
   default <T, R> StartedTask<R> callBlockingTask(String key, Class<T> tasks, BlockingCall<T, R> call) {
-    return RecordedTask.start(this, key, () -> ServiceCall.ofBlocking(tasks, call));
+    return RecordedTask.start(this, key, tasks, ServiceCall.plain(call), true);
   }
 
   /**
@@ -430,7 +430,7 @@ public interface Turn extends ReadTurn {
    * @return the task, which can be told which methods to call at its end
    */
   default <T> StartedTask<Void> runBlockingTask(String key, Class<T> tasks, BlockingRun<T> call) {
-    return RecordedTask.start(this, key, () -> ServiceCall.ofBlockingRun(tasks, call));
+    return RecordedTask.start(this, key, tasks, ServiceCall.plainVoid(call), true);
   }
 
   /**

@@ -220,17 +220,24 @@ final class Replay<I, R> implements Flow {
 
   @Override
   public <S, T> UndoableStep<S, T> task(String name, Class<S> tasks, Function<S, Future<T>> function) {
-    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, function));
+    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, function == null ? null : target -> {
+      Future<T> returned = function.apply(target);
+      if (returned != null && returned.succeeded()) { // the future of a method that is only described has failed
+        throw new IllegalArgumentException("the function must return the future of its task's method as it is."
+            + " A method without one takes callBlockingTask or runBlockingTask");
+      }
+      return returned;
+    }));
   }
 
   @Override
   public <S, T> UndoableStep<S, T> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, T> function) {
-    return call(name, Kind.TASK, tasks, null, ServiceCall.ofBlocking(tasks, function));
+    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, ServiceCall.plain(function)));
   }
 
   @Override
   public <S> UndoableStep<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> function) {
-    return call(name, Kind.TASK, tasks, null, ServiceCall.ofBlockingRun(tasks, function));
+    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, ServiceCall.plainVoid(function)));
   }
 
   @Override

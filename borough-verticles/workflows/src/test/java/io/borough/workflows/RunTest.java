@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.borough.BlockingRun;
+import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
@@ -286,6 +287,16 @@ class RunTest {
     List.of("", "a#2", "a\n", "x".repeat(49))
         .forEach(name -> assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.sleep(name, Duration.ZERO)));
     assertBlocksAndCanBeUndone("FAULTY_CODE", flow -> flow.signal(Signal.of("undeclared", String.class)));
+  }
+
+  interface Printer {
+    String print();
+  }
+
+  @Test
+  void aTaskWithoutAFutureIsBegunOnlyAsABlockingOne() {
+    assertBlocksAndCanBeUndone("FAULTY_CODE",
+        flow -> flow.task("print", Printer.class, ServiceCall.plain(Printer::print)));
   }
 
   @Test
