@@ -435,7 +435,7 @@ public final class BoroughCluster {
         nodes.stream().filter(TestNode::isReachable).map(node -> node.controlled().borough())).toList();
   }
 
-  private Ring ring() {
+  Ring ring() {
     return routes == null ? seed.ring() : routes.ring();
   }
 

@@ -8,6 +8,7 @@ import io.borough.Cron;
 import io.borough.Internal;
 import io.borough.Principal;
 import io.borough.ServiceActor;
+import io.borough.ServiceCall;
 import io.borough.Task;
 import io.borough.TaskFailure;
 import io.borough.TaskInfo;
@@ -35,10 +36,15 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tasks whose methods return plain results, and block. */
 @NodeTest
-@BoroughTest(nodes = 3, strict = true, callSeconds = 60, timeoutSeconds = 180)
+@BoroughTest(nodes = 3, strict = true, callSeconds = 60, timeoutSeconds = 180,
+    lenient = {"ledger/crowd", "ledger/full"}) // the strict mode would rebuild the actor for each task's result
 class BlockingTasksTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final ClassLoader LOADER = new ClassLoader(BlockingTasksTest.class.getClassLoader()) {};
@@ -127,6 +133,47 @@ class BlockingTasksTest {
     }
   }
 
+  interface Porter {
+    /** Waits for the gate, and then passes. */
+    void hold();
+
+    void holdLater();
+
+    void pass();
+
+    long count();
+  }
+
+  static final class PorterActor extends ServiceActor implements Porter {
+    private final Value<Long> count = declareValue("count", Long.class, 0L);
+
+    @Override
+    public void hold() {
+      BEGUN.add(turn().partition());
+      try {
+        gate.await();
+      } catch (InterruptedException e) {
+        INTERRUPTED.add(turn().partition());
+      }
+      pass();
+    }
+
+    @Override
+    public void holdLater() {
+      turn().setTimer("hold", Duration.ZERO, Porter.class, Porter::hold);
+    }
+
+    @Override
+    public void pass() {
+      count.set(count.get() + 1);
+    }
+
+    @Override
+    public long count() {
+      return count.get();
+    }
+  }
+
   record Driver(Borough node, AtomicInteger stubbornThreads, Task task, Thread creator) implements Database {
     @Override
     public long insert(long cents) throws SQLException {
@@ -202,7 +249,9 @@ class BlockingTasksTest {
     } finally {
       Thread.currentThread().setContextClassLoader(before);
     }
-    return node.deployService("ledger/*", Ledger.class, LedgerActor::new, new ActorOptions().setMaxTasks(1_000));
+    return node.deployService("ledger/*", Ledger.class, LedgerActor::new, new ActorOptions().setMaxTasks(1_000))
+        .compose(deployed -> node.deployService("porter/*", Porter.class, PorterActor::new,
+            new ActorOptions().setThreadingModel(ServiceActor.threadingModelOf(PorterActor.class))));
   }
 
   @BeforeEach
@@ -302,25 +351,44 @@ class BlockingTasksTest {
     cluster.awaitDrained();
   }
 
-  @Test
-  void anOperatorADropAReplacementAnElectionAndAStopInterrupt(Borough borough, BoroughCluster cluster) {
-    Map.<String, Consumer<String>>of(
-        "cancelled", name -> borough.partition(name).cancelTask(name).await(),
-        "dropped", name -> borough.partition(name).drop().await(),
-        "replaced", name -> begin(borough, name, turn -> turn.runBlockingTask(name, Database.class, Database::crowd)),
-        "deposed", cluster::deposeLeaderOf,
-        "stopped", name -> cluster.leaderOf(name).crash().restart()).forEach((how, end) -> {
-          String name = "ledger/" + how;
-          begin(borough, name, turn -> crowd(turn, name));
-          await(() -> BEGUN.contains(name));
-          end.accept(name);
-          await(() -> INTERRUPTED.contains(name));
-        });
+  @ParameterizedTest
+  @CsvSource({"cancel, 0", "drop, 0", "replacement, 0", "election, 1", "split, 1", "stop, 1", "crash, 1"})
+  void anInterruptionUsesNoAttempt(String how, long successes, Borough borough, BoroughCluster cluster) {
+    String name = "ledger/" + how;
+    Ledger ledger = begin(borough, name, turn -> crowd(turn, name));
+    await(() -> BEGUN.contains(name));
+    switch (how) {
+      case "cancel" -> borough.partition(name).cancelTask(name).await();
+      case "drop" -> borough.partition(name).drop().await();
+      case "replacement" -> begin(borough, name, turn -> turn.runBlockingTask(name, Database.class, Database::crowd));
+      case "election" -> cluster.deposeLeaderOf(name);
+      case "split" -> borough.admin().split(cluster.ring().shardOf(name).shard().number()).await();
+      case "stop" -> cluster.leaderOf(name).stop().restart();
+      default -> cluster.leaderOf(name).crash().restart();
+    }
+    await(() -> INTERRUPTED.contains(name));
     gate.countDown();
     cluster.awaitDrained();
 
-    Map.of("cancelled", 0L, "dropped", 0L, "replaced", 0L, "deposed", 1L, "stopped", 1L).forEach((how, count) ->
-        assertThat(borough.service(Ledger.class, "ledger/" + how).count().await()).as(how).isEqualTo(count));
+    assertThat(ledger.count().await()).isEqualTo(successes);
+  }
+
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_21)
+  void aBlockedMessageOrTimerDelaysNoOtherActorAndCountsOnceAfterAHandOver(Borough borough, BoroughCluster cluster) {
+    borough.service(Porter.class, "porter/timer").holdLater();
+    begin(borough, "ledger/sender", turn -> turn.send(Porter.class, "porter/message", Porter::hold));
+    List<String> blocked = List.of("porter/timer", "porter/message");
+    await(() -> BEGUN.containsAll(blocked));
+    List<String> others = IntStream.range(0, 20).mapToObj(each -> "porter/" + each).toList(); // on every node
+    begin(borough, "ledger/sender", turn -> others.forEach(each -> turn.send(Porter.class, each, Porter::pass)));
+    await(() -> others.stream().allMatch(each -> borough.service(Porter.class, each).count() == 1));
+    assertThat(INTERRUPTED).isEmpty();
+    blocked.forEach(cluster::deposeLeaderOf);
+    gate.countDown();
+    cluster.awaitDrained();
+
+    assertThat(blocked).map(each -> borough.service(Porter.class, each).count()).containsExactly(1L, 1L);
   }
 
   @Test
@@ -341,8 +409,12 @@ class BlockingTasksTest {
     Map.<String, Consumer<Turn>>of(
         "result of Database.insert", turn -> turn.callBlockingTask("k", Database.class, db -> db.insert(1) + 1),
         "result of Database.describe", turn -> turn.runBlockingTask("k", Database.class, Database::describe),
-        "NullPointerException", turn -> turn.callBlockingTask("k", Database.class, db -> db.describe().length()),
+        "runs before", turn -> turn.callBlockingTask("k", Database.class, db -> db.describe().length()),
         "returns a Future", turn -> turn.callBlockingTask("k", Database.class, Database::isOnEventLoop),
+        "returns no Future", turn -> turn.callTask("k", Database.class, ServiceCall.plain(Database::describe)),
+        "has thrown java.sql", turn -> turn.runBlockingTask("k", Database.class, db -> {
+          throw new SQLException();
+        }),
         "is null", turn -> turn.runBlockingTask("k", Database.class, null))
         .forEach((text, steps) -> assertThatThrownBy(() -> begin(borough, "ledger/bad", turn -> {
           try {
