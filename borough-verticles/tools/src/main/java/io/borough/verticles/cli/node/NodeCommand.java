@@ -94,6 +94,9 @@ public final class NodeCommand implements Callable<Integer> {
       throw new CommandException(ExitCodes.NODE_REFUSED,
           "--actor-instances must be 1 to " + MAX_INSTANCES + ", not " + instances);
     }
+    if (virtualThreads && Runtime.version().feature() < 21) {
+      throw new CommandException(ExitCodes.NODE_REFUSED, "--virtual-threads needs Java 21 or later");
+    }
     ClassLoader loader = HandlerClass.loaderOf(classPath); // before a port is opened
     List<Deployment> deployments = new ArrayList<>();
     for (Map.Entry<String, String> each : tasks.entrySet()) { // before the actors that start them
@@ -140,7 +143,14 @@ public final class NodeCommand implements Callable<Integer> {
   private <T> Deployment tasksOf(String flag, Class<T> type, String name, ClassLoader loader) throws CommandException {
     HandlerClass<T> implementation = HandlerClass.load(flag, name, type, loader, classPath, Task.class);
     return new Deployment(flag, node -> Future.succeededFuture().map(now -> {
-      node.tasks(type, implementation::forTask, new TaskOptions());
+      Thread thread = Thread.currentThread();
+      ClassLoader before = thread.getContextClassLoader();
+      thread.setContextClassLoader(loader); // blocking tasks get it, and JDBC finds its drivers by it
+      try {
+        node.tasks(type, implementation::forTask, new TaskOptions());
+      } finally {
+        thread.setContextClassLoader(before);
+      }
       return type.getName();
     }));
   }

@@ -184,6 +184,9 @@ public final class BenchCommand implements Callable<Integer> {
     within("--warmup", warmUp, 0, MAX_SECONDS);
     if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
+      if (virtualThreads && Runtime.version().feature() < 21) {
+        throw failed("--virtual-threads needs Java 21 or later");
+      }
       return;
     } else if (versioned || counts || virtualThreads) {
       throw failed((versioned ? "--versioned" : counts ? "--counts" : "--virtual-threads") + " needs --embedded");

@@ -33,6 +33,12 @@ final class FakeNode implements Borough {
   /** The implementation of the tasks that were registered last. */
   Function<Task, ?> tasks;
 
+  /** The context class loader of their registration. */
+  ClassLoader tasksLoader;
+
+  /** The options of the actors that were deployed last. */
+  DeploymentOptions actorOptions;
+
   Runnable onStart = () -> { };
   Future<Void> started = Future.succeededFuture();
   Future<Void> stopped = Future.succeededFuture();
@@ -70,6 +76,7 @@ final class FakeNode implements Borough {
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions options) {
     done.add(options.getInstances() + " instances for " + partitions);
+    actorOptions = options;
     return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("this node runs no actors"));
   }
 
@@ -93,6 +100,7 @@ final class FakeNode implements Borough {
   @Override
   public <T> Borough tasks(Class<T> type, Function<Task, ? extends T> implementation, TaskOptions options) {
     tasks = implementation;
+    tasksLoader = Thread.currentThread().getContextClassLoader();
     return this;
   }
 

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.ServiceActor;
 import io.borough.Task;
+import io.borough.Turn;
 import io.borough.ValueDeclaration;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
@@ -82,6 +84,17 @@ class NodeCommandTest {
     run("--tasks", "java.lang.Runnable=" + Choosy.class.getName(), "--handler", Broken.class.getName());
 
     assertThatThrownBy(() -> node.tasks.apply(null)).isInstanceOf(HandlerException.class);
+  }
+
+  /** JDBC looks for its drivers with the context class loader, which a blocking task has from its registration. */
+  @Test
+  void tasksAreRegisteredWithTheLoaderOfTheClassPath() throws IOException {
+    Files.writeString(folder.resolve("driver.txt"), "");
+    node.started = Future.succeededFuture();
+    run("--classpath", folder.toString(), "--tasks", "java.lang.Runnable=" + Choosy.class.getName(),
+        "--handler", Broken.class.getName());
+
+    assertThat(node.tasksLoader.getResource("driver.txt")).isNotNull();
   }
 
   @Test
@@ -311,6 +324,27 @@ class NodeCommandTest {
   void anActorWithPlainResultsGetsVirtualThreads() throws CommandException {
     assertThat(HandlerClass.loadActor("--actor", GreeterActor.class.getName(), getClass().getClassLoader(), "")
         .options().getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
+  }
+
+  /** Has no plain result, and so gets an event loop by default. */
+  public static final class SilentActor extends PartitionActor {
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      return Future.succeededFuture();
+    }
+  }
+
+  @Test
+  void theFlagForVirtualThreadsSetsTheThreadingModelOrNamesTheJavaThatItNeeds() {
+    node.started = Future.succeededFuture();
+    Run run = run("--virtual-threads", "--actor", "room/*=" + SilentActor.class.getName());
+
+    if (Runtime.version().feature() < 21) {
+      assertThat(run.err()).contains("--virtual-threads needs Java 21").hasLineCount(1);
+      assertThat(node.done).isEmpty();
+    } else {
+      assertThat(node.actorOptions.getThreadingModel()).isEqualTo(ThreadingModel.VIRTUAL_THREAD);
+    }
   }
 
   /** A user's classes are in the user's jar, not beside the command. */

@@ -114,6 +114,10 @@ class BenchCommandTest {
     assertRefused("--rate: 0 is not within 1 to 1000000", "--embedded", "1", "--rate", "0");
     assertRefused("--arrivals: -1 is not within 0 to", "--embedded", "1", "--arrivals=-1");
     assertRefused("--counts needs --embedded", "--url", "http://127.0.0.1:1", "--counts");
+    assertRefused("--virtual-threads needs --embedded", "--url", "http://127.0.0.1:1", "--virtual-threads");
+    if (Runtime.version().feature() < 21) {
+      assertRefused("--virtual-threads needs Java 21", "--embedded", "1", "--virtual-threads");
+    }
     assertRefused("--url", "--op", "put");
     assertRefused("mutually exclusive", "--embedded", "1", "--url", "http://127.0.0.1:1");
     assertRefused("--op", "--embedded", "1", "--op", "increment");
