@@ -6,6 +6,7 @@ import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.net.FreePorts;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -80,18 +81,26 @@ class SpringExampleTest {
     stop();
   }
 
+  /** The second run finds the row of one task, as if the node had died just after that insertion. */
   @LongTest
   @Test
-  void aTaskOutlastsAFailingDatabaseAndARestart() throws Exception {
-    start("--spring.sql.init.mode=never"); // so the table is missing
+  void tasksOutlastAFailingDatabaseAndARepetitionAddsNoRow() throws Exception {
+    int gateway = new FreePorts(InetAddress.getLoopbackAddress()).choose("httpPort", 0, 0);
+    start("--spring.sql.init.mode=never", "--borough.http-port=" + gateway); // so the table is missing
     awaitReady();
     assertThat(http.send("POST", "/counters/visits?amount=5", null).body()).isEqualTo("{\"count\":5}");
+    String id = new JsonArray(new HttpApi("http://127.0.0.1:" + gateway)
+        .send("GET", "/partitions/counter%2Fvisits/tasks", null).body()).getJsonObject(0).getString("id");
+    assertThat(http.send("POST", "/counters/visits?amount=7", null).body()).isEqualTo("{\"count\":12}");
     process.destroy();
     awaitEnd();
+    Files.writeString(folder.resolve("row.sql"), "INSERT INTO additions VALUES ('" + id + "', 'counter/visits', 5);");
 
-    start();
+    start("--spring.sql.init.data-locations=file:row.sql");
     awaitReady();
-    awaitLargest("[5]");
+    Awaitility.await().atMost(LIMIT).untilAsserted(() ->
+        assertThat(folder.resolve("log")).content().contains("An earlier attempt of task " + id));
+    awaitLargest("[7,5]");
     stop();
   }
 
