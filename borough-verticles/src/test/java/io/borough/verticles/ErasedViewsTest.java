@@ -11,6 +11,7 @@ import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
+import io.borough.ViewTotals;
 import io.borough.info.ErasureInfo;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
@@ -19,6 +20,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.RandomMarkers;
+import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.kit.history.ViewWorkload;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -103,7 +105,7 @@ class ErasedViewsTest {
     Borough leaving = cluster.add(cluster.options(1).setRole(Role.CLIENT).setMaxValueBytes(64 << 10)
         .setMaxBatchBytes(128 << 10));
     View current = node.view("current", 1, "customer/*", BY_VALUE);
-    View stuck = node.view("stuck", 1, "customer/*", failingAt("bad"));
+    View stuck = node.view("stuck", 1, "customer/*", Tallies.of(failingAt("bad")));
     View skipping = node.view("skipping", 1, "customer/*", failingAt("").skippingUnreadable());
     View slow = node.view("slow", 1, "customer/*", waitingAt("late"));
     View removed = node.view("removed", 1, "customer/*", BY_VALUE);
@@ -132,6 +134,8 @@ class ErasedViewsTest {
 
     withRows.forEach(view -> assertThat(sourcesOf(view)).as(view.name()).containsOnly(BOB));
     assertThat(await(skipping.info()).skipped()).isEqualTo(2);
+    assertThat(await(stuck.groups(List.of(), new ScanOptions(), null)).groups()).map(ViewTotals::count)
+        .containsExactly(1L);
     released.complete(null);
     await(node.partition(BOB).delete(Buffer.buffer("bad")));
     put(ADA, "name", "anew");
@@ -146,13 +150,14 @@ class ErasedViewsTest {
   void aBuildDelaysTheErasureWhileTheServedRowsGo() {
     put(BOB, "k", "kept");
     put(ADA, "late", markers.of("value"));
-    await(node.view("built", 1, "customer/*", BY_VALUE).awaitCurrent(LIMIT));
+    await(node.view("built", 1, "customer/*", Tallies.of(BY_VALUE)).awaitCurrent(LIMIT));
     View view = node.view("built", 2, "customer/*", waitingAt("late"));
     eventually(() -> assertThat(held).hasPositiveValue());
 
     await(node.admin().startErasure(ADA));
     eventually(() -> assertThat(erasure().remaining()).anyMatch(left -> left.endsWith("built is being built")));
     assertThat(sourcesOf(view)).containsExactly(BOB);
+    assertThat(await(Tallies.compare(node, "built"))).isTrue();
     released.complete(null);
     eventually(() -> assertThat(erasure().isComplete()).isTrue());
 

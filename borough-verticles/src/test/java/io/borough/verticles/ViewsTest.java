@@ -11,6 +11,7 @@ import io.borough.Change;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Entry;
+import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -21,6 +22,7 @@ import io.borough.Turn;
 import io.borough.Value;
 import io.borough.View;
 import io.borough.ViewFunction;
+import io.borough.ViewGroups;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.WriteBatch;
@@ -40,6 +42,7 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.kit.history.ViewWorkload;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -55,6 +58,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -112,6 +116,10 @@ class ViewsTest {
   record ByStatus(Status status, long cents) {}
 
   record OfStatus(Status status) {}
+
+  record Sale(String shop, LocalDate day) {}
+
+  record Shop(String shop) {}
 
   /** Stores the order that it is sent. */
   public static final class OrderActor extends PartitionActor {
@@ -383,6 +391,86 @@ class ViewsTest {
 
     put("level/2", "k", "error");
     eventually(() -> assertThat(await(view.info()).failure()).asString().contains("NoClassDefFoundError"));
+  }
+
+  /** Reads values such as "still 2 450": a shop, a day of January 2030, and the amounts. */
+  private static ViewFunction sales() {
+    return (partition, entry) -> {
+      String[] words = entry.value().toString().split(" ");
+      return List.of(ViewRow.of(new Sale(words[0], LocalDate.of(2030, 1, Integer.parseInt(words[1]))), "")
+          .counting(Stream.of(words).skip(2).mapToLong(Long::parseLong).toArray()));
+    };
+  }
+
+  private static List<String> groups(View view, List<String> prefix, ScanOptions options) {
+    await(view.awaitCurrent(LIMIT));
+    List<String> found = new ArrayList<>();
+    for (ViewGroups page = null; page == null || page.more();) {
+      page = await(view.groups(prefix, options, page == null ? null : page.cursor()));
+      page.groups().forEach(group -> found.add(group.parts() + " " + group.count() + " " + group.sums()));
+    }
+    return found;
+  }
+
+  @Test
+  void totalsFollowTheRowsAndNameASumOnlyWhileItOverflows() {
+    View view = node.view("sales", 1, "sales/*", sales().withTotals(Sale.class, "cents"));
+    assertThat(await(view.totals(Buffer.buffer())).sum("cents")).isZero();
+    put("sales/1", "a", "still 1 100");
+    put("sales/1", "b", "still 2 20");
+    put("sales/2", "a", "still 2 3");
+    put("sales/3", "a", "stiller 1 " + Long.MAX_VALUE);
+    assertThat(groups(view, List.of("still"), new ScanOptions().setLimit(1).setReverse(true)))
+        .containsExactly("[still, 2030-01-02] 2 {cents=23}", "[still, 2030-01-01] 1 {cents=100}");
+    Buffer second = ViewRow.keyOf(new Sale("still", LocalDate.of(2030, 1, 2)));
+    assertThat(groups(view, List.of("still"), new ScanOptions().setRange(KeyRange.all().gte(second)))).hasSize(1);
+    assertThat(groups(view, List.of("still"), new ScanOptions().setRange(KeyRange.all().lt(second)))).hasSize(1);
+    assertThat(groups(view, List.of("stiller"), new ScanOptions().setRange(KeyRange.all().lt(second)))).isEmpty();
+    assertThat(await(view.totals(List.of("still", "2030-01-02")))).isEqualTo(await(view.totals(second)));
+    assertThatThrownBy(() -> await(view.totals(List.of())).sum("cents")).isInstanceOf(ArithmeticException.class)
+        .hasMessage("the sum cents of the group [] overflows a long: it is 9223372036854775930");
+
+    put("sales/1", "b", "still 2 -3");
+    await(node.partition("sales/1").delete(Buffer.buffer("a")));
+    assertThat(groups(view, List.of("still"), new ScanOptions())).containsExactly("[still, 2030-01-02] 2 {cents=0}");
+    assertThat(await(view.totals(List.of())).sum("cents")).isEqualTo(Long.MAX_VALUE);
+    assertThat(await(view.totals(ViewRow.keyOf(new Shop("still")))).keyAs(Shop.class)).isEqualTo(new Shop("still"));
+
+    ScanOptions all = new ScanOptions();
+    String ofShops = await(view.groups(List.of(), all, null)).cursor();
+    assertThat(List.<Future<?>>of(view.totals(ViewRow.keyOf("still")), view.totals(second.slice(0, 9)),
+        view.totals(ViewRow.keyOf(new Shop("still")).appendBuffer(ViewRow.keyOf(new Shop("monday")))),
+        view.totals(List.of("still", "monday")), view.totals(List.of("still", "2030-01-02", "noon")),
+        view.totals((Buffer) null), view.groups(second, all, null), view.groups(List.of("still"), all, ofShops)))
+        .map(Futures::failureCode).containsOnly(ErrorCode.INVALID_ARGUMENT);
+
+    put("sales/2", "a", "still 2");
+    eventually(() -> assertThat(await(view.info()).failure()).asString().contains("0 amounts", "[cents]"));
+  }
+
+  @Test
+  void totalsComeAndGoWithVersionsAndWaitForTheirFeatureLevel() {
+    put("roll/1", "k", "still 1");
+    View view = node.view("roll", 1, "roll/*", sales());
+    assertThat(Futures.failureCode(view.totals(List.of()))).isEqualTo(ErrorCode.NO_TOTALS);
+    assertThatThrownBy(() -> node.view("roll", 1, "roll/*", sales().withTotals(Sale.class)))
+        .hasMessageContaining("needs a higher version");
+
+    ByteArrayOutputStream log = captureLog();
+    keepersLevel.set(FeatureLevel.LEVEL_11);
+    View rolled = keeper(node::partition, node::changes, Ticker.SYSTEM)
+        .declare("roll", 2, "roll/*", sales().withTotals(Sale.class).skippingUnreadable(), () -> "keeper");
+    eventually(() -> assertThat(log.toString(StandardCharsets.UTF_8)).contains("with totals needs feature level 12"));
+    assertThat(Futures.failureCode(rolled.totals(List.of()))).isEqualTo(ErrorCode.UNSUPPORTED);
+    assertThat(await(view.info()).version()).isOne();
+
+    keepersLevel.set(FeatureLevel.NEWEST);
+    assertThat(await(rolled.totals(List.of("still"))).count()).isOne();
+    assertThat(await(view.totals(List.of("still"))).count()).isOne();
+    await(node.view("roll", 3, "roll/*", Tallies.of(BY_VALUE)).awaitCurrent(LIMIT));
+    assertThat(await(view.totals(List.of("00", "true"))).count()).as("a prefix that only the new key has").isZero();
+    await(node.view("roll", 4, "roll/*", sales()).awaitCurrent(LIMIT));
+    assertThat(Futures.failureCode(view.totals(List.of()))).isEqualTo(ErrorCode.NO_TOTALS);
   }
 
   @Test

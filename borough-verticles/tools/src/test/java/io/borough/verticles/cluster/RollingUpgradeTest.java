@@ -11,6 +11,8 @@ import io.borough.ChangeStream;
 import io.borough.Cron;
 import io.borough.Partition;
 import io.borough.ScanOptions;
+import io.borough.View;
+import io.borough.ViewRow;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.topology.FeatureLevel;
@@ -27,6 +29,7 @@ import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.PreviousBuild;
 import io.borough.verticles.kit.SteadyLoad;
+import io.borough.verticles.kit.history.Tallies;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -207,6 +210,28 @@ class RollingUpgradeTest {
       String export = backups.resolve("p").toString();
       assertThat(outputOf(PreviousBuild.LEVEL_10, ReleasedTimerClient.class, nodes.get(0).address(), "p", export))
           .contains("leap at " + await(partition.timers(null, 1)).get(0).due() + " every null", "cannot export");
+    }
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void totalsNeedTheNewLevelAndAReleasedClientReadsTheirViewButDoesNotKeepIt() throws IOException, URISyntaxException {
+    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
+      ForkedNode node = cluster.make().running(PreviousBuild.RELEASE.classPath());
+      cluster.start(List.of(node));
+      Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
+      View view = client.view("sums", 1, "sums/*",
+          Tallies.of((partition, entry) -> List.of(new ViewRow(entry.key(), entry.value()))));
+      await(client.partition("sums/1").put(Buffer.buffer("k"), Buffer.buffer("four")));
+      assertThat(Futures.failureCode(view.totals(List.of()))).isEqualTo(ErrorCode.UNSUPPORTED);
+
+      relaunch(node);
+      Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions() // the client learns of the level later
+          .until(() -> await(view.totals(List.of())).sum("bytes") == 4);
+
+      assertThat(outputOf(PreviousBuild.RELEASE, ReleasedViewClient.class, node.address(), "sums"))
+          .contains("1 rows in 1 views");
+      assertThat(await(view.info()).version()).isOne();
     }
   }
 

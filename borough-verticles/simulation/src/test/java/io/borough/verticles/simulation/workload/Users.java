@@ -8,6 +8,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.options.RequestOptions;
+import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.World;
@@ -178,6 +179,13 @@ public final class Users {
   /** Waits until no timer, message or task is left for the partitions of a pattern. */
   public void awaitIdle(String pattern) {
     eventually(() -> assertThat(await(node -> node.admin().pending(pattern)).rows()).as("pending work").isEmpty());
+  }
+
+  /** Checks that the totals of a view of {@link Tallies} equal its rows, once no write comes between the reads. */
+  public void awaitTotals(String view) {
+    for (long endMs = nowMs() + LIMIT.toMillis(); !await((Borough node) -> Tallies.compare(node, view));) {
+      assertThat(nowMs()).as("the time at which the view %s is still being written", view).isLessThan(endMs);
+    }
   }
 
   /** An action that is repeated. */

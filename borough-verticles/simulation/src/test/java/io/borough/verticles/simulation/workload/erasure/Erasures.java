@@ -10,6 +10,7 @@ import io.borough.ChangeStream;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -22,6 +23,7 @@ import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.ListStream;
+import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.kit.history.ViewWorkload;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Life;
@@ -71,6 +73,7 @@ public final class Erasures implements Workload {
   private ErasedBackups backups;
   private boolean namesRequests;
   private boolean hasView;
+  private boolean hasTotals;
   private boolean isStuck;
   private ChangeCursor cursor;
   private long cursorMs;
@@ -88,17 +91,19 @@ public final class Erasures implements Workload {
     // An erasure waits for the replies to requests without names, mostly until the faults have ended.
     namesRequests = users.cluster().world().choices().isOn("customers name all requests", 0.6);
     hasView = users.cluster().world().choices().isOn("a view of customers", 0.7);
+    hasTotals = hasView && users.cluster().world().choices().isOn("the view of customers has totals", 0.5);
   }
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
     if (hasView) {
-      node.view(VIEW, 1, PREFIX + "*", (partition, entry) -> {
+      ViewFunction function = (partition, entry) -> {
         if (isStuck && entry.key().equals(POISON)) {
           throw new IllegalStateException("the view is stuck");
         }
         return List.of(new ViewRow(entry.key(), entry.value()));
-      });
+      };
+      node.view(VIEW, 1, PREFIX + "*", hasTotals ? Tallies.of(function) : function);
     }
     node.task(CustomerActor.TASK, new TaskOptions().setFirstPauseMs(60_000),
         task -> Future.failedFuture("the task stays until it is cancelled"));
@@ -279,7 +284,8 @@ public final class Erasures implements Workload {
   private Future<Set<Secret>> listRows(Borough node, ToLongFunction<Customer> erasedAt) {
     Function<Stream<String>, Set<Secret>> check = expectNone("the view", erasedAt);
     return ViewWorkload.list(node.view(VIEW), new ScanOptions())
-        .map(rows -> check.apply(rows.stream().map(row -> row.key() + " " + row.value())));
+        .map(rows -> check.apply(rows.stream().map(row -> row.key() + " " + row.value())))
+        .compose(found -> hasTotals ? Tallies.compare(node, VIEW).map(found) : Future.succeededFuture(found));
   }
 
   private Future<Void> renewCursor(Borough node) {
@@ -378,6 +384,9 @@ public final class Erasures implements Workload {
       isStuck = false;
       users.await(node -> node.view(VIEW).awaitCurrent(Duration.ofMinutes(2)));
       assertThat(users.await((Borough node) -> listRows(node, Customer::erasedAt))).as("the view").containsAll(kept);
+    }
+    if (hasTotals) {
+      users.awaitTotals(VIEW);
     }
   }
 

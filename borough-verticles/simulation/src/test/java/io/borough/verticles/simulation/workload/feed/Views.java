@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.ScanOptions;
 import io.borough.View;
+import io.borough.ViewFunction;
 import io.borough.ViewPage;
 import io.borough.info.ViewInfo;
 import io.borough.verticles.kit.history.RandomWrites;
+import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.kit.history.ViewWorkload;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.workload.Restored;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.vertx.core.Future;
@@ -21,7 +24,8 @@ import java.util.List;
 
 /**
  * The data nodes keep a view of random writes. A list has the write that was awaited before it, and in the end the
- * view is its function over a scan. A view that is current is not built anew after a stop of all nodes.
+ * view is its function over a scan. A view that is current is not built anew after a stop of all nodes. Most runs
+ * give the view totals. They equal its rows after each wait, and a scan when nobody writes, also after a restore.
  */
 public final class Views implements Workload {
 
@@ -33,14 +37,21 @@ public final class Views implements Workload {
   private static final Buffer LAST_KEY = Buffer.buffer("last");
 
   private RandomWrites writes;
+  private boolean hasTotals;
   private int firstKeyCalls; // of the view's function
 
   @Override
+  public void prepare(Users users) {
+    hasTotals = users.cluster().world().choices().isOn("the view has totals", 0.7);
+  }
+
+  @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
-    return Future.succeededFuture(node.view(NAME, 1, NAME + "/*", (partition, entry) -> {
+    ViewFunction function = (partition, entry) -> {
       firstKeyCalls += entry.key().equals(FIRST_KEY) ? 1 : 0;
       return ViewWorkload.rows(partition, entry);
-    }));
+    };
+    return Future.succeededFuture(node.view(NAME, 1, NAME + "/*", hasTotals ? Tallies.of(function) : function));
   }
 
   @Override
@@ -72,30 +83,44 @@ public final class Views implements Workload {
     writes = new RandomWrites(NAME, users.random());
     users.eventually(() -> assertThat(users.await(Borough::views)).as("the views").isNotEmpty());
     users.repeat("viewed write", 200, (node, id) -> writes.write(node));
-    users.repeat("list", 1_000, Views::listOwnWrite);
+    users.repeat("list", 1_000, this::listOwnWrite);
   }
 
-  private static Future<?> listOwnWrite(Borough node, long id) {
+  private Future<?> listOwnWrite(Borough node, long id) {
     View view = node.view(NAME);
     Buffer key = Buffer.buffer("mark " + id);
     Duration limit = Duration.ofSeconds(5);
     return node.partition(MARKS).put(key, ONE_ROW)
         .compose(revision -> id % 2 == 0 ? view.awaitWrite(MARKS, revision, limit) : view.awaitCurrent(limit))
-        .compose(current -> ViewWorkload.list(view, new ScanOptions())).map(rows -> {
+        .compose(current -> ViewWorkload.list(view, new ScanOptions())).compose(rows -> {
           assertThat(rows.stream().filter(row -> row.sourceKey().equals(key))).as("the rows of %s", key).hasSize(1);
-          return rows.size() + " rows";
+          return (hasTotals ? Tallies.compare(node, NAME) : Future.succeededFuture(false))
+              .map(compared -> rows.size() + (compared ? " rows and their totals" : " rows"));
         });
   }
 
   @Override
   public String verify(Users users) {
+    int rows = compareWithScan(users);
+    users.eventually(() -> assertThat(users.<ViewInfo>await(node -> node.view(NAME).info()))
+        .returns(ViewInfo.State.CURRENT, ViewInfo::state).returns(Duration.ZERO, ViewInfo::lag));
+    return rows + " rows of a view";
+  }
+
+  @Override
+  public void verifyResumed(Restored restored) {
+    compareWithScan(restored.users());
+  }
+
+  private int compareWithScan(Users users) {
     users.eventually(() -> assertThat(users.await(writes::scan)).matches(RandomWrites::areLasting, "has expired"));
     users.await(node -> node.partition(MARKS).drop());
     users.await(node -> node.view(NAME).awaitCurrent(Duration.ofMinutes(2)));
     List<ViewPage.Row> rows = users.await(node -> ViewWorkload.list(node.view(NAME), new ScanOptions().setLimit(50)));
-    ViewWorkload.assertRows("the view", rows, users.await(writes::scan));
-    users.eventually(() -> assertThat(users.<ViewInfo>await(node -> node.view(NAME).info()))
-        .returns(ViewInfo.State.CURRENT, ViewInfo::state).returns(Duration.ZERO, ViewInfo::lag));
-    return rows.size() + " rows of a view";
+    ViewWorkload.assertRows("the view", hasTotals ? Tallies.plain(rows) : rows, users.await(writes::scan));
+    if (hasTotals) {
+      users.awaitTotals(NAME);
+    }
+    return rows.size();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.Borough;
 import io.borough.Principal;
 import io.borough.TaskInfo;
+import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
@@ -14,6 +15,7 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.ListStream;
 import io.borough.verticles.cli.data.RewindCommand;
 import io.borough.verticles.cli.shell.TimeFlag;
+import io.borough.verticles.kit.history.Tallies;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
@@ -39,7 +41,7 @@ import java.util.function.Predicate;
  * wrong write. The plan counts exactly what differs and what cannot be undone. The partition goes back whole or not at
  * all, and not without {@code --force} past a message, a task or an overdue timer, nor ever past an erasure. No write
  * that comes meanwhile is lost unnoticed, and the undo file takes the rewind back. Both keep timers whole, and leave an
- * equal entry its revision and an open task its id. Without faults a rewind succeeds.
+ * equal entry its revision and an open task its id. Without faults a rewind succeeds. A view's totals follow it.
  */
 public final class Rewinds implements Workload {
   private static final String PREFIX = "rewind";
@@ -55,6 +57,7 @@ public final class Rewinds implements Workload {
   private Users users;
   private Operator operator;
   private int rewound;
+  private boolean hasView;
   private String held; // the partition whose task stays open; null for none
 
   /** What happens to a partition besides its wrong write, with the lines that its plan then has under "cannot undo". */
@@ -78,6 +81,7 @@ public final class Rewinds implements Workload {
   @Override
   public void prepare(Users given) {
     users = given;
+    hasView = users.cluster().world().choices().isOn("a view of rewound partitions", 0.3);
   }
 
   @Override
@@ -87,6 +91,10 @@ public final class Rewinds implements Workload {
 
   @Override
   public Future<?> deploy(Borough node, Vertx vertx) {
+    if (hasView) {
+      node.view(PREFIX, 1, PREFIX + "/*",
+          Tallies.of((partition, entry) -> List.of(new ViewRow(entry.key(), entry.value()))));
+    }
     return Diaries.deploy(node, vertx, PREFIX, users, partition -> partition.equals(held));
   }
 
@@ -128,6 +136,10 @@ public final class Rewinds implements Workload {
         repair(Sequel.SENT_MESSAGE);
       }
     }));
+    if (hasView) {
+      users.await(node -> node.view(PREFIX).awaitCurrent(Duration.ofMinutes(2)));
+      users.awaitTotals(PREFIX);
+    }
     partitions.forEach(partition -> users.await(node -> node.partition(partition).drop()));
     users.awaitIdle(PREFIX + "/*");
     return rewound + " of " + partitions.size() + " partitions rewound";
