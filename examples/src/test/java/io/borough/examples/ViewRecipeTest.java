@@ -10,8 +10,10 @@ import io.borough.Value;
 import io.borough.ValueDeclaration;
 import io.borough.View;
 import io.borough.ViewFunction;
+import io.borough.ViewGroups;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
+import io.borough.ViewTotals;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.testing.NodeTest;
@@ -50,7 +52,7 @@ class ViewRecipeTest {
   }
 
   @Test
-  void anOrderIsFoundByItsStatus(Borough borough, BoroughCluster cluster) {
+  void anOrderIsFoundAndCountedByItsStatus(Borough borough, BoroughCluster cluster) {
     await(borough.deployService("order/*", Ordering.class, OrderActor::new, new DeploymentOptions()));
     // snippet: view-declare
     borough.view("by-status", 1, "order/*", ViewFunction.ofValue(ORDER,
@@ -68,5 +70,20 @@ class ViewRecipeTest {
       assertThat(row.partition()).isEqualTo("order/17");
       assertThat(row.valueAs(Order.class)).isEqualTo(new Order("open", "ada", 450));
     });
+
+    // snippet: view-totals-declare
+    record Key(String status, String customer) {}
+
+    borough.view("revenue", 1, "order/*", ViewFunction.ofValue(ORDER, (partition, order) ->
+        List.of(ViewRow.of(new Key(order.status(), order.customer()), "").counting(order.cents())))
+        .withTotals(Key.class, "cents"));
+    // end
+    // snippet: view-totals-read
+    View revenue = borough.view("revenue");
+    Future<Long> cents = revenue.totals(List.of("open")).map(totals -> totals.sum("cents"));
+    Future<ViewGroups> customers = revenue.groups(List.of("open"), new ScanOptions().setLimit(50), null);
+    // end
+    assertThat(await(cents)).isEqualTo(450);
+    assertThat(await(customers).groups()).map(ViewTotals::parts).containsExactly(List.of("open", "ada"));
   }
 }
