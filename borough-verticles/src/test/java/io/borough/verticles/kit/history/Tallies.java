@@ -37,9 +37,14 @@ public final class Tallies {
   /** Returns a function with the same rows, whose keys have a second component. One of the sums often overflows. */
   public static ViewFunction of(ViewFunction plain) {
     ViewFunction counting = (partition, entry) -> plain.rows(partition, entry).stream()
-        .map(row -> ViewRow.of(new Key(row.key(), partition.hashCode() % 2 != 0), row.value())
+        .map(row -> ViewRow.of(new Key(row.key(), isOdd(partition)), row.value())
             .counting(row.value().length(), large(row.value()))).toList();
     return counting.withTotals(Key.class, "bytes", "large");
+  }
+
+  /** Returns the second component of the keys of a partition's rows. */
+  public static boolean isOdd(String partition) {
+    return partition.hashCode() % 2 != 0;
   }
 
   private static long large(Buffer value) {

@@ -102,6 +102,11 @@ public final class Views implements Workload {
   @Override
   public String verify(Users users) {
     int rows = compareWithScan(users);
+    if (hasTotals) { // random writes rarely take the last row of a group
+      users.await(writes::scan).keySet().stream().filter(Tallies::isOdd).sorted()
+          .forEach(partition -> users.await(node -> node.partition(partition).drop()));
+      compareWithScan(users);
+    }
     users.eventually(() -> assertThat(users.<ViewInfo>await(node -> node.view(NAME).info()))
         .returns(ViewInfo.State.CURRENT, ViewInfo::state).returns(Duration.ZERO, ViewInfo::lag));
     return rows + " rows of a view";
