@@ -64,7 +64,7 @@ class HeededHeadersTest {
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
       read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
       read("GET", "/views"), read("HEAD", "/views"), read("GET", "/views/{name}"), read("HEAD", "/views/{name}"),
-      read("GET", "/views/{name}/rows"),
+      read("GET", "/views/{name}/rows"), read("GET", "/views/{name}/totals"), read("GET", "/views/{name}/groups"),
       read("GET", "/patterns/{pattern}/pending"), read("GET", "/patterns/{pattern}/versions"),
       write("POST", "/patterns/{pattern}/migrate", null, 200),
       read("GET", "/schedules"), write("DELETE", "/schedules/{name}", null, 404),

@@ -103,6 +103,8 @@ class RolesHttpTest {
       "GET, /views, reader writer operator",
       "GET, /views/v, reader writer operator",
       "GET, /views/v/rows, reader writer",
+      "GET, /views/v/totals, reader writer",
+      "GET, /views/v/groups, reader writer",
       "GET, /patterns/p*/pending, reader writer operator",
       "GET, /patterns/p*/versions, reader writer operator",
       "POST, /patterns/p*/migrate, operator",
@@ -163,9 +165,11 @@ class RolesHttpTest {
   /** A view shows data of partitions that the token may not read, whatever its name. */
   @Test
   void aTokenWithPrefixesOpensOnlyTheViewsWhosePartitionsItMayRead() {
-    assertThat(Stream.of("/views", "/views?prefix=x", "/views/x", "/views/x/rows", "/views/cart%2F1/rows"))
+    assertThat(Stream.of("/views", "/views?prefix=x", "/views/x", "/views/x/rows", "/views/cart%2F1/rows",
+        "/views/x/totals?group=cart/1", "/views/x/groups"))
         .map(path -> status("GET", path, cartToken)).containsOnly(403);
-    assertThat(Stream.of("/views?prefix=cart-", "/views/cart-open", "/views/cart-open/rows"))
+    assertThat(Stream.of("/views?prefix=cart-", "/views/cart-open", "/views/cart-open/rows",
+        "/views/cart-open/totals", "/views/cart-open/groups"))
         .map(path -> status("GET", path, cartToken)).containsOnly(501); // this node has no views
   }
 

@@ -97,6 +97,11 @@ public final class Views {
     return new ViewClient(this, host, ViewDeclaration.requireName(name), timeoutMs);
   }
 
+  /** Returns the parts of the keys that a view serves at this moment. */
+  public Future<KeyParts> keyParts(String name) {
+    return call(context -> new ViewStore(host, ViewDeclaration.requireName(name)).head().map(KeyParts::of));
+  }
+
   /** Returns the state of the views whose names begin with a prefix. */
   public Future<List<ViewInfo>> list(String prefix) {
     return list(name -> name.startsWith(prefix));

@@ -80,6 +80,8 @@ public final class PartitionRoutes {
     routes.add("/views").onGet(Permission.INSPECT, Heeds.reading(), derived::list);
     routes.add("/views/{name}").onGet(Permission.INSPECT, Heeds.reading(), derived::info);
     routes.add("/views/{name}/rows").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::rows);
+    routes.add("/views/{name}/totals").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::totals);
+    routes.add("/views/{name}/groups").on(HttpMethod.GET, Permission.READ, Heeds.reading(), derived::groups);
     PatternRoutes patterns = lists.patterns();
     routes.add("/patterns/{pattern}/pending")
         .on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), patterns::pending);

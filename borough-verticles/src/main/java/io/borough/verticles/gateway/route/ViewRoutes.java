@@ -2,8 +2,10 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.ScanOptions;
 import io.borough.View;
+import io.borough.ViewGroups;
 import io.borough.ViewPage;
 import io.borough.error.ErrorCode;
+import io.borough.impl.view.KeyParts;
 import io.borough.impl.view.Views;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -18,10 +20,14 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Serves the state and the rows of views. The target's partition is the one that stores the view, so a token with
- * prefixes opens a view only when it could scan that partition.
+ * Serves the state, the rows and the totals of views. The target's partition is the one that stores the view, so a
+ * token with prefixes opens a view only when it could scan that partition.
  */
 public final class ViewRoutes {
   private static final int PAGE_BYTES = 1 << 20;
@@ -73,12 +79,65 @@ public final class ViewRoutes {
     }).onFailure(exchange::fail);
   }
 
+  void totals(HttpExchange exchange, PartitionRoutes.Target target) {
+    List<String> group = Objects.requireNonNullElse(target.parameters().group(), List.of());
+    afterWait(exchange, target,
+        () -> answer(exchange, viewOf(exchange, target).totals(group).map(totals -> ViewJson.of(totals).toBuffer())));
+  }
+
+  void groups(HttpExchange exchange, PartitionRoutes.Target target) {
+    QueryParameters parameters = target.parameters();
+    List<String> group = Objects.requireNonNullElse(parameters.group(), List.of());
+    ScanOptions options = pageOf(parameters);
+    String cursor = parameters.text("cursor");
+    afterWait(exchange, target, () -> inRoom(exchange, () -> groups(exchange, target, group, options, cursor),
+        page -> responses.send(exchange, HttpResponses.JSON, ViewJson.of(page).toBuffer())));
+  }
+
+  /** A whole key has an empty page, because a client learns only from a page how many parts the key has. */
+  private Future<ViewGroups> groups(HttpExchange exchange, PartitionRoutes.Target target, List<String> group,
+      ScanOptions options, String cursor) {
+    return keysOf(target).compose(keys -> group.isEmpty() || group.size() != keys.names().size()
+        ? viewOf(exchange, target).groups(group, options, cursor)
+        : viewOf(exchange, target).totals(group).map(valid -> new ViewGroups(keys.names(), List.of(), false, null)));
+  }
+
   void rows(HttpExchange exchange, PartitionRoutes.Target target) {
     QueryParameters parameters = target.parameters();
     ByteEncoding encoding = parameters.encoding();
-    ScanOptions options = new ScanOptions().setRange(parameters.range(encoding)).setReverse(parameters.reverse())
-        .setLimit(parameters.limit(View.MAX_PAGE_ROWS));
+    ScanOptions options = pageOf(parameters).setRange(parameters.range(encoding));
     String cursor = parameters.text("cursor");
+    List<String> group = parameters.group();
+    if (group != null && !group.isEmpty() && options.getPrefix() != null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("give either group or prefix");
+    }
+    afterWait(exchange, target, () -> inRoom(exchange, () -> rows(exchange, target, group, options, cursor),
+        rows -> send(exchange, rows, encoding)));
+  }
+
+  /** Reads a page, with the parts of its keys unless the group is null. */
+  private Future<Rows> rows(HttpExchange exchange, PartitionRoutes.Target target, List<String> group,
+      ScanOptions options, String cursor) {
+    Future<ScanOptions> narrowed = group == null || group.isEmpty() ? Future.succeededFuture(options)
+        : viewOf(exchange, target).totals(group).map(totals -> options.setPrefix(totals.key()));
+    return narrowed.compose(range -> viewOf(exchange, target).list(range, cursor))
+        .compose(page -> (group == null ? Future.succeededFuture(KeyParts.UNKNOWN) : keysOf(target))
+            .map(keys -> new Rows(page, keys)));
+  }
+
+  private record Rows(ViewPage page, KeyParts keys) {}
+
+  private Future<KeyParts> keysOf(PartitionRoutes.Target target) {
+    return node.views().keyParts(nameOf(target));
+  }
+
+  private static ScanOptions pageOf(QueryParameters parameters) {
+    return new ScanOptions().setReverse(parameters.reverse()).setLimit(parameters.limit(View.MAX_PAGE_ROWS));
+  }
+
+  /** Takes the last parameters, which say what writes the view is to have, and reads when it has them. */
+  private void afterWait(HttpExchange exchange, PartitionRoutes.Target target, Runnable read) {
+    QueryParameters parameters = target.parameters();
     boolean waits = parameters.waits();
     String partition = parameters.text("partition");
     Long revision = parameters.revision();
@@ -92,19 +151,23 @@ public final class ViewRoutes {
         : partition != null ? view.awaitWrite(partition, revision, timeout) : Future.succeededFuture();
     awaited.onFailure(exchange::fail).onSuccess(current -> {
       if (exchange.isOpen()) {
-        StreamMemory.Room room = rooms.of(exchange, PAGE_BYTES);
-        room.begin(() -> viewOf(exchange, target).list(options, cursor)
-            .onComplete(read -> room.release())
-            .onSuccess(page -> send(exchange, page, encoding)).onFailure(exchange::fail));
+        read.run();
       }
     });
   }
 
-  private void send(HttpExchange exchange, ViewPage page, ByteEncoding encoding) {
-    if (exchange.isOpen()) {
-      long bytes = page.rows().stream().mapToLong(
-          row -> row.key().length() + row.value().length() + row.partition().length() + row.sourceKey().length()).sum();
-      responses.send(exchange, HttpResponses.JSON, bytes, ViewJson.pieces(page, encoding));
-    }
+  private <T> void inRoom(HttpExchange exchange, Supplier<Future<T>> read, Consumer<T> send) {
+    StreamMemory.Room room = rooms.of(exchange, PAGE_BYTES);
+    room.begin(() -> read.get().onComplete(ended -> room.release()).onFailure(exchange::fail).onSuccess(page -> {
+      if (exchange.isOpen()) {
+        send.accept(page);
+      }
+    }));
+  }
+
+  private void send(HttpExchange exchange, Rows rows, ByteEncoding encoding) {
+    long bytes = rows.page.rows().stream().mapToLong(
+        row -> row.key().length() + row.value().length() + row.partition().length() + row.sourceKey().length()).sum();
+    responses.send(exchange, HttpResponses.JSON, bytes, ViewJson.pieces(rows.page, rows.keys, encoding));
   }
 }

@@ -12,6 +12,8 @@ import io.borough.options.OptionValues;
 import io.borough.options.RequestOptions;
 import io.borough.options.SweepOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -176,6 +179,25 @@ public final class QueryParameters {
   /** Returns whether a view is to have every acknowledged write before it is read. */
   public boolean waits() {
     return flag("wait", false);
+  }
+
+  /** Returns the parts that name a group of a view, given between slashes or as a JSON array; null for no group. */
+  public List<String> group() {
+    String text = text("group");
+    if (text == null || !text.startsWith("[")) {
+      return text == null ? null : text.isEmpty() ? List.of() : List.of(text.split("/", -1));
+    }
+    JsonArray parts;
+    try {
+      parts = new JsonArray(text);
+    } catch (DecodeException e) {
+      throw bad("group", "begins with [, but is no JSON array");
+    }
+    if (!parts.stream().allMatch(part -> part instanceof String each
+        && StandardCharsets.UTF_8.newEncoder().canEncode(each))) {
+      throw bad("group", "must have only strings, without lone surrogates");
+    }
+    return parts.stream().map(String.class::cast).toList();
   }
 
   /** Returns the revision of the write that a view is to have, or null. */

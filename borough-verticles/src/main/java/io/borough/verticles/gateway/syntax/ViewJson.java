@@ -1,15 +1,19 @@
 package io.borough.verticles.gateway.syntax;
 
+import io.borough.ViewGroups;
 import io.borough.ViewPage;
+import io.borough.ViewTotals;
+import io.borough.impl.view.KeyParts;
 import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The JSON of views and of their rows. */
+/** The JSON of views, and of their rows and totals. */
 public final class ViewJson {
   private ViewJson() {}
 
@@ -41,18 +45,36 @@ public final class ViewJson {
     return json;
   }
 
+  /** Returns a group's totals. The sums are strings, because JavaScript would round a number above 2^53. */
+  public static JsonObject of(ViewTotals totals) {
+    JsonObject sums = new JsonObject();
+    totals.sums().forEach((name, sum) -> sums.put(name, sum.toString()));
+    return JsonObject.of("parts", new JsonArray(totals.parts()), "count", totals.count(), "sums", sums);
+  }
+
+  /** Returns a page of groups. */
+  public static JsonObject of(ViewGroups page) {
+    return JsonObject.of("partNames", new JsonArray(page.partNames()),
+        "groups", new JsonArray(page.groups().stream().map(ViewJson::of).toList()),
+        "more", page.more(), "cursor", page.cursor());
+  }
+
   /** Returns a page as pieces of one object, each of which is encoded when it is taken. */
-  public static Iterator<Buffer> pieces(ViewPage page, ByteEncoding encoding) {
+  public static Iterator<Buffer> pieces(ViewPage page, KeyParts keys, ByteEncoding encoding) {
     List<ViewPage.Row> rows = page.rows();
     return IntStream.rangeClosed(0, rows.size()).mapToObj(i -> {
       Buffer json = Buffer.buffer(i == 0 ? "{\"rows\":[" : i < rows.size() ? "," : "");
-      return i < rows.size() ? append(json, rows.get(i), encoding)
+      return i < rows.size() ? append(json, rows.get(i), keys, encoding)
           : json.appendString("],\"more\":" + page.more() + ",\"cursor\":" + Json.encode(page.cursor()) + "}");
     }).iterator();
   }
 
-  private static Buffer append(Buffer json, ViewPage.Row row, ByteEncoding encoding) {
+  private static Buffer append(Buffer json, ViewPage.Row row, KeyParts keys, ByteEncoding encoding) {
     encoding.appendJson(json.appendString("{\"key\":"), row.key());
+    List<String> parts = keys.textsOf(row.key());
+    if (parts != null) {
+      json.appendString(",\"parts\":").appendString(new JsonArray(parts).encode());
+    }
     encoding.appendJson(json.appendString(",\"value\":"), row.value());
     json.appendString(",\"partition\":").appendString(Json.encode(row.partition()));
     encoding.appendJson(json.appendString(",\"sourceKey\":"), row.sourceKey());
