@@ -7,6 +7,7 @@ import { overviewPage } from './cluster/overview.js';
 import { schedulesPage } from './cluster/schedules.js';
 import { shardsPage } from './cluster/shards.js';
 import { tasksPage } from './cluster/tasks.js';
+import { viewPage } from './cluster/view.js';
 import { viewsPage } from './cluster/views.js';
 import { access, identify } from './gateway/access.js';
 import { setToken, whenUnauthorized } from './gateway/api.js';
@@ -28,7 +29,7 @@ const PAGES = new Map([
   ['outboxes', { label: 'Outboxes', show: outboxesPage }],
   ['tasks', { label: 'Tasks', show: tasksPage }],
   ['schedules', { label: 'Schedules', show: schedulesPage }],
-  ['views', { label: 'Views', show: viewsPage }],
+  ['views', { label: 'Views', show: page => (page.path[1] ? viewPage(page) : viewsPage(page)) }],
   ['backups', { label: 'Backups', show: backupsPage }],
   ['erasures', { label: 'Erasures', show: erasuresPage }],
 ]);

@@ -4,7 +4,10 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.View;
 import io.borough.ViewFunction;
+import io.borough.ViewRow;
+import io.borough.WriteBatch;
 import io.borough.options.ActorOptions;
 import io.borough.options.Role;
 import io.borough.testing.ProcessTest;
@@ -12,26 +15,34 @@ import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
-/** The console in Chromium, while two nodes of this JVM run different versions of an application. */
+/** The console in Chromium, with two nodes of this JVM that have views, and versions of an application. */
 @ProcessTest
 @NeedsBrowser
 class ConsoleVersionsTest {
   private static final String CELLS = "[aria-label=Versions] tbody :is(th, td)";
+  private static final String GROUPS = "[aria-label=Groups] tbody";
+  private static final String KEYS = "[aria-label=Rows] tbody th";
 
   @AutoClose
   private static Browser browser;
   @AutoClose
   private static LocalCluster cluster;
   private static ConsoleUser user;
+
+  private record Sale(String restaurant, LocalDate day) {}
 
   @BeforeAll
   static void start(@TempDir Path folder) {
@@ -93,5 +104,60 @@ class ConsoleVersionsTest {
     browser.awaitText("tbody",
         "Skips 1 unreadable entry, last at order/1: java.lang.IllegalArgumentException: no status <i>LAPSED");
     assertThat(PageAudit.flaws(browser, user, "unkept")).isEmpty();
+  }
+
+  @Test
+  void theGroupsOfAViewLeadToItsRowsAndSumsKeepEveryDigit() {
+    WriteBatch sales = cluster.node(0).partition("sale/1").batch();
+    IntStream.range(0, 52).forEach(day -> sales.put(Buffer.buffer("day " + day), Buffer.buffer(String.valueOf(day))));
+    await(sales.write());
+    ViewFunction revenue = (partition, entry) -> {
+      int day = Integer.parseInt(entry.value().toString());
+      Sale sale = new Sale(day == 51 ? "" : "<b>/%2F", LocalDate.of(2026, 1, 1).plusDays(day));
+      return List.of(ViewRow.of(sale, JsonObject.of("day", day)).counting(day == 50 ? Long.MAX_VALUE : 2));
+    };
+    View view = cluster.node(0).view("revenue", 1, "sale/*", revenue.withTotals(Sale.class, "cents"));
+    try {
+      await(view.awaitCurrent(Duration.ofMinutes(1)));
+      user.visit("views");
+      browser.click("a[href$=revenue]");
+      browser.awaitTexts(".facts dd", List.of("52", "9,223,372,036,854,775,909"));
+      browser.awaitTexts(GROUPS + " tr", List.of("empty\t1\t2", "<b>/%2F\t51\t9,223,372,036,854,775,907"));
+      browser.click("#next-after");
+      browser.awaitTexts(KEYS, List.of("<b>/%2F › 2026-02-19", "<b>/%2F › 2026-02-20"));
+      assertThat(PageAudit.flaws(browser, user, "totals")).isEmpty();
+
+      browser.click(GROUPS + " tr:last-child a");
+      browser.click("#next-groups");
+      browser.awaitTexts(GROUPS + " th", List.of("2026-02-20"));
+      browser.click(GROUPS + " a");
+      browser.awaitTexts(KEYS, List.of("<b>/%2F › 2026-02-20"));
+      browser.awaitTexts(".facts dd", List.of("1", "9,223,372,036,854,775,807"));
+      assertThat(PageAudit.flaws(browser, user, "group")).isEmpty();
+
+      browser.click(".trail a:last-of-type");
+      browser.type("#part", "2026-01-02", Keys.ENTER);
+      browser.awaitTexts("[data-label=Value]", List.of("{\"day\":1}"));
+      user.visit("views/revenue/");
+      browser.awaitTexts(KEYS, List.of("empty › 2026-02-21"));
+    } finally {
+      await(view.remove());
+    }
+  }
+
+  @Test
+  void theRowsOfAViewWithoutTotalsAreFilteredByAPrefix() {
+    List.of("tea", "cocoa")
+        .forEach(key -> await(cluster.node(0).partition("shelf/1").put(Buffer.buffer(key), Buffer.buffer("x"))));
+    View view = cluster.node(0).view("shelf", 1, "shelf/*", (partition, entry) -> List.of(ViewRow.of(entry.key(), "")));
+    try {
+      await(view.awaitCurrent(Duration.ofMinutes(1)));
+      user.visit("views/shelf");
+      browser.awaitTexts(KEYS, List.of("cocoa", "tea"));
+      browser.type("#key-prefix", "t", Keys.ENTER);
+      browser.awaitTexts(KEYS, List.of("tea"));
+    } finally {
+      await(view.remove());
+    }
   }
 }

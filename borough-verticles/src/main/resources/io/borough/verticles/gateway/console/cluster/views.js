@@ -26,7 +26,7 @@ async function views(page) {
     all.length === 0
       ? empty('There are no views. An application declares one with ', h('code', {}, 'Borough.view'), '.')
       : table('Views', [
-        ['View', view => name(view.name)],
+        ['View', view => link(address(['views', view.name]), name(view.name))],
         ['State', stateOf],
         ['Of partitions', view => name(view.partitions)],
         ['Version', view => String(view.version)],

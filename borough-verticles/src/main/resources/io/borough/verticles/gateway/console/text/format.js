@@ -9,6 +9,11 @@ export function number(value) {
   return (value >= 100 ? WHOLE : SHORT).format(value);
 }
 
+/** Returns a whole number, or its digits, with every digit: also beyond 2^53. */
+export function exact(value) {
+  return WHOLE.format(BigInt(value));
+}
+
 /** Returns a count with its noun, such as `1 shard` or `3 entries`. */
 export function count(value, one, many = `${one}s`) {
   return `${number(value)} ${value === 1 ? one : many}`;
