@@ -74,7 +74,7 @@ public final class Bench implements AutoCloseable {
     JsonArray results = new JsonArray();
     for (Operation operation : settings.operations()) {
       for (int inFlight : operation == Operation.IDLE ? List.<Integer>of() : settings.inFlight()) {
-        results.add(operation == Operation.VIEWTURN ? target.withView(() -> measure(operation, inFlight))
+        results.add(operation.hasView() ? target.withView(operation, () -> measure(operation, inFlight))
             : measure(operation, inFlight));
       }
     }

@@ -22,8 +22,8 @@ interface BenchTarget extends AutoCloseable {
   /** Runs a closed loop of gets on the node that leads a partition; any thread. */
   Future<Measurement> localGets(int inFlight, double seconds, int minOperations);
 
-  /** Measures while a view follows the counters, and adds its lag to the result; blocks. */
-  default JsonObject withView(Supplier<JsonObject> measure) {
+  /** Measures beside the operation's view, and adds its lag or its size to the result; blocks. */
+  default JsonObject withView(Operation operation, Supplier<JsonObject> measure) {
     throw new UnsupportedOperationException("a view cannot be declared over HTTP");
   }
 

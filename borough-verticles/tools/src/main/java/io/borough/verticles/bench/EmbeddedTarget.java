@@ -97,8 +97,8 @@ final class EmbeddedTarget implements BenchTarget {
   }
 
   @Override
-  public JsonObject withView(Supplier<JsonObject> measure) {
-    return BenchView.around(borough, context.owner(), measure);
+  public JsonObject withView(Operation operation, Supplier<JsonObject> measure) {
+    return BenchView.around(borough, context.owner(), operation, measure);
   }
 
   @Override

@@ -47,7 +47,9 @@ final class EventBusOperations {
       case MIXED -> units -> random.nextBoolean() ? put(units) : get(units);
       case BATCH -> this::batch;
       case REQUEST -> this::request;
-      case TURN, VIEWTURN -> this::turn;
+      case TURN, VIEWTURN, TOTALTURN -> this::turn;
+      case TOTAL -> units -> borough.view(BenchView.OF_ENTRIES).totals(Buffer.buffer())
+          .onSuccess(totals -> units.accept(1));
       case READTURN -> this::readTurn;
       case CAS -> this::compareAndPut;
       case TIMER -> this::timer;

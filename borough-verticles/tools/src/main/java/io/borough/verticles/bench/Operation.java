@@ -18,6 +18,10 @@ public enum Operation {
   TURN("operations"),
   /** Counts by a turn while a view follows the counters. */
   VIEWTURN("operations"),
+  /** Counts by a turn while a view with totals follows the counters. */
+  TOTALTURN("operations"),
+  /** Reads the total of a view that has a row for every entry. */
+  TOTAL("operations"),
   /** Reads such a counter by its actor's memory, linearizable. */
   READTURN("operations"),
   /** Counts in a partition by a get and a compare-and-put. Only the attempts that succeed are units. */
@@ -56,7 +60,12 @@ public enum Operation {
 
   /** Returns whether the entries must exist before. */
   boolean reads() {
-    return this == GET || this == MIXED || this == SCAN || this == LOCALGET;
+    return this == GET || this == MIXED || this == SCAN || this == LOCALGET || this == TOTAL;
+  }
+
+  /** Returns whether a view is kept during the measurement. */
+  boolean hasView() {
+    return this == VIEWTURN || this == TOTALTURN || this == TOTAL;
   }
 
   /** Returns whether the operation can run over HTTP. */

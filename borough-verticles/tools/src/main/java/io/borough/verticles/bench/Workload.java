@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 public record Workload(int partitions, int keys, int valueBytes, int batch, int streamBytes) {
   /** What the names of the partitions begin with. */
   static final String PREFIX = "bench-";
+  static final String KEY_PREFIX = "key-";
 
   private static final int SEED = 11;
 
@@ -43,7 +44,7 @@ public record Workload(int partitions, int keys, int valueBytes, int batch, int 
   /** Returns the key of an entry as text. */
   static String keyText(int entry) {
     String digits = Integer.toString(entry);
-    return "key-" + "0".repeat(12 - digits.length()) + digits;
+    return KEY_PREFIX + "0".repeat(12 - digits.length()) + digits;
   }
 
   /** Returns a value of random bytes, the same for all entries. */

@@ -59,7 +59,8 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(names = "--op", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "OPERATION", description = {
     "put, putttl (with a time to live), get, mixed (randomly put or get), batch, request (an echo), turn (a counter), "
-        + "viewturn (a turn while a view follows the counters), "
+        + "viewturn (a turn while a view follows the counters), totalturn (that view has totals), "
+        + "total (reads the total of all entries), "
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
         + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan, "
         + "localget (in the handler), catchup (a feed reads a put of each entry), watch (feeds of one partition "

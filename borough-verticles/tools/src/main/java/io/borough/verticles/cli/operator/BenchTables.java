@@ -35,6 +35,9 @@ final class BenchTables {
     TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("maxViewLagMs"))
         .forEach(result -> text.append(String.format(Locale.ROOT, "%nthe view lagged by at most %,d ms, %d in flight",
             result.getLong("maxViewLagMs"), result.getInteger("inFlight"))));
+    TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("viewRows"))
+        .forEach(result -> text.append(String.format(Locale.ROOT, "%nthe total was of %,d rows",
+            result.getLong("viewRows"))));
     TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("puts"))
         .forEach(result -> text.append(besideFeeds(result)));
     TextTable.objects(report.getJsonArray("results")).forEach(result -> text.append(counts(

@@ -26,7 +26,7 @@ class BenchCommandTest {
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
         "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
-            + "catchup,watch,viewturn,idle", "--rate", "200",
+            + "catchup,watch,viewturn,totalturn,total,idle", "--rate", "200",
         "--inflight", "4", "--keys", "1001",
         "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2",
         "--min-operations", "1");
@@ -44,6 +44,7 @@ class BenchCommandTest {
     assertThat(report.getJsonObject("target").getDouble("firstPutSeconds")).isPositive();
     assertThat(folder).isEmptyDirectory();
     assertThat(BenchTables.of(report)).contains("1 nodes, 3 shards").contains("localget").contains("idle:")
+        .contains("the total was of 1,001 rows")
         .contains("the view lagged by at most").containsPattern("beside 4 feeds: .* heaps from \\[[1-9]");
   }
 
