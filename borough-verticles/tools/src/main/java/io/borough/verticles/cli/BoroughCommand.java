@@ -15,6 +15,7 @@ import io.borough.verticles.cli.data.ScanCommand;
 import io.borough.verticles.cli.data.SchedulesCommand;
 import io.borough.verticles.cli.data.StepsCommand;
 import io.borough.verticles.cli.data.TasksCommand;
+import io.borough.verticles.cli.data.ViewCommand;
 import io.borough.verticles.cli.data.WatchCommand;
 import io.borough.verticles.cli.node.ArchiveCommand;
 import io.borough.verticles.cli.node.CaCommand;
@@ -126,6 +127,7 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new EntryCommands.Delete())
         .addSubcommand(new ScanCommand())
         .addSubcommand(new WatchCommand())
+        .addSubcommand(new ViewCommand())
         .addSubcommand(new EntryCommands.Batch())
         .addSubcommand(new ClusterCommands.Info())
         .addSubcommand(new RequestCommand())
