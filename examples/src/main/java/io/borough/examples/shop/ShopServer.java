@@ -14,7 +14,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.io.IOException;
 
-/** The shop's page, which places orders, searches them and shows their changes. It has no login: add one first. */
+/** The shop's page, which places, searches and adds up orders, and shows their changes. It has no login: add one. */
 public record ShopServer(Vertx vertx, Borough borough) {
   /** Serves a shop with 100 pieces of each product at http://127.0.0.1:8080 until the process ends. */
   public static void main(String[] arguments) throws IOException {
@@ -31,6 +31,7 @@ public record ShopServer(Vertx vertx, Borough borough) {
   /** Serves the page at a port of this machine, or at a free one for 0. */
   public Future<HttpServer> listen(int port) {
     OrderSearch search = new OrderSearch(borough);
+    SalesBoard board = new SalesBoard(borough);
     Router router = Router.router(vertx);
     router.get("/").handler(web -> web.response().sendFile("shop.html"));
     // The path is that of the OpenAPI document, so clients that are generated from the document fit.
@@ -38,6 +39,7 @@ public record ShopServer(Vertx vertx, Borough borough) {
         .handler(BoroughWeb.serviceHandler(borough, Checkout.class, web -> "order/" + web.pathParam("id")));
     router.get("/openapi").respond(web -> vertx.executeBlocking(() -> OpenApi.of(Checkout.class)));
     router.get("/orders").respond(web -> search.find(web.queryParams().get("status"), web.queryParams().get("cursor")));
+    router.get("/board").respond(web -> board.lines());
     // snippet: shop-feed
     router.get("/changes").handler(web ->
         FeedResponses.pipe(web.request(), borough, "order/", Order.SUMMARY, new ChangeOptions()));

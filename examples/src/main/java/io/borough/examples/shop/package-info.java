@@ -1,5 +1,6 @@
 /**
  * A workflow: orders that reserve stock, are paid over HTTP, and are undone when they lapse. {@link
- * io.borough.examples.shop.ShopServer} adds a page, whose search is a view and whose live changes are a feed.
+ * io.borough.examples.shop.ShopServer} adds a page, whose search and board are views and whose live changes are a
+ * feed.
  */
 package io.borough.examples.shop;

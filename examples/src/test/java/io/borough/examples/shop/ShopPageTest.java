@@ -192,6 +192,7 @@ class ShopPageTest {
 
     await(buy(orders.subList(0, 2)));
     inEach(tabs, () -> assertShownOnceAndInOrder(orders.subList(0, 2)));
+    browser.awaitTexts("#board tr", board(2, "9.00"));
 
     List.of(toGateway, toShop).forEach(FrontDoor::refuseNewConnections);
     Future<?> underway = buy(orders.subList(2, 6));
@@ -208,6 +209,8 @@ class ShopPageTest {
 
     inEach(tabs, () -> assertShownOnceAndInOrder(orders));
     browser.awaitTexts("#orders tr", rows(orders, "paid"));
+    browser.awaitTexts("#board tr", board(10, "45.00"));
+    browser.screenshot("shop-board");
     assertThat(scriptErrors()).isEmpty();
     browser.driver().switchTo().window(gatewayTab).close();
     browser.driver().switchTo().window(shopTab);
@@ -259,6 +262,11 @@ class ShopPageTest {
 
   private static List<String> references(String name, int count) {
     return IntStream.rangeClosed(1, count).mapToObj(number -> name + (number < 10 ? " 0" : " ") + number).toList();
+  }
+
+  private static List<String> board(int orders, String revenue) {
+    String figures = "\torders: " + orders + "\tpieces: " + orders + "\t" + revenue;
+    return List.of("tea" + figures, "all products" + figures);
   }
 
   private static List<String> rows(List<String> references, String status) {

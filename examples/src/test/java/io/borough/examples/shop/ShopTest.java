@@ -81,11 +81,14 @@ class ShopTest {
 
   @Test
   void onlyPaidOrdersCostMoneyAndPieces(Borough borough, BoroughCluster cluster) {
+    SalesBoard board = new SalesBoard(borough);
     cluster.awaitDrained();
 
     assertThat(ofProgram).containsExactly(Status.PAID, Status.DECLINED, Status.SOLD_OUT);
     assertThat(Stream.of("good", "bad").map(PROVIDER::taken)).containsExactly(450L, 0L);
     assertThat(left(borough, "tea")).isEqualTo(9);
+    assertThat(board.lines().await()).contains(new SalesBoard.Line("tea", 1, 1, "4.50"));
+    borough.view("sales").remove().await(); // the other tests crash nodes, which may keep it
   }
 
   @Test
