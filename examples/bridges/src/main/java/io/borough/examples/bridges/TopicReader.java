@@ -26,8 +26,8 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
  */
 public final class TopicReader extends VerticleBase {
   private static final long PAUSE_MS = 1_000;
-  private static final long OVERLOAD_PAUSE_MS = 100;
-  private static final int OVERLOAD_RETRIES = 100;
+  private static final long OVERLOAD_PAUSE_MS = 500;
+  private static final int OVERLOAD_RETRIES = 10;
 
   private final Borough borough;
   private final Map<String, String> config;
@@ -133,7 +133,10 @@ public final class TopicReader extends VerticleBase {
         }));
   }
 
-  /** An inlet is overloaded while its outbox is full, which slows the reader to the pace of the accounts. */
+  /**
+   * An inlet is overloaded while its outbox is full, which slows the reader to the pace of the accounts. A long wait is
+   * reported, because dead letters may fill the outbox.
+   */
   private Future<Long> offer(String inlet, long from, long next, Batch batch, int retries) {
     return borough.call(Inlet.class, inlet, to -> to.take(from, next, batch.credits(), batch.unreadable()))
         .recover(cause -> retries > 0 && !stopped

@@ -66,8 +66,9 @@ class KafkaRate {
         System.out.printf("round %d: %.0f records a second, %.0f transfers a second, ratio %.2f%n",
             round, records, transfers, records / transfers);
       }
-      assertThat(ACCOUNTS.stream().mapToLong(name -> borough.service(Account.class, "account/" + name).balance()).sum())
-          .isEqualTo(sum);
+      List<Future<Long>> balances =
+          ACCOUNTS.stream().map(name -> borough.call(Account.class, "account/" + name, Account::balance)).toList();
+      assertThat(balances.stream().mapToLong(balance -> balance.await()).sum()).isEqualTo(sum);
     } finally {
       vertx.close().await();
     }

@@ -1,5 +1,6 @@
 package io.borough.examples.bridges;
 
+import static java.util.function.Predicate.isEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -11,6 +12,7 @@ import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
+import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.cli.BoroughCommand;
@@ -125,7 +127,7 @@ class KafkaTest {
       read(restored, topic);
       await().ignoreExceptions().until(() -> inlet.offset() == 60
           && restored.partition(topic.inletName(0)).outbox(null, 1).await().isEmpty());
-      assertThat(balances(restored, accounts)).isEqualTo(sum);
+      await().ignoreExceptions().until(() -> balances(restored, accounts), isEqual(sum));
     } finally {
       restored.stop().await();
     }
@@ -188,6 +190,26 @@ class KafkaTest {
         .extracting(letter -> letter.refusal().reason()).containsExactly("BAD_AMOUNT");
   }
 
+  @Test
+  void anOutboxFullOfDeadLettersHoldsTheReaderUpLoudly(Borough borough, BoroughCluster cluster) {
+    Topic topic = Topic.create(broker, "full", 1);
+    String name = topic.inletName(0);
+    borough.deployService(name, Inlet.class, InletActor::new, new ActorOptions().setMaxOutbox(1)).await();
+    try (KafkaProducer<String, String> producer = topic.producer(Map.of())) {
+      producer.send(topic.record("lu", "0"));
+    }
+    read(borough, topic);
+    await().until(() -> !borough.partition(name).deadLetters(0, 1).await().isEmpty());
+
+    long sum = topic.credit(List.of("lu"), 1);
+    await().until(() -> WARNINGS.stream().anyMatch(warning -> warning.contains("OVERLOADED")));
+
+    borough.partition(name).dropDeadLetter(borough.partition(name).deadLetters(0, 1).await().get(0).number()).await();
+    await().until(() -> committed(topic) == 2);
+    cluster.awaitDrained();
+    assertThat(balances(borough, List.of("lu"))).isEqualTo(sum);
+  }
+
   /** Each transaction has one record and a marker. The last one leaves a gap at the topic's end. */
   @Test
   void gapsOfTransactionsArePassed(Borough borough, BoroughCluster cluster) {
@@ -242,6 +264,7 @@ class KafkaTest {
     await().until(() -> committed(topic) == 2);
 
     topic.admin(admin -> admin.deleteTopics(List.of("again")).all());
+    await().until(() -> !topic.admin(admin -> admin.listTopics().names()).contains("again"));
     Topic.create(broker, "again", 1);
     sum += topic.credit(List.of("hal"), 5);
 

@@ -1,5 +1,7 @@
 package io.borough.examples.bridges;
 
+import static org.awaitility.Awaitility.await;
+
 import io.borough.Borough;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,12 +23,16 @@ import org.apache.kafka.common.serialization.StringSerializer;
 record Topic(Broker broker, String name) {
   static Topic create(Broker broker, String name, int partitions) {
     broker.createTopic(name, partitions, Map.of());
-    return new Topic(broker, name);
+    Topic topic = new Topic(broker, name);
+    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> topic.inletName(0) != null); // metadata lags
+    return topic;
   }
 
   KafkaProducer<String, String> producer(Map<String, String> settings) {
     Map<String, String> config = new HashMap<>(broker.clientConfig());
     config.putAll(settings);
+    // With one request at a time, a topic that is not ready yet cannot refuse the first and take the second.
+    config.put("max.in.flight.requests.per.connection", "1");
     return new KafkaProducer<>(Map.copyOf(config), new StringSerializer(), new StringSerializer());
   }
 
@@ -36,8 +42,7 @@ record Topic(Broker broker, String name) {
 
   /** Adds credits of 1, 2, 3… cents for the accounts in turn, and returns their sum. */
   long credit(List<String> accounts, int count) {
-    // With one request at a time, a topic that is not ready yet cannot refuse the first and take the second.
-    try (KafkaProducer<String, String> producer = producer(Map.of("max.in.flight.requests.per.connection", "1"))) {
+    try (KafkaProducer<String, String> producer = producer(Map.of())) {
       for (int i = 0; i < count; i++) {
         producer.send(record(accounts.get(i % accounts.size()), String.valueOf(i + 1)));
       }
