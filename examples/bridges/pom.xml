@@ -114,4 +114,34 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>demo</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bridges</id>
+                <phase>compile</phase> <!-- so that the tests of the other modules need not be compiled -->
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <commandlineArgs>
+                    ${borough.jvmFlags} ${borough.jvmFlags.thisJava} -Dorg.slf4j.simpleLogger.defaultLogLevel=off
+                    -classpath %classpath io.borough.examples.bridges.Demo
+                  </commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
