@@ -15,7 +15,6 @@ public final class OutletActor extends ServiceActor implements Outlet {
   private final Table<Long, Event> events = declareTable("events", Long.class, Event.class);
   private final Table<Long, Event> tooLarge = declareTable("tooLarge", Long.class, Event.class);
 
-  // snippet: bridge-outlet
   @Override
   public void append(String json) {
     long number = next.get();
@@ -34,7 +33,6 @@ public final class OutletActor extends ServiceActor implements Outlet {
           .onFailure(Outlet.class, Outlet::resume);
     }
   }
-  // end
 
   @Override
   public Future<Void> published(Published result) {

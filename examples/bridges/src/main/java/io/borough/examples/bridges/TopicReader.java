@@ -50,12 +50,10 @@ public final class TopicReader extends VerticleBase {
   @Override
   public Future<?> start() {
     Map<String, String> settings = new HashMap<>(config);
-    // snippet: bridge-consumer
     settings.put("isolation.level", "read_committed"); // leaves out aborted transactions
     settings.put("auto.offset.reset", "none"); // records that were deleted unread stop the reader
     settings.put("enable.auto.commit", "false");
     settings.put("max.poll.records", String.valueOf(Batch.MAX_RECORDS));
-    // end
     settings.put("allow.auto.create.topics", "false");
     settings.putIfAbsent("group.id", "inlets-" + topic);
     admin = KafkaAdminClient.create(vertx, config);

@@ -48,11 +48,9 @@ public final class TopicWriter extends VerticleBase {
     settings.putIfAbsent("delivery.timeout.ms", "20000");
     producer = KafkaProducer.create(vertx, settings, String.class, String.class);
     producer.exceptionHandler(failure -> {}); // the future of each write has its failure too
-    // snippet: bridge-publisher
     borough.tasks(Publisher.class, task -> () -> publish(task.partition()),
         new TaskOptions().setMaxAttempts(Integer.MAX_VALUE)); // the default gives up after a week
     return borough.deployService("outlet/*", Outlet.class, OutletActor::new, new DeploymentOptions());
-    // end
   }
 
   @Override
