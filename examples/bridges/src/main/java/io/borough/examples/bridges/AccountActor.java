@@ -2,6 +2,8 @@ package io.borough.examples.bridges;
 
 import io.borough.Borough;
 import io.borough.ServiceActor;
+import io.borough.Table;
+import io.borough.TableDeclaration;
 import io.borough.Value;
 import io.borough.ValueDeclaration;
 import io.borough.error.HandlerException;
@@ -13,9 +15,13 @@ import io.vertx.core.json.JsonObject;
 public final class AccountActor extends ServiceActor implements Account {
   /** The balance in cents. */
   public static final ValueDeclaration<Long> BALANCE = ValueDeclaration.of("balance", Long.class, 0L);
+  /** The cents of each withdrawal, by its number. */
+  public static final TableDeclaration<Long, Long> PAYOUTS = TableDeclaration.of("payouts", Long.class, Long.class);
   private static final long MAX_CENTS = 100_000_000; // of one payment
 
   private final Value<Long> balance = declareValue(BALANCE);
+  private final Table<Long, Long> payouts = declareTable(PAYOUTS);
+  private final Value<Long> lastPayout = declareValue("lastPayout", Long.class, 0L);
 
   /** Deploys the accounts on a data node. */
   public static Future<String> deploy(Borough borough) {
@@ -37,6 +43,7 @@ public final class AccountActor extends ServiceActor implements Account {
   @Override
   public void withdraw(long cents, String note) {
     debit(cents);
+    addPayout(cents);
     String event = JsonObject.of("cents", cents, "note", note).encode();
     turn().send(Outlet.class, Outlet.of(turn().partition()), outlet -> outlet.append(event));
   }
@@ -52,6 +59,11 @@ public final class AccountActor extends ServiceActor implements Account {
       throw new HandlerException(402, "NO_FUNDS", "the balance is " + balance.get() + " cents");
     }
     balance.set(balance.get() - cents);
+  }
+
+  private void addPayout(long cents) {
+    lastPayout.set(lastPayout.get() + 1);
+    payouts.put(lastPayout.get(), cents);
   }
 
   private static long checked(long cents) {

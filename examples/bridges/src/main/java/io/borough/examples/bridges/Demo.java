@@ -85,8 +85,8 @@ public final class Demo {
     broker.createTopic("credits", 2, Map.of());
     broker.createTopic("withdrawals", 1, Map.of());
     PgConnection sql = PgConnection.connect(vertx, postgres.options()).await();
-    sql.query(SqlCopy.SCHEMA + "; CREATE TABLE balances (" + SqlTable.KEY_COLUMNS + ", cents bigint)").execute()
-        .await();
+    sql.query(SqlCopy.SCHEMA + "; CREATE TABLE balances (" + SqlTable.KEY_COLUMNS + ", cents bigint)"
+        + "; CREATE TABLE payouts (" + SqlTable.KEY_COLUMNS + ", number bigint, cents bigint)").execute().await();
     deployBridges();
 
     System.out.println("\n1. Credits go from Kafka to the accounts, whose balances are copied to PostgreSQL.");
@@ -97,17 +97,19 @@ public final class Demo {
       System.out.println("   topic credits: " + credit);
     }
     producer.close().await();
-    showBalances(sql, "account/ada 750", "account/bob 300");
+    showTable(sql, "balances", "account/ada 750", "account/bob 300");
 
-    System.out.println("\n2. Ada withdraws 200 cents. The turn's event goes to Kafka.");
+    System.out.println("\n2. Ada withdraws 200 cents. The turn's event goes to Kafka, and its row to PostgreSQL.");
     borough.run(Account.class, "account/ada", new RequestOptions().setTimeoutMs(60_000).setRequestId("lunch-1"),
         ada -> ada.withdraw(200, "lunch")).await();
     showWithdrawal();
-    showBalances(sql, "account/ada 550", "account/bob 300");
+    showTable(sql, "payouts", "account/ada 200");
+    showTable(sql, "balances", "account/ada 550", "account/bob 300");
 
-    System.out.println("\n3. Bob's account is erased, and leaves the copy.");
-    borough.admin().startErasure("account/bob").await();
-    showBalances(sql, "account/ada 550");
+    System.out.println("\n3. Ada's account is erased, and leaves both copies.");
+    borough.admin().startErasure("account/ada").await();
+    showTable(sql, "payouts");
+    showTable(sql, "balances", "account/bob 300");
     System.out.println();
   }
 
@@ -119,9 +121,13 @@ public final class Demo {
     shared.singleton("credits-reader", () -> new TopicReader(borough, kafka, "credits", Demo::warn)).await();
     SqlTable<Void, Long> balances =
         new SqlTable<>("account/", AccountActor.BALANCE, "balances", List.of("cents"), (key, cents) -> Tuple.of(cents));
-    shared.singleton("balances-copy", () -> new SqlCopy<>(borough, postgres.options(), balances, Duration.ofSeconds(1),
-        failure -> warn("the copy waits: " + failure + (failure.getCause() == null ? "" : ": " + failure.getCause()))))
-        .await();
+    SqlTable<Long, Long> payouts = new SqlTable<>("account/", AccountActor.PAYOUTS, "payouts",
+        List.of("number", "cents"), (number, cents) -> Tuple.of(number, cents));
+    for (SqlTable<?, Long> table : List.of(balances, payouts)) {
+      shared.singleton(table.name() + "-copy", () -> new SqlCopy<>(borough, postgres.options(), table,
+          Duration.ofSeconds(1), failure -> warn("the copy " + table.name() + " waits: " + failure
+              + (failure.getCause() == null ? "" : ": " + failure.getCause())))).await();
+    }
   }
 
   private void showWithdrawal() {
@@ -139,11 +145,11 @@ public final class Demo {
     events.forEach(event -> System.out.println("   topic withdrawals: " + event));
   }
 
-  private void showBalances(PgConnection sql, String... expected) {
-    await(List.of(expected) + " in PostgreSQL", () -> sql.query("SELECT * FROM balances ORDER BY partition").execute()
-        .await().stream().map(row -> row.getString("partition") + " " + row.getLong("cents")).toList()
+  private void showTable(PgConnection sql, String table, String... expected) {
+    await(List.of(expected) + " in " + table, () -> sql.query("SELECT * FROM " + table + " ORDER BY partition")
+        .execute().await().stream().map(row -> row.getString("partition") + " " + row.getLong("cents")).toList()
         .equals(List.of(expected)));
-    System.out.println("   table balances: " + String.join(", ", expected));
+    System.out.println("   table " + table + ": " + (expected.length == 0 ? "no rows" : String.join(", ", expected)));
   }
 
   private void await(String what, BooleanSupplier condition) {

@@ -9,6 +9,9 @@ import java.util.List;
 /**
  * Passes the records of one Kafka partition on to the accounts, each exactly once. Its partition is
  * {@code inlet/TOPIC-ID/NUMBER}, because a topic that is created again under its name repeats its offsets.
+ *
+ * <p>Never drop, erase or rewind an inlet whose topic is still read: its offset would go back, and its records would
+ * count again.
  */
 public interface Inlet {
   /** A record whose key is the name of an account, and whose value is a decimal number of cents. */

@@ -22,7 +22,8 @@ import java.util.function.BiFunction;
  * @param declaration a table, or a value, which is one row without a key
  * @param name of the SQL table. It becomes a part of the statements, as the columns do, so never take it from a user
  * @param columns your own columns
- * @param values returns a row's values for these columns
+ * @param values returns a row's values for these columns. Vert.x's client narrows a number to its column's type
+ *     without a check, so give a {@code long} a {@code bigint}
  */
 public record SqlTable<K, V>(String partitions, StateDeclaration<K, V> declaration, String name, List<String> columns,
     BiFunction<K, V, Tuple> values) {
@@ -53,6 +54,9 @@ public record SqlTable<K, V>(String partitions, StateDeclaration<K, V> declarati
   private Future<RowSet<Row>> put(SqlConnection sql, TypedChange<K, V> item, long generation) {
     Tuple row = Tuple.of(item.partition(), item.change().key(), generation);
     Tuple own = values.apply(item.key(), item.value());
+    if (own.size() != columns.size()) { // a tuple returns null for a value that it lacks
+      throw new IllegalArgumentException("there are " + own.size() + " values for the columns " + columns);
+    }
     StringBuilder names = new StringBuilder("partition, stored_key, generation");
     StringBuilder parameters = new StringBuilder("$1, $2, $3");
     StringBuilder updates = new StringBuilder("generation = EXCLUDED.generation");

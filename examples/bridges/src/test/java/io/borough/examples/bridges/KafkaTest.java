@@ -309,12 +309,16 @@ class KafkaTest {
       broker.start();
     }
     long sum = topic.credit(List.of("kim"), 3);
-    cluster.clock().advance(Duration.ofMinutes(10)); // the longest pause between attempts
+    Outlet outlet = borough.service(Outlet.class, Outlet.of("account/jo"));
+    await().pollInSameThread().until(() -> { // on a slow machine the impatient producer fails once more
+      cluster.clock().advance(Duration.ofMinutes(10)); // the longest pause between attempts
+      return outlet.waiting().await().rows().isEmpty();
+    });
 
     await().until(() -> balances(borough, List.of("kim")) == sum);
     cluster.awaitDrained();
     assertThat(firstCopies("account/jo")).isEqualTo(LongStream.rangeClosed(1, 60).boxed().toList());
-    assertThat(borough.service(Outlet.class, Outlet.of("account/jo")).waiting().await().rows()).isEmpty();
+    assertThat(outlet.waiting().await().rows()).isEmpty();
   }
 
   private String read(Borough borough, Topic topic) {

@@ -300,6 +300,16 @@ class SqlCopyTest {
   }
 
   @Test
+  void aMissingValueIsNamedInsteadOfStoredAsNull() {
+    put("ledger/a", 0, 1, 1);
+
+    deploy("ledger/", Duration.ofHours(1), (number, cents) -> Tuple.of(number));
+
+    assertThat(awaitFailure("the PUT of the row \"0\"")).cause().hasMessageContaining("[number, cents]");
+    assertThat(copied()).isEmpty();
+  }
+
+  @Test
   void anUnreadableRowIsNamedAndStopsTheCopyUntilItIsRepairedAndTheCursorIsReset() {
     startWithTenRowsEach();
 
