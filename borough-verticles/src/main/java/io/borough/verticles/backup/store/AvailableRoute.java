@@ -33,10 +33,22 @@ public record AvailableRoute(Chain.Route route, List<String> obstacles) {
       if (lack.isEmpty()) {
         return along(target, chain, chain.from(backup), obstacles);
       }
-      obstacles.add("backup " + backup + " is incomplete: " + lack.get());
+      obstacles.add(incomplete(backup, lack.get()));
     }
     throw ErrorCode.CORRUPT_DATA.failure("no backup of cluster " + any.cluster() + " in " + target
         + " has all its files" + (obstacles.isEmpty() ? "" : "; " + obstacles.get(0)));
+  }
+
+  /** Returns a clause for each of these backups that lacks a file. Blocks, and fails as the target does. */
+  public static List<String> incompleteOf(BackupTarget target, List<Manifest> backups) {
+    Map<String, Long> stored = target.list(BackupId.FILES);
+    return backups.stream()
+        .flatMap(backup -> lack(target, backup::files, stored).map(lack -> incomplete(backup.id(), lack)).stream())
+        .toList();
+  }
+
+  private static String incomplete(BackupId backup, String lack) {
+    return "backup " + backup + " is incomplete: " + lack;
   }
 
   private static AvailableRoute along(BackupTarget target, Chain chain, Chain.Route named, List<String> obstacles) {

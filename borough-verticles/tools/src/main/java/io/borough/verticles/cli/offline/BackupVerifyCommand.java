@@ -132,6 +132,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
         "log", JsonObject.of("moments", log.moments(), "entries", log.entries(), "bytes", log.bytes(), "spans", spans));
     console.print(output == Output.JSON ? json.encode() + "\n"
         : "backup " + id + "\n\n" + table + BackupCommands.reach(spans) + "\n\n"
+            + (spans.isEmpty() || problems.isEmpty() ? "" : "these problems may keep a restore from those times:\n")
             + problems.stream().map(each -> Escapes.line(each) + "\n").collect(Collectors.joining())
             + bytes + " bytes, "
             + (log.moments() == 0 ? "" : log.bytes() + " bytes of log in " + log.moments() + " moments, ")

@@ -4,9 +4,11 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.admin.BackupClient;
+import io.borough.verticles.backup.store.AvailableRoute;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
+import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
@@ -18,7 +20,9 @@ import io.borough.verticles.cli.shell.TextTable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -154,26 +158,29 @@ public final class BackupCommands {
               + " node");
         }
       }
-      JsonArray backups = new JsonArray();
+      List<Manifest> manifests = new ArrayList<>();
       JsonArray spans = new JsonArray();
       Set<String> clusters = new HashSet<>();
       try (BackupTarget target = new BackupTarget(BackupStores.open("--from", from))) {
         for (BackupId id : target.ids()) {
-          addOrWarn(backups, target, id);
+          addOrWarn(manifests, target, id);
           if (clusters.add(id.cluster())) {
             target.log().chain(id).spans().forEach(span -> spans.add(span.toJson()));
           }
         }
+        // The log's files are not compared, because that would take a request for each of its many manifests.
+        AvailableRoute.incompleteOf(target, manifests).forEach(clause -> console().warn("borough backups", clause));
       } catch (BoroughException e) {
         throw CommandException.of(e);
       }
+      JsonArray backups = new JsonArray(manifests.stream().map(each -> each.info().toJson()).toList());
       print(JsonObject.of("backups", backups, "spans", spans), table(backups) + reach(spans));
       return true;
     }
 
-    private void addOrWarn(JsonArray backups, BackupTarget target, BackupId id) {
+    private void addOrWarn(List<Manifest> manifests, BackupTarget target, BackupId id) {
       try {
-        backups.add(target.manifest(id).info().toJson());
+        manifests.add(target.manifest(id));
       } catch (BoroughException e) {
         if (e.code() == ErrorCode.BACKUP_FAILED) {
           throw e;

@@ -118,6 +118,7 @@ class LostRegionTest {
     String time = restored.out().replaceAll("(?s).*acknowledged by ([^,\n]+).*", "$1");
     assertThat(List.of(refused.err(), verified.err()))
         .allSatisfy(text -> assertThat(text).contains("is that of " + time, "--skip-incomplete"));
+    assertThat(verified.out()).containsSubsequence("REACHES FROM", "these problems may keep a restore from those");
     assertThat(restored.err()).doesNotContain("anew");
     inNewRegion(node -> assertHasRound(node, round));
     return restored.err();
@@ -137,8 +138,10 @@ class LostRegionTest {
 
   @Test
   void theBackupBeforeAnIncompleteOneLeadsThroughTheWholeLog() throws IOException {
+    assertThat(Run.of("backups", "--from=" + copy).err()).isEmpty();
     String file = loseFileOfBackup(2);
 
+    assertThat(Run.of("backups", "--from=" + copy).err()).contains("backup " + idOf(2) + " is incomplete", file);
     assertThat(assertOnlyTheFlagRestores(5)).contains("backup " + idOf(2) + " is incomplete", file)
         .doesNotContain("left out");
   }
