@@ -88,6 +88,19 @@ public final class GatewayMetrics {
     return registry.scrape();
   }
 
+  /** Returns the metrics, followed by those of a source that is read only this once. */
+  public String page(MetricSource more) {
+    PrometheusMeterRegistry once = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    NodeMeters meters = NodeMeters.inOwn(once);
+    try {
+      more.registerMetrics(meters);
+      return page() + once.scrape();
+    } finally {
+      meters.close(); // until here it keeps the gauges' owners, to which the registry refers weakly
+      once.close();
+    }
+  }
+
   /** Removes the meters from the application's registry, and closes the gateway's. Later requests are not measured. */
   public void close() {
     all.forEach(NodeMeters::close);

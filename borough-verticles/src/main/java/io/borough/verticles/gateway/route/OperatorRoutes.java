@@ -8,6 +8,7 @@ import io.borough.impl.topology.LeaveProgress;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;
+import io.borough.info.Health;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.options.RequestOptions;
@@ -19,12 +20,14 @@ import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.BodyReader;
 import io.borough.verticles.gateway.syntax.QueryParameters;
 import io.borough.verticles.gateway.syntax.RawPath;
+import io.borough.verticles.status.StatusMetrics;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -78,7 +81,7 @@ public final class OperatorRoutes {
         (exchange, path) -> respond(exchange, 200, Future.succeededFuture(AccessControl.describe(exchange.client()))));
     get("/health/live", Permission.NONE, (exchange, path) -> probes.live(exchange.request()));
     get("/health/ready", Permission.NONE, (exchange, path) -> probes.ready(exchange.request()));
-    get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange));
+    get("/metrics", Permission.VIEW, (exchange, path) -> metrics(exchange, path, probes));
   }
 
   private void addTaskLimits(TaskLimitRoutes limits) {
@@ -194,13 +197,23 @@ public final class OperatorRoutes {
         json.map(value -> value instanceof JsonArray array ? array.toBuffer() : ((JsonObject) value).toBuffer()));
   }
 
-  private void metrics(HttpExchange exchange) {
-    vertx.executeBlocking(metrics::page, false)
+  /** The status is only sent on request, because gathering it asks every node, and waits for a silent one. */
+  private void metrics(HttpExchange exchange, RawPath path, HealthProbes probes) {
+    boolean withStatus = List.of(path.query().split("&")).contains("status=true");
+    (withStatus ? metricsWithStatus(probes) : vertx.executeBlocking(metrics::page, false))
         .onSuccess(page -> {
           if (exchange.isOpen()) {
             HttpResponses.send(exchange.request(), 200, METRICS_TYPE, Buffer.buffer(page));
           }
         })
         .onFailure(exchange::fail);
+  }
+
+  /** A node that does not know the ring has no status, but must still report that it is not ready. */
+  private Future<String> metricsWithStatus(HealthProbes probes) {
+    Future<Health> health = probes.readiness();
+    return node.survey().gather().otherwiseEmpty()
+        .compose(status -> health.map(checks -> new StatusMetrics(checks.isUp(), status)))
+        .compose(more -> vertx.executeBlocking(() -> metrics.page(more), false));
   }
 }
