@@ -141,6 +141,9 @@ public final class RestoreCommand implements Callable<Integer> {
     AvailableRoute available = AvailableRoute.find(target, chain, id);
     available.obstacles().forEach(this::warn);
     BackupChoice.leftOut(chain, available.route()).ifPresent(this::warn);
+    // Nothing in a target tells that the record of an erasure is missing, so this warning is unconditional.
+    warn("a copy that lags may lack the record of an erasure, and then the erased data returns; repeat the erasures"
+        + " that were not complete at " + TimeFlag.text(available.route().base().timeMs()));
     return available.route();
   }
 

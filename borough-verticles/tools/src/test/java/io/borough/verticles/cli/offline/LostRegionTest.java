@@ -9,6 +9,7 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.cli.Run;
 import io.borough.verticles.cli.shell.ExitCodes;
@@ -87,9 +88,17 @@ class LostRegionTest {
     return TimeFlag.text(ROUNDS.get(round).timeMs());
   }
 
-  /** Deletes a file that only the backup of a round has uploaded, and returns its name. */
+  private Manifest backupOf(int round) {
+    try (BackupTarget target = new BackupTarget(BackupStores.open("--from", copy.toString()))) {
+      return target.manifest(ROUNDS.get(round).id().attempt());
+    }
+  }
+
+  /** Deletes a file that the backup of round 0 or 2 has uploaded and the other does not share, and returns its name. */
   private String loseFileOfBackup(int round) throws IOException {
-    return lose(DurableFiles.list(copy.resolve("files/" + idOf(round))).get(0));
+    List<Path> ofOther = backupOf(2 - round).files().stream().map(file -> copy.resolve(file.object())).toList();
+    return lose(DurableFiles.list(copy.resolve("files/" + idOf(round))).stream()
+        .filter(file -> !ofOther.contains(file)).findFirst().orElseThrow());
   }
 
   private String loseLogOfOneShard(int round) throws IOException {
@@ -190,7 +199,8 @@ class LostRegionTest {
     Run restored = restore("--skip-incomplete");
 
     assertThat(restored.out()).contains("acknowledged by " + timeOf(5)).doesNotContain("erased");
-    assertThat(restored.err()).doesNotContain("warning");
+    assertThat(restored.err().lines().filter(line -> line.contains("warning"))).singleElement().asString()
+        .contains("repeat the erasures that were not complete at " + TimeFlag.text(backupOf(2).timeMs()));
     inNewRegion(node -> {
       assertThat(await(node.partition("customer").get(KEY))).isEqualTo(KEY);
       await(node.admin().erase("customer"));
