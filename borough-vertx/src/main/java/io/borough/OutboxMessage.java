@@ -14,7 +14,8 @@ import java.time.Instant;
  * @param refusal null in a message of the partition's own turn. Otherwise the partition has refused this message, which
  *     is on its way back to its sender, the {@code receiver}
  * @param due when its delay ends, or null when it is queued
- * @param age how long it had been queued when it was listed; zero while it is delayed
+ * @param age how long it had been queued when it was listed; zero while it is delayed. In a restored cluster it is
+ *     zero until {@link Admin#resume}, and counts from then for the nodes that were running
  * @param failures how many of its turns have failed. Only the first message for a receiver runs, and the others wait
  * @param lastFailure the message of the last failure, or null
  * @param next when it is delivered again after a failure, or null

@@ -200,7 +200,7 @@ public final class ShardService implements MetricSource {
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
-    tasks = new TaskDriver(messenger, functions, scheduler, eventLoop, pollMs, setup);
+    tasks = new TaskDriver(messenger, routes, functions, scheduler, eventLoop, pollMs, setup);
     duties = duties(electionTimeoutMs);
     messenger.gatherWhile(resources.load()::isSaturated);
   }
@@ -283,7 +283,7 @@ public final class ShardService implements MetricSource {
     clocks.poll(open);
     open.forEach(replica -> duties.forEach(duty -> duty.poll().accept(replica)));
     fullDisks.retain(open.stream().map(Replica::groupId));
-    timers.measure(open);
+    timers.measure(open, routes.longestWaitMs());
     outboxes.measure();
     tasks.measure();
     isolated.poll(open);

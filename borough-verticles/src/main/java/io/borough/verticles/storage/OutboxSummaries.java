@@ -23,6 +23,7 @@ import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDB;
@@ -39,12 +40,14 @@ final class OutboxSummaries {
   /** The ages of the first messages of some queues. */
   private static final class Ages {
     private final long nowMs;
+    private final long longestWaitMs;
     private final Set<String> withStuck = new LinkedHashSet<>(); // the first few senders
     private int stuck;
     private long oldestMs;
 
-    Ages(long nowMs) {
+    Ages(long nowMs, long longestWaitMs) {
       this.nowMs = nowMs;
+      this.longestWaitMs = longestWaitMs;
     }
 
     void add(RocksDB db, byte[] key, Queue queue) throws RocksDBException {
@@ -53,7 +56,7 @@ final class OutboxSummaries {
         RocksIterator first = range.first();
         first.status(); // throws after a failure, which looks like the end
         if (first.isValid()) { // otherwise the queue's messages have arrived meanwhile
-          long ageMs = nowMs - KeyLayout.expiresMs(first.value());
+          long ageMs = Math.min(longestWaitMs, nowMs - KeyLayout.expiresMs(first.value()));
           DeliveryFailure failure = queue.failureOf(OutboxLayout.number(first.key()));
           oldestMs = Math.max(oldestMs, ageMs);
           if (ageMs >= OutboxMessage.STUCK_AGE.toMillis()
@@ -76,7 +79,7 @@ final class OutboxSummaries {
     byte[] first = after == null ? startOf(KeySpace.QUEUE, arc)
         : KeyLayout.after(OutboxLayout.queue(KeyLayout.prefix(after.sender()), after.receiver()));
     return store.onCurrent(current -> current.use("read the ages of messages", db -> {
-      Ages ages = new Ages(request.nowMs());
+      Ages ages = new Ages(request.nowMs(), request.longestWaitMs());
       List<String> withLetters = after == null ? withDeadLetters(db, arc) : List.of();
       try (RangeIterator range = RangeIterator.toEndOfSpace(db, first)) {
         RocksIterator queues = range.first();
@@ -135,7 +138,7 @@ final class OutboxSummaries {
         }
         last = KeyLayout.partition(next);
         if (last.startsWith(request.prefix()) && (arc == null || KeyLayout.isWithin(arc, next))) {
-          ListedOutbox outbox = summary(db, last, request.nowMs());
+          ListedOutbox outbox = summary(db, last, request);
           if (request.all() || outbox.deadLetters() > 0 || outbox.stuckQueues() > 0) {
             found.add(outbox);
           }
@@ -145,9 +148,9 @@ final class OutboxSummaries {
     return new OutboxesPage(request.shard(), found, last, end);
   }
 
-  private static ListedOutbox summary(RocksDB db, String partition, long nowMs) throws RocksDBException {
+  private static ListedOutbox summary(RocksDB db, String partition, OutboxesRequest request) throws RocksDBException {
     byte[] prefix = KeyLayout.prefix(partition);
-    Ages ages = new Ages(nowMs);
+    Ages ages = new Ages(request.nowMs(), Objects.requireNonNullElse(request.longestWaitMs(), Long.MAX_VALUE));
     int dead = 0;
     RangeIterator.forEach(db, KeySpace.QUEUE.key(prefix), queue -> ages.add(db, queue.key(), Queue.of(queue.value())));
     byte[] first = DEAD_LETTER.key(prefix);

@@ -38,7 +38,7 @@ class LivePeersTest {
   void aPeerIsOutdatedWhileItAnnouncesAnEarlierLifeThanTheRingHas(Vertx vertx) {
     FrameMessenger messenger = await(FrameMessenger.open(vertx, "borough", "c", new StreamOptions()));
     Membership membership = await(Membership.open(vertx, messenger));
-    RoutingTable routes = new RoutingTable(messenger.busId());
+    RoutingTable routes = new RoutingTable(messenger.busId(), messenger.ticker());
     LivePeers peers = new LivePeers(membership, routes);
     String peerId = NEWEST.peerId();
     membership.setSelf(new NodeAnnouncement(messenger.busId(), true, OLD_COPY, "c", List.of(), false));

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -228,7 +229,7 @@ class PlacementVerticleTest {
 
   /** A node: the verticle, and fakes of its Raft and ring. */
   private final class Node {
-    private final RoutingTable routes = new RoutingTable(busId("bus-a"));
+    private final RoutingTable routes = new RoutingTable(busId("bus-a"), Ticker.SYSTEM);
     private final Messenger messenger;
     private volatile boolean reportsFail;
     private volatile Ring truth; // where it is not what this node knows

@@ -217,7 +217,7 @@ public final class TestNode implements PeerDirectory {
         .on(FireTimer.class, fire -> dueTimers.accept(fire))
         .on(PauseRequests.class, pause -> pauses.accept(pause)));
     stores = new RocksStores(new StorageOptions());
-    routes = new RoutingTable(busId);
+    routes = new RoutingTable(busId, Ticker.SYSTEM);
     routes.onLeader(claims::add);
     raft = new RaftVerticle(
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes, 0,

@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Ids.busId;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandView;
@@ -110,7 +111,7 @@ final class RingCluster implements AfterEachCallback {
       folder = DataFolder.open(folder(name), options.getClusterName());
       busId = busId(name + "." + ++lives);
       messenger = bus.node(busId);
-      routes = new RoutingTable(busId);
+      routes = new RoutingTable(busId, Ticker.SYSTEM);
       NodeRecord record = folder.node();
       own = new RingNode(record.nodeId(), record.incarnation(), "127.0.0.1", port, port + 1, port + 2, -1, "", 1,
           NodeState.UP, featureLevel);

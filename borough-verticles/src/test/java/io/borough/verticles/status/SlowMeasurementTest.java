@@ -74,7 +74,7 @@ class SlowMeasurementTest {
 
   @Test
   void aGatheringThatStopsWaitingEndsOnTheContextOfItsCaller(Vertx vertx) {
-    RoutingTable routes = new RoutingTable(messenger.busId());
+    RoutingTable routes = new RoutingTable(messenger.busId(), messenger.ticker());
     routes.setRing(Ring.founded("borough", "c", SELF, UUID.randomUUID(), 1, UUID::randomUUID));
     ClusterSurvey survey =
         new ClusterSurvey(SELF.nodeId(), messenger, membership, routes, new BackupOptions(), NodeClock.SYSTEM,

@@ -154,7 +154,8 @@ class OutboxStoreTest extends OpenStore {
 
     assertThat(PartitionQueries.list(store, new PartitionsRequest(SHARD, point, null, "", 2), new ManualTicker()))
         .isEqualTo(new PartitionsPage(SHARD, List.of(held), null, point));
-    assertThat(OutboxSummaries.list(store, new OutboxesRequest(SHARD, point, null, "", true, 0, 9), new ManualTicker())
+    OutboxesRequest request = new OutboxesRequest(SHARD, point, null, "", true, 0, 9, null);
+    assertThat(OutboxSummaries.list(store, request, new ManualTicker())
         .outboxes()).map(ListedOutbox::partition).containsExactly(held);
     assertThat(ages(null)).isEqualTo(new QueueAges(1, 600_000, null, List.of(held), List.of(held)));
     assertThat(PendingQuery.page(store, new PendingRequest(SHARD, point, null, "*", List.of()), new ManualTicker())
@@ -177,11 +178,11 @@ class OutboxStoreTest extends OpenStore {
   }
 
   private QueueAges ages(QueueName after) {
-    return OutboxSummaries.ages(store, new QueueAgesRequest(SHARD, after, 601_000, 3));
+    return OutboxSummaries.ages(store, new QueueAgesRequest(SHARD, after, 601_000, 3, Long.MAX_VALUE));
   }
 
   private List<ListedOutbox> needingAttention(long nowMs) {
-    return OutboxSummaries.list(store, new OutboxesRequest(SHARD, 0, null, "", false, nowMs, 9), Ticker.SYSTEM)
+    return OutboxSummaries.list(store, new OutboxesRequest(SHARD, 0, null, "", false, nowMs, 9, null), Ticker.SYSTEM)
         .outboxes();
   }
 

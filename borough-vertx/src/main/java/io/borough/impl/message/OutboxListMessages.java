@@ -5,6 +5,7 @@ import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import io.vertx.core.buffer.Buffer;
@@ -86,9 +87,10 @@ public sealed interface OutboxListMessages extends RecordMessage {
    * @param prefix the beginning of the names that are wanted
    * @param all false for those alone that have a dead letter or a stuck message
    * @param nowMs by which the ages of messages are measured
+   * @param longestWaitMs the highest age that a message is given; null for no bound
    */
   record OutboxesRequest(ShardId shard, long point, @Nullable String after, String prefix, boolean all, long nowMs,
-      int limit) implements OutboxListMessages, ShardRead {}
+      int limit, @Added @Nullable Long longestWaitMs) implements OutboxListMessages, ShardRead {}
 
   /** The figures of an {@link io.borough.OutboxSummary}. */
   record ListedOutbox(String partition, long size, int deadLetters, int stuckQueues, long oldestAgeMs) {}
@@ -101,8 +103,9 @@ public sealed interface OutboxListMessages extends RecordMessage {
    * Asks the own store how long some of its queues have waited; answered with {@link QueueAges}.
    *
    * @param after the last queue of the page before, or null
+   * @param longestWaitMs the highest age that a message is given
    */
-  record QueueAgesRequest(ShardId shard, @Nullable QueueName after, long nowMs, int limit)
+  record QueueAgesRequest(ShardId shard, @Nullable QueueName after, long nowMs, int limit, long longestWaitMs)
       implements OutboxListMessages {}
 
   /**

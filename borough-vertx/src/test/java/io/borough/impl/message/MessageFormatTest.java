@@ -202,8 +202,8 @@ class MessageFormatTest {
     assertBytes(new DeadLettersRequest(SHARD, "p", 258, 9), "00000001 00000001 70 0000000000000102 00000009");
     assertBytes(new DeadLettersPage(List.of(new ListedLetter("r", message, Buffer.buffer("n"))), false),
         "00000001 0000000f 00000001 72 00000001 6d 00000001 6e 00");
-    assertBytes(new OutboxesRequest(SHARD, 2, "a", "p", true, 7, 9),
-        "00000001 0000000000000002 01 00000001 61 00000001 70 01 0000000000000007 00000009");
+    assertBytes(new OutboxesRequest(SHARD, 2, "a", "p", true, 7, 9, 5L),
+        "00000001 0000000000000002 01 00000001 61 00000001 70 01 0000000000000007 00000009 01 0000000000000005");
     assertBytes(new OutboxesPage(SHARD, List.of(new ListedOutbox("p", 2, 3, 4, 5)), null, 6L), "00000001 00000001"
         + " 0000001d 00000001 70 0000000000000002 00000003 00000004 0000000000000005 00 01 0000000000000006");
   }

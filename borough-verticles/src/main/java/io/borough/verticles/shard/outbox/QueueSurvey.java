@@ -1,5 +1,6 @@
 package io.borough.verticles.shard.outbox;
 
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.probe.Probes;
@@ -21,14 +22,16 @@ final class QueueSurvey {
 
   private final long everyMs = Probes.limit("the milliseconds between surveys", EVERY_MS, 300);
   private final LedTerm led;
+  private final RoutingTable routes;
   private QueueAges ages = QueueAges.NONE; // of the last complete round
   private long rounds; // that have begun
   private boolean reading;
   private boolean pausing; // after a round
   private boolean hadDeadLetters; // when the last round began
 
-  QueueSurvey(LedTerm led) {
+  QueueSurvey(LedTerm led, RoutingTable routes) {
     this.led = led;
+    this.routes = routes;
   }
 
   /** Returns the figures of the last round, and begins the next one when it is due. A first dead letter makes it so. */
@@ -48,7 +51,7 @@ final class QueueSurvey {
 
   private void read(long round, QueueAges before) {
     int queues = Probes.limit("the queues of a survey's page", PAGE, 1);
-    led.<QueueAges>ask(new QueueAgesRequest(led.shard(), before.last(), led.timersMs(), queues))
+    led.<QueueAges>ask(new QueueAgesRequest(led.shard(), before.last(), led.timersMs(), queues, routes.longestWaitMs()))
         .map(before::plus)
         .onComplete(sum -> {
           if (sum.succeeded() && sum.result().last() != null) {

@@ -59,7 +59,7 @@ final class ShardOutbox implements TermDriver.Work {
     this.sweep = new QueueSweep(led, active, this::proceed);
     this.outcomes = new OutcomeWriter(led, active, this::poll);
     this.delayed = new DelayedMessages(led);
-    this.survey = new QueueSurvey(led);
+    this.survey = new QueueSurvey(led, routes);
     led.store().onMessages(queued -> eventLoop.execute(() -> added(queued))); // before the first sweep reads
   }
 

@@ -49,9 +49,9 @@ final class QueueCursor {
     return next.equals(TaskPosition.FIRST);
   }
 
-  /** Returns for how long the first unread task has been due, or 0 when that is not known or it is not due. */
-  long lateMs() {
-    return isUnread() ? 0 : Math.max(0, led.tasksMs() - next.atMs());
+  /** Returns for how long the first unread task has been due, up to a bound; 0 if that is unknown or it is not. */
+  long lateMs(long longestWaitMs) {
+    return isUnread() ? 0 : Math.max(0, Math.min(longestWaitMs, led.tasksMs() - next.atMs()));
   }
 
   /** Returns whether a page should be read now. */

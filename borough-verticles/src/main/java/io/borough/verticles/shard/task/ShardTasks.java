@@ -110,7 +110,7 @@ final class ShardTasks implements TermDriver.Work {
         : attempts.isRunning(task) ? TaskInfo.State.RUNNING : TaskInfo.State.WAITING;
   }
 
-  TaskMetrics.Gauges measure() {
+  TaskMetrics.Gauges measure(long longestWaitMs) {
     TaskMetrics.Gauges sum = TaskMetrics.Gauges.NONE;
     for (Map.Entry<String, TaskTotals> queue : led.store().taskTotals().entrySet()) {
       TaskAttempts attempts = attemptsOf(queue.getKey());
@@ -121,19 +121,19 @@ final class ShardTasks implements TermDriver.Work {
       }
       sum = sum.plus(attempts != null
           ? new TaskMetrics.Gauges(Math.max(0, tasks - attempts.running()), stuck, 0,
-              attempts.isPaused() ? 0 : attempts.cursor().lateMs())
+              attempts.isPaused() ? 0 : attempts.cursor().lateMs(longestWaitMs))
           : new TaskMetrics.Gauges(tasks, stuck, queue.getKey().equals(TaskMessages.OUTCOMES) ? 0 : tasks, 0));
     }
     return sum;
   }
 
   /** Adds the tasks that wait to the load of each name. */
-  void addTo(Map<String, TaskLoad> loads) {
+  void addTo(Map<String, TaskLoad> loads, long longestWaitMs) {
     led.store().taskTotals().forEach((name, totals) -> {
       TaskAttempts attempts = attemptsOf(name);
       if (attempts != null) {
         loads.put(name, loads.getOrDefault(name, slots.apply(name).load())
-            .plus(Math.max(0, totals.tasks() - attempts.running()), attempts.cursor().lateMs()));
+            .plus(Math.max(0, totals.tasks() - attempts.running()), attempts.cursor().lateMs(longestWaitMs)));
       } else if (totals.tasks() > 0 && !name.equals(TaskMessages.OUTCOMES)) {
         loads.put(name, loads.getOrDefault(name, TaskLoad.NONE).plus(totals.tasks(), 0));
       }

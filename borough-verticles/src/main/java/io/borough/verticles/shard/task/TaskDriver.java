@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.request.TaskRules;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StorageMessages.ReadRequest;
@@ -47,6 +48,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   private static final Logger LOG = EscapingLogger.of(TaskDriver.class);
 
   private final Messenger messenger;
+  private final RoutingTable routes;
   private final TaskFunctions functions;
   private final Executor eventLoop;
   private final NodeClock clock;
@@ -57,10 +59,11 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   private final Map<String, TaskSlots> slots = new HashMap<>();
   private TaskSlots.Share share;
 
-  public TaskDriver(Messenger messenger, TaskFunctions functions, Scheduler scheduler, Executor eventLoop,
-      long pollMs, RaftConfig setup) {
+  public TaskDriver(Messenger messenger, RoutingTable routes, TaskFunctions functions, Scheduler scheduler,
+      Executor eventLoop, long pollMs, RaftConfig setup) {
     super(messenger, scheduler, pollMs);
     this.messenger = messenger;
+    this.routes = routes;
     this.functions = functions;
     this.eventLoop = eventLoop;
     this.clock = setup.clock();
@@ -142,7 +145,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   public Map<String, TaskLoad> loads() {
     Map<String, TaskLoad> loads = new TreeMap<>();
     slots.forEach((name, each) -> loads.put(name, each.load()));
-    allWork().forEach(each -> each.addTo(loads));
+    allWork().forEach(each -> each.addTo(loads, routes.longestWaitMs()));
     return loads;
   }
 
@@ -167,7 +170,7 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   /** Measures the tasks of the shards that this node leads, and its share of the ring. */
   public void measure() {
     followShare();
-    metrics.set(allWork().stream().map(ShardTasks::measure)
+    metrics.set(allWork().stream().map(each -> each.measure(routes.longestWaitMs()))
         .reduce(TaskMetrics.Gauges.NONE, TaskMetrics.Gauges::plus));
   }
 

@@ -96,15 +96,15 @@ public final class TimerDriver {
     return stats;
   }
 
-  /** Measures how far the timers of a node's shards are behind. */
-  public void measure(Collection<? extends LedShard> hosted) {
+  /** Measures how far the timers of a node's shards are behind, up to a bound. */
+  public void measure(Collection<? extends LedShard> hosted, long longestWaitMs) {
     long lateMs = 0;
     for (LedShard shard : hosted) {
       if (shard.nextTimerMs() != ShardStore.NEVER && shard.mayPropose()) {
         lateMs = Math.max(lateMs, shard.timersMs() - shard.nextTimerMs());
       }
     }
-    stats.set(shards.values().stream().mapToInt(each -> each.queue.size()).sum(), lateMs);
+    stats.set(shards.values().stream().mapToInt(each -> each.queue.size()).sum(), Math.min(longestWaitMs, lateMs));
   }
 
   /** The rounds of one shard, from its first due timer until it has none. */

@@ -129,17 +129,17 @@ class TimerDriverTest {
     set(2, shard.nowMs);
     driver.poll(shard);
     pass(3_000);
-    driver.measure(List.of(shard));
+    driver.measure(List.of(shard), Long.MAX_VALUE);
     assertThat(timerMetrics("due", "late.seconds", "stuck")).containsExactly(2L, 3L, 0L);
     FireTimer first = fired.keySet().iterator().next();
     fired.get(first).complete(new TimerFired(List.of(10)));
-    driver.measure(List.of(shard));
+    driver.measure(List.of(shard), Long.MAX_VALUE);
     assertThat(timerMetrics("due", "stuck")).containsExactly(1L, 1L);
     set(first.partition(), "t", shard.nowMs);
     stored.remove(first.timers().get(0));
     pass(TimerDriver.ROUND_MS);
     open().forEach(this::succeed);
-    driver.measure(List.of(shard));
+    driver.measure(List.of(shard), Long.MAX_VALUE);
     assertThat(timerMetrics("stuck")).containsExactly(0L);
   }
 

@@ -33,7 +33,8 @@ public final class OutboxSearch {
     Deadline deadline = Deadline.after(node.ticker(), timeoutMs);
     ShardWalk.Pages<String, OutboxSummary> pages = (from, most) -> ShardWalk.ask(node, from.point(), (shard, busId) -> {
       Feature.MESSAGES.require(node.parts().routes().featureLevel()); // an earlier version does not know the message
-      return new OutboxesRequest(shard, from.point(), from.after(), prefix, all, node.clock().wallMs(), most);
+      return new OutboxesRequest(shard, from.point(), from.after(), prefix, all, node.clock().wallMs(), most,
+          node.parts().routes().longestWaitMs());
     }, RetryPolicy.READ, deadline.remainingMs(), OutboxSearch::pageOf);
     try {
       ClientState.Parts parts = node.parts();

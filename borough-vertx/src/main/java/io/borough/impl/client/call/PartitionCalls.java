@@ -122,6 +122,11 @@ public final class PartitionCalls {
     return node.parts().vertx();
   }
 
+  /** See {@link io.borough.impl.client.routing.RoutingTable#longestWaitMs}. */
+  public long longestWaitMs() {
+    return node.parts().routes().longestWaitMs();
+  }
+
   /** Returns the cluster's feature level. */
   public int featureLevel() {
     return node.parts().routes().featureLevel();

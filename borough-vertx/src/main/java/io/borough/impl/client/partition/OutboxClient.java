@@ -46,10 +46,11 @@ final class OutboxClient {
     OutboxPlace place = listed.place();
     StoredMessage stored = StoredMessage.of(listed.message());
     DeliveryFailure failure = listed.failure();
+    long ageMs = Math.min(partition.longestWaitMs(), partition.clock().wallMs() - listed.timeMs());
     return new OutboxMessage(place.number(), place.receiver(), StoredMessage.decodeOrKeep(stored.payload()),
         stored.refusal() == null ? null : stored.refusal().toException(),
         place.delayed() ? Instant.ofEpochMilli(listed.timeMs()) : null,
-        Duration.ofMillis(place.delayed() ? 0 : Math.max(0, partition.clock().wallMs() - listed.timeMs())),
+        Duration.ofMillis(place.delayed() ? 0 : Math.max(0, ageMs)),
         failure == null ? 0 : failure.failures(), failure == null ? null : failure.text(),
         failure == null ? null : Instant.ofEpochMilli(listed.pausedUntilMs()));
   }

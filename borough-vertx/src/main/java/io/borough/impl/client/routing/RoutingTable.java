@@ -1,6 +1,7 @@
 package io.borough.impl.client.routing;
 
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -44,21 +46,24 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class RoutingTable {
   private final BusId ownBusId;
+  private final Ticker ticker;
   private final AtomicReference<Ring> ring = new AtomicReference<>();
   private final Map<ShardId, LeaderHint> leaders = new ConcurrentHashMap<>(); // at most one for each shard
   private final OwnTerms ownTerms = new OwnTerms();
   private final List<Handler<Ring>> ringHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<LeaderHint>> leaderHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<ShardId>> lossHandlers = new CopyOnWriteArrayList<>();
+  private volatile Long restedNanos; // when a resting ring was last replaced; null if none was
 
   /** Creates an empty table of the node with this bus id. */
-  public RoutingTable(BusId ownBusId) {
+  public RoutingTable(BusId ownBusId, Ticker ticker) {
     this.ownBusId = ownBusId;
+    this.ticker = ticker;
   }
 
   /** Creates an empty table that stores the {@link LeaderHint} messages that name other nodes. */
   public static Future<RoutingTable> open(Vertx vertx, FrameMessenger messenger, Membership membership) {
-    RoutingTable routes = new RoutingTable(messenger.busId());
+    RoutingTable routes = new RoutingTable(messenger.busId(), messenger.ticker());
     Promise<Void> served = Contexts.promise(vertx.getOrCreateContext());
     messenger.context().runOnContext(
         start -> messenger.handle(routes.dispatcher(membership)).onComplete(served));
@@ -96,11 +101,26 @@ public final class RoutingTable {
   }
 
   /**
+   * Returns the longest time that a timer, a message or a task counts as having waited, because a rest is no fault of
+   * theirs: 0 while the cluster rests, and then the time since. It has no bound if this node has seen no rest.
+   */
+  public long longestWaitMs() {
+    if (isResting()) {
+      return 0;
+    }
+    Long rested = restedNanos;
+    return rested == null ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - rested);
+  }
+
+  /**
    * Stores a ring if it is newer than the known one.
    *
    * @return whether the ring was stored
    */
   public boolean setRing(Ring next) {
+    if (isResting()) { // before the change, so that a thread that sees the end of the rest also sees its time
+      restedNanos = ticker.nanos();
+    }
     Ring before = ring.getAndUpdate(known -> isNewer(known, next) ? next : known);
     if (!isNewer(before, next)) {
       return false;

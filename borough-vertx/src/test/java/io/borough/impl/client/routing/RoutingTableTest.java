@@ -5,6 +5,7 @@ import static io.borough.testing.Ids.nodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.AloneNode;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class RoutingTableTest {
   private static final ShardId SHARD = ShardId.of(5);
 
-  private final RoutingTable routes = new RoutingTable(busId("n1.0"));
+  private final RoutingTable routes = new RoutingTable(busId("n1.0"), Ticker.SYSTEM);
 
   /** Two replicas can both say that they lead just after an election: the higher term counts, whichever comes last. */
   @Test

@@ -149,7 +149,7 @@ public final class DriversWalk {
       }
       pass(random.nextInt(200));
       ticker.advanceMs(random.nextInt(4) * 60_000L);
-      timers.measure(List.of(shard));
+      timers.measure(List.of(shard), Long.MAX_VALUE);
       stuckMs.values().removeIf(ms -> ticker.nanos() / 1_000_000 - ms > STUCK_MS);
       assertThat(Stream.of("stuck", "ended.total", "late.seconds")
           .map(name -> valueOf(timers.stats(), "borough.timers." + name)).toList()).as("the metrics of timers")
@@ -157,7 +157,7 @@ public final class DriversWalk {
     }
     faulty = false;
     pass(2 * TimerDriver.AGAIN_MS + stored.size() * TimerDriver.ROUND_MS / TimerDriver.ROUND_BATCHES);
-    timers.measure(List.of(shard));
+    timers.measure(List.of(shard), Long.MAX_VALUE);
     assertThat(stored).as("the timers that are left").hasSize(1);
     assertThat(valueOf(timers.stats(), "borough.timers.due")).as("the due timers").isBetween(1L, 2L);
   }
