@@ -31,7 +31,7 @@ class OperationsDocTest {
   private static final Path METRICS = Path.of("../docs/reference/metrics.md");
   private static final Path SOURCES = Path.of("..", "borough-verticles", "src", "main", "java");
   private static final Pattern METRIC = Pattern.compile(
-      "(?:\\.register\\w*|\\.publish|GaugeFamily|(TimerFamily<>|meters\\.timer))\\(\\s*\"(borough\\.[a-z0-9.]+)\"");
+      "(?:\\.register\\w*|\\.publish|GaugeFamily|(TimerFamily|meters\\.timer))\\(\\s*\"(borough\\.[a-z0-9.]+)\"");
   private static final Pattern METRIC_ON_PAGE = Pattern.compile("\\bborough_[a-z0-9_]*[a-z0-9]\\b");
   private static final Pattern OPTION = Pattern.compile("(?m)^\\| `([a-z][A-Za-z.]*)` \\| `([^`]*)` \\|");
   private static final Pattern OPTION_RANGE =

@@ -10,6 +10,8 @@ import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Environment;
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.TaskAttempt;
 import io.borough.impl.client.request.TaskOutcome;
@@ -20,13 +22,17 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.spi.BlockingFunction;
+import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.reply.Refusals;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.MethodMeter;
+import io.borough.verticles.metrics.MethodMeter.Outcome;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,6 +58,9 @@ public final class TaskCaller {
   private final ClusterClient cluster;
   private final Supplier<Context> functionContext;
   private final Environment environment;
+  private final Ticker ticker;
+  private final NodeClock clock;
+  private final TurnMetrics metrics;
   private final int maxOutcomeBytes;
   private final Map<String, Context> contexts = new HashMap<>();
   private final Map<String, ExecutorService> pools = new ConcurrentHashMap<>();
@@ -63,8 +72,11 @@ public final class TaskCaller {
    * @param maxBatchBytes the size of a write, which an outcome must not exceed
    */
   public TaskCaller(TaskRegistry registry, ClusterClient cluster, Supplier<Context> functionContext,
-      Environment environment, int maxBatchBytes) {
-    this.environment = environment;
+      Ticker ticker, NodeClock clock, TurnMetrics metrics, int maxBatchBytes) {
+    this.environment = ticker.environment();
+    this.ticker = ticker;
+    this.clock = clock;
+    this.metrics = metrics;
     this.cluster = cluster;
     this.registry = registry;
     this.functionContext = functionContext;
@@ -83,13 +95,19 @@ public final class TaskCaller {
     BlockingFunction blocking = registry.blockingFunctionOf(name);
     AttemptThread thread = blocking == null ? null : new AttemptThread(blocking, poolOf(name), own);
     long timeoutMs = registry.optionsOf(name).getTimeoutMs();
-    long timer = own.owner().setTimer(timeoutMs,
-        passed -> ended.tryFail("the attempt had not finished within " + timeoutMs + " ms (timeoutMs)"));
+    long begunNanos = ticker.nanos();
+    long timer = own.owner().setTimer(timeoutMs, passed -> {
+      Throwable late =
+          VertxException.noStackTrace("the attempt had not finished within " + timeoutMs + " ms (timeoutMs)");
+      if (ended.tryFail(late)) {
+        count(due.task(), begunNanos, late);
+      }
+    });
     boolean taken = CallerContext.runLater(contexts.computeIfAbsent(name, any -> functionContext.get()), () -> {
       if (ended.future().isComplete() || !leads.getAsBoolean()) {
         ended.tryFail("the node does not lead the task's partition");
       } else {
-        attempt(due, thread == null ? this::callFunction : thread::call, ended, leads);
+        attempt(due, thread == null ? this::callFunction : thread::call, ended, leads, begunNanos);
       }
     });
     if (!taken) {
@@ -112,7 +130,7 @@ public final class TaskCaller {
   }
 
   private void attempt(DueTask due, Function<Task, Future<Payload>> function, Promise<Buffer> ended,
-      BooleanSupplier leads) {
+      BooleanSupplier leads, long begunNanos) {
     StoredTask stored = due.task();
     Future<Payload> result;
     try {
@@ -124,12 +142,21 @@ public final class TaskCaller {
       result = Future.failedFuture(thrown);
     }
     result.onComplete(done -> {
-      if (done.succeeded() || Refusals.isAnswer(done.cause())) {
-        ended.tryComplete(encode(due, done));
-      } else {
-        ended.tryFail(done.cause());
+      boolean answered = done.succeeded() || Refusals.isAnswer(done.cause());
+      if (answered ? ended.tryComplete(encode(due, done)) : ended.tryFail(done.cause())) {
+        count(stored, begunNanos, done.cause());
       }
     });
+  }
+
+  /** Counts an attempt that has ended with a failure or null. Any thread. */
+  private void count(StoredTask task, long begunNanos, Throwable failure) {
+    Outcome outcome = failure == null ? Outcome.OK : Refusals.isAnswer(failure) ? Outcome.REFUSED : Outcome.FAILED;
+    MethodMeter meter = metrics.methods().ofTasks(task.name());
+    meter.record(outcome, begunNanos, ticker.nanos());
+    if (outcome == Outcome.FAILED) {
+      metrics.lastFailures().add(meter.method(), task.partition(), failure, begunNanos, clock.wallMs());
+    }
   }
 
   private Future<Payload> callFunction(Task task) {

@@ -2,11 +2,14 @@ package io.borough.verticles.metrics;
 
 import io.borough.impl.message.StatusMessages.Latencies;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Counts durations in fixed buckets, without labels, so that reading it costs next to nothing. Thread: any. */
 public final class LatencyHistogram {
+  // The histograms of several nodes are added up bucket by bucket, so all versions need the same bounds.
   private static final long[] BOUNDS_MS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000};
 
   private final LongAdder[] counts = Stream.generate(LongAdder::new).limit(BOUNDS_MS.length + 1)
@@ -23,6 +26,11 @@ public final class LatencyHistogram {
 
   /** Returns the counts since the histogram was created. */
   public Latencies latencies() {
-    return new Latencies(Arrays.stream(BOUNDS_MS).boxed().toList(), Stream.of(counts).map(LongAdder::sum).toList());
+    return sumOf(List.of(this));
+  }
+
+  static Latencies sumOf(List<LatencyHistogram> histograms) {
+    return new Latencies(Arrays.stream(BOUNDS_MS).boxed().toList(), IntStream.rangeClosed(0, BOUNDS_MS.length)
+        .mapToObj(bucket -> histograms.stream().mapToLong(each -> each.counts[bucket].sum()).sum()).toList());
   }
 }

@@ -20,7 +20,7 @@ public interface MetricRegistrar {
   }
 
   /** Registers timers. A registrar that takes only numbers leaves them out. */
-  default void register(TimerFamily<?> timers) {}
+  default void register(TimerFamily timers) {}
 
   /** Registers gauges with labels. A registrar that takes only numbers leaves them out. */
   default void register(GaugeFamily gauges) {}

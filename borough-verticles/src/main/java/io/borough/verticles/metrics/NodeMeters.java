@@ -28,7 +28,7 @@ public final class NodeMeters implements MetricRegistrar {
   private final MeterRegistry registry;
   private final Tags tags;
   private final Map<Meter, Object> meters = new HashMap<>(); // with their owners, to which a registry refers weakly
-  private final List<TimerFamily<?>> families = new ArrayList<>();
+  private final List<TimerFamily> families = new ArrayList<>();
   private boolean closed;
 
   private NodeMeters(MeterRegistry registry, Tags tags) {
@@ -60,7 +60,7 @@ public final class NodeMeters implements MetricRegistrar {
   }
 
   @Override
-  public synchronized void register(TimerFamily<?> timers) {
+  public synchronized void register(TimerFamily timers) {
     families.add(timers);
     timers.showIn(this);
   }

@@ -287,7 +287,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private TaskFunctions taskFunctions(Vertx vertx) {
     TaskRegistry tasks = application.registry().tasks();
     TaskCaller caller = new TaskCaller(tasks, client.cluster(), () -> functionContext(vertx),
-        client.ticker().environment(), options.getMaxBatchBytes());
+        client.ticker(), client.clock(), application.registry().metrics(), options.getMaxBatchBytes());
     resources.add(caller::close); // closes after the shards, which would store an interruption as a failure
     return new TaskFunctions(tasks::optionsOf, tasks::blocks, caller::call,
         application.registry()::isHeld, tasks::storedNames, client.cluster().taskLimits(SETTINGS_READ_MS)::settings);
@@ -305,6 +305,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         client.routes(), data.stores()::arc, nodeId, application.handlers(), application.registry(),
         options.getMaxRequestsInFlight(), () -> functionContext(data.network().vertx()));
     application.registry().onChange(client.membership()::setPatterns);
+    data.raft().shards().alsoPurge(application.registry().metrics().lastFailures());
     ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),
         client.membership(), client.cluster(), client.views(), client.clock(), data.stores()::erasures,
         data.stores()::isSweepDue, data.stores()::searchArc),

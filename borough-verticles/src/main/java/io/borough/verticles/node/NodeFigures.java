@@ -4,6 +4,7 @@ import io.borough.Invocation.Kind;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.CallFigures;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
 import io.borough.impl.message.StatusMessages.LoadFigures;
@@ -80,7 +81,7 @@ final class NodeFigures implements Supplier<StatusReply> {
         views.kept(),
         PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
             .limit(PartitionLoad.MAX_NAMED).toList(),
-        splits.figures());
+        splits.figures(), new CallFigures(turns.methods().figures(), turns.lastFailures().all()));
   }
 
   private long metric(String name) {

@@ -55,6 +55,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.metrics.BusyPartitions;
+import io.borough.verticles.metrics.LastFailures;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.shard.monitor.ConsistencyChecker;
@@ -359,6 +360,11 @@ public final class ShardService implements MetricSource {
   /** Returns the size and the lags of each shard that this node leads. Any thread that may wait. */
   public List<ShardFigures> ledShards() {
     return shards.figures();
+  }
+
+  /** Lets erasures reach the failures that the node keeps in memory. Any thread. */
+  public void alsoPurge(LastFailures failures) {
+    purges.alsoPurge(failures);
   }
 
   /** Returns the counts of the reads and writes that this node has taken as a leader. Any thread. */

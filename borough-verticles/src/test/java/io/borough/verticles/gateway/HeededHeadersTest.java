@@ -92,6 +92,7 @@ class HeededHeadersTest {
       write("POST", "/nodes/{node}/leave", null, 404), // of a node that does not exist
       write("POST", "/shards/{shard}/split", null, 400), // of no number
       read("GET", "/hot"), read("HEAD", "/hot"),
+      read("GET", "/calls"), read("HEAD", "/calls"), read("GET", "/calls/failures"), read("HEAD", "/calls/failures"),
       read("GET", "/backups/status"), read("HEAD", "/backups/status"), write("POST", "/resume", null, 200),
       new Sample("GET", "/backups", null, 400, false), new Sample("HEAD", "/backups", null, 400, false), // no target
       write("POST", "/backups", null, 400), write("POST", "/backups/log", null, 400),

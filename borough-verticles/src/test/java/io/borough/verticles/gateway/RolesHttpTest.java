@@ -133,6 +133,8 @@ class RolesHttpTest {
       "GET, /status, reader writer caller monitor operator",
       "GET, /events, reader writer caller monitor operator",
       "GET, /metrics, reader writer caller monitor operator",
+      "GET, /calls, reader writer caller monitor operator",
+      "GET, /calls/failures, reader writer",
       "GET, /hot, reader writer operator",
       "POST, /shards/1/split, operator",
       "POST, /nodes/node-1/leave, operator"

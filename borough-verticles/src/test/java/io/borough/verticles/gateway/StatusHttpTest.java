@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Payload;
+import io.borough.ServiceActor;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
@@ -13,6 +14,7 @@ import io.borough.options.RequestOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.options.TaskOptions;
 import io.borough.options.Transport;
+import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.NodeProvider;
 import io.borough.verticles.access.AccessRole;
@@ -243,6 +245,34 @@ class StatusHttpTest {
       await(Future.all(node.partition("busy/read").get(key), node.partition("other/written").put(key, key)));
       return items(hot(readerOfOthers), "hot");
     }, now -> !now.isEmpty())).map(load -> load.getString("partition")).containsExactly("other/written");
+  }
+
+  @Test
+  void callsAreCountedForAllAndTheirFailuresShownToReadersUntilTheErasure() {
+    node.turns("other/card/*", turn -> Future.failedFuture(new IllegalStateException("card of " + turn.partition())));
+    node.turns("secret", turn -> Future.failedFuture("a secret"));
+    for (String partition : List.of("other/card/1", "other/card/22", "secret")) {
+      Payload call = Payload.of("body");
+      call.headers().add(ServiceActor.METHOD, "madeUp" + partition.length());
+      Futures.failure(node.request(partition, call));
+    }
+
+    eventually(() -> failures(ALL), texts -> texts.contains("a secret"));
+    assertThat(failures(readerOfOthers)).containsExactlyInAnyOrder("card of other/card/1", "card of other/card/22");
+    JsonObject calls = new JsonObject(RawHttp.ask(port, "GET", "/calls", monitor).text());
+    assertThat(calls.encode()).doesNotContain("card of", "madeUp");
+    assertThat(items(calls, "methods")).filteredOn(row -> row.getString("pattern").equals("other/card/*"))
+        .singleElement()
+        .satisfies(row -> assertThat(row.getMap()).containsEntry("method", "(other)").containsEntry("calls", 2)
+            .containsEntry("refusals", 0).containsEntry("failures", 2));
+
+    await(node.admin().startErasure("other/card/1"));
+    eventually(() -> failures(readerOfOthers), List.of("card of other/card/22")::equals);
+  }
+
+  private static List<String> failures(String token) {
+    return items(new JsonObject(RawHttp.ask(port, "GET", "/calls/failures", token).text()), "failures").stream()
+        .map(failure -> failure.getString("message")).toList();
   }
 
   private static JsonObject hot(String token) {

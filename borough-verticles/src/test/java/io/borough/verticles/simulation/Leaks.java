@@ -45,12 +45,12 @@ final class Leaks {
       "ReplyTable.(byId|shared|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
       "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "AppliedDigestChain",
       "EntryApplier.format", "Feed(Log|Segment)", "BackupLister", "MomentCoordinator.rows",
-      "Journal.(unwritten|entries)",
+      "Journal.(unwritten|entries)", "ReplicaPurges.Progress.seen",
       // Caches, and memories with a bound of their own.
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
       "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
-      "TimerStats.failing", "GateLeases.byPartition",
+      "TimerStats.failing", "GateLeases.byPartition", "RunnerMeters",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",

@@ -7,9 +7,11 @@ import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What a gateway and the data nodes exchange for the status of the cluster. */
@@ -27,11 +29,62 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param views those that the node has declared in their stored version or a higher one; null from an earlier build
    * @param hot the busiest partitions; null from an earlier build
    * @param split null from an earlier build
+   * @param calls null from an earlier build
    */
   record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
       @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
       Troubles troubles, @Added @Nullable List<String> views, @Added @Nullable List<PartitionLoad> hot,
-      @Added @Nullable SplitFigures split) implements StatusMessages {}
+      @Added @Nullable SplitFigures split, @Added @Nullable CallFigures calls) implements StatusMessages {}
+
+  /** What a node knows of the calls of the application's methods and tasks. */
+  record CallFigures(List<MethodFigures> methods, List<FailedCall> failures) {}
+
+  /**
+   * A method or task, as the metrics label it.
+   *
+   * @param pattern empty for the attempts of a task
+   */
+  record CalledMethod(String pattern, String name, String kind) {}
+
+  /** The calls of a method that have ended in the last {@link #PERIOD_MS}. */
+  record MethodFigures(CalledMethod method, long refusals, long failures, Latencies latency) {
+    /** 15 minutes: an operator whom an alert has called still finds what has caused it. */
+    public static final long PERIOD_MS = 900_000;
+    /** The most methods that a node or a gateway names. */
+    public static final int MAX_NAMED = 500;
+
+    /** Adds up the figures of each method, and returns the sums: the most failures first, and then the most calls. */
+    public static Stream<MethodFigures> ranked(Stream<MethodFigures> figures) {
+      return figures
+          .collect(Collectors.toMap(MethodFigures::method, each -> each, MethodFigures::plus, LinkedHashMap::new))
+          .values().stream()
+          .sorted(Comparator.comparingLong(MethodFigures::failures).thenComparingLong(MethodFigures::calls).reversed());
+    }
+
+    public long calls() {
+      return latency.counts().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private MethodFigures plus(MethodFigures other) {
+      List<Long> counts = IntStream.range(0, latency.counts().size())
+          .mapToObj(i -> latency.counts().get(i) + other.latency.counts().get(i)).toList();
+      return new MethodFigures(method, refusals + other.refusals, failures + other.failures,
+          new Latencies(latency.boundsMs(), counts));
+    }
+  }
+
+  /**
+   * A failed turn, read or attempt.
+   *
+   * @param timeMs by the node's clock, since 1970
+   * @param exception the name of its class
+   * @param place a frame of its stack, or empty
+   */
+  record FailedCall(CalledMethod method, String partition, long timeMs, String exception, String message,
+      String place) {
+    /** The most failures that a node keeps of one method. */
+    public static final int MAX_PER_METHOD = 10;
+  }
 
   /**
    * What a node knows of splits.

@@ -59,6 +59,9 @@ public final class OperatorRoutes {
     get("/status", Permission.VIEW,
         (exchange, path) -> respond(exchange, 200, status.status(exchange).map(json -> json)));
     get("/hot", Permission.INSPECT, (exchange, path) -> respond(exchange, 200, status.hot(exchange).map(json -> json)));
+    get("/calls", Permission.VIEW, (exchange, path) -> respond(exchange, 200, status.calls().map(json -> json)));
+    get("/calls/failures", Permission.READ,
+        (exchange, path) -> respond(exchange, 200, status.failures(exchange).map(json -> json)));
     routes.add("/events")
         .on(HttpMethod.GET, Permission.VIEW, Heeds.reading(), (exchange, path) -> status.events(exchange));
     get("/nodes", Permission.VIEW, json(ring -> ring.toJson().getJsonArray("nodes")));

@@ -9,6 +9,7 @@ import io.borough.verticles.access.LastingGrant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.StreamMemory;
+import io.borough.verticles.gateway.syntax.CallsJson;
 import io.borough.verticles.gateway.syntax.StatusJson;
 import io.borough.verticles.status.ClusterStatus;
 import io.borough.verticles.status.ClusterSurvey;
@@ -65,6 +66,14 @@ public final class StatusRoutes {
 
   Future<JsonObject> hot(HttpExchange exchange) {
     return node.survey().gather().map(status -> StatusJson.hot(status, exchange::allows));
+  }
+
+  Future<JsonObject> calls() {
+    return node.survey().gather().map(CallsJson::figures);
+  }
+
+  Future<JsonObject> failures(HttpExchange exchange) {
+    return node.survey().gather().map(status -> CallsJson.failures(status, exchange::allows));
   }
 
   void events(HttpExchange exchange) {

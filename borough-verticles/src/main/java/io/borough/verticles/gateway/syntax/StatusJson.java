@@ -120,7 +120,7 @@ public final class StatusJson {
         .put("turnLatency", of(load.turnLatency())).put("httpLatency", of(load.httpLatency()));
   }
 
-  private static JsonObject of(Latencies latencies) {
+  static JsonObject of(Latencies latencies) {
     return new JsonObject().put("boundsMs", new JsonArray(latencies.boundsMs()))
         .put("counts", new JsonArray(latencies.counts()));
   }

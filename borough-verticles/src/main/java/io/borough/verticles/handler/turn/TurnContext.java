@@ -43,7 +43,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
     Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies,
-    VersionCheck versions) {
+    VersionCheck versions, RunnerMeters meters) {
 
   /**
    * Creates the shared parts of a runner without requests.
@@ -67,6 +67,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         new CallDeadlines(), new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
         host.clock(), pattern, host.cluster().interceptors(), rules, serves,
         new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()),
-        new VersionCheck(options.getVersion(), () -> host.router().get().routes().featureLevel(), metrics.versions()));
+        new VersionCheck(options.getVersion(), () -> host.router().get().routes().featureLevel(), metrics.versions()),
+        new RunnerMeters(metrics.methods(), pattern));
   }
 }

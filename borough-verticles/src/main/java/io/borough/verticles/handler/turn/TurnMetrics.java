@@ -1,10 +1,6 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.Invocation.Kind;
-import io.borough.error.BoroughException;
-import io.borough.error.HandlerException;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.OpenTurn;
@@ -14,10 +10,13 @@ import io.borough.verticles.handler.turn.version.VersionTroubles;
 import io.borough.verticles.handler.turn.view.ValueCaches;
 import io.borough.verticles.metrics.BusyPartitions;
 import io.borough.verticles.metrics.BusyPartitions.Work;
+import io.borough.verticles.metrics.LastFailures;
 import io.borough.verticles.metrics.LatencyHistogram;
+import io.borough.verticles.metrics.MethodMeter;
+import io.borough.verticles.metrics.MethodMeter.Outcome;
+import io.borough.verticles.metrics.MethodMeters;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import io.borough.verticles.metrics.TimerFamily;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,6 +33,8 @@ public final class TurnMetrics implements MetricSource {
   private final TriggerFailures triggerFailures;
   private final VersionTroubles versions;
   private final BusyPartitions busy;
+  private final MethodMeters methods;
+  private final LastFailures lastFailures;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -42,19 +43,10 @@ public final class TurnMetrics implements MetricSource {
   private final LongAdder activations = new LongAdder();
   private final DeadlockMetrics deadlocks = new DeadlockMetrics();
   private final ValueCaches caches = new ValueCaches(MemoryPlan.ofJvm().actorCacheBytes());
-  private final TimerFamily<Labels> latencies = new TimerFamily<>("borough.turns.duration",
-      "Turns and reads, from the call of the actor until the outcome is known");
   private final LatencyHistogram allLatencies = new LatencyHistogram();
   private final AtomicLong actors = new AtomicLong();
   private final Map<ActorEnd, LongAdder> ends = new EnumMap<>(ActorEnd.class);
   private final Set<Open> open = ConcurrentHashMap.newKeySet(); // at most one for each active partition
-
-  private record Labels(String pattern, String method, Kind kind, String outcome) implements TimerFamily.Labels {
-    @Override
-    public String[] namesAndValues() {
-      return new String[] {"pattern", pattern, "method", method, "kind", CallTarget.label(kind), "outcome", outcome};
-    }
-  }
 
   /** A turn whose future has not completed. Equal to itself alone. */
   static final class Open {
@@ -74,6 +66,8 @@ public final class TurnMetrics implements MetricSource {
     this.triggerFailures = new TriggerFailures(ticker);
     this.versions = new VersionTroubles(ticker);
     this.busy = new BusyPartitions(ticker);
+    this.methods = new MethodMeters(ticker);
+    this.lastFailures = new LastFailures(ticker);
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
@@ -86,6 +80,15 @@ public final class TurnMetrics implements MetricSource {
   /** Returns the counts of the calls of actors and handlers. */
   public BusyPartitions busy() {
     return busy;
+  }
+
+  /** Returns the meters of methods, and of tasks too. */
+  public MethodMeters methods() {
+    return methods;
+  }
+
+  public LastFailures lastFailures() {
+    return lastFailures;
   }
 
   public TriggerFailures triggerFailures() {
@@ -105,19 +108,14 @@ public final class TurnMetrics implements MetricSource {
     open.remove(turn);
   }
 
-  boolean measuresLatency() {
-    return latencies.isShown();
+  /** Counts a turn or read that has just ended. */
+  void measured(MethodMeter meter, Outcome outcome, long begunNanos) {
+    long nowNanos = ticker.nanos();
+    meter.record(outcome, begunNanos, nowNanos);
+    allLatencies.record(nowNanos - begunNanos);
   }
 
-  /** Records the latency of a turn or read, which has ended with a failure or null. */
-  void measured(CallTarget target, BoroughException failure, long nanos) {
-    String method = target.known() ? target.method() : target.method() == null ? "(none)" : "(other)";
-    String outcome = failure == null ? "ok" : failure instanceof HandlerException ? "refused" : "failed";
-    latencies.record(new Labels(target.pattern(), method, target.kind(), outcome), nanos);
-    allLatencies.record(nanos);
-  }
-
-  /** Returns the latencies of all turns and reads, which are measured only while a registry shows them. */
+  /** Returns the latencies of all turns and reads. */
   public Latencies latencies() {
     return allLatencies.latencies();
   }
@@ -172,7 +170,7 @@ public final class TurnMetrics implements MetricSource {
     deadlocks.registerMetrics(metrics);
     caches.registerMetrics(metrics);
     versions.registerMetrics(metrics);
-    metrics.register(latencies);
+    methods.registerMetrics(metrics);
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
     metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",
         failures::sum);

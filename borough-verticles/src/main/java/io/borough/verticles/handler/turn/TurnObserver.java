@@ -4,12 +4,15 @@ import io.borough.ActorCalls;
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
+import io.borough.error.HandlerException;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnOrigin;
+import io.borough.verticles.metrics.MethodMeter;
+import io.borough.verticles.metrics.MethodMeter.Outcome;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -26,7 +29,8 @@ import java.util.function.Supplier;
  */
 final class TurnObserver {
   private final TurnContext shared;
-  private CallTarget measured; // null unless the latency is being measured
+  private MethodMeter meter; // null unless the latency is being measured
+  private String partition;
   private long begunNanos;
   private ServedCall served; // null without a tracer and interceptors
   private BoroughException refusal; // of a message, whose turn then ends by a write that succeeds
@@ -42,20 +46,21 @@ final class TurnObserver {
    * @return what is to be called in the place of {@code code}
    */
   <T> Supplier<Future<T>> begin(Activation actor, ReadView view, Supplier<Future<T>> code, Consumer<T> discard) {
-    boolean observed = ServedCall.isObserved(shared.context(), shared.interceptors());
-    if (!observed && !shared.metrics().measuresLatency() || view.origin().isMigration()) {
+    TurnOrigin origin = view.origin();
+    if (origin.isMigration()) {
       return code;
     }
-    TurnOrigin origin = view.origin();
     Payload payload = view.payload();
     String method = origin.methodOf(payload);
-    measured = new CallTarget(origin.kind(), view.partition(), shared.pattern(), method,
-        origin.kind() == Kind.TASK_RESULT || method != null && isServed(method, actor, view.partition()));
+    Kind kind = origin.kind();
+    partition = view.partition();
+    meter = meterOf(kind, method, actor);
     begunNanos = shared.ticker().nanos();
-    if (!observed) {
+    if (!ServedCall.isObserved(shared.context(), shared.interceptors())) {
       return code;
     }
-    ServedCall call = new ServedCall(actor.context(), shared.interceptors(), measured, payload.headers(),
+    CallTarget target = new CallTarget(kind, partition, shared.pattern(), method, isKnown(kind, method, actor));
+    ServedCall call = new ServedCall(actor.context(), shared.interceptors(), target, payload.headers(),
         new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false, view.principal()));
     served = call;
     ActorCalls.shareLocals(call.context(), view);
@@ -63,9 +68,20 @@ final class TurnObserver {
     return () -> call.run(code, view::hasEnded, discard);
   }
 
+  /** Callers can name any method, so the names that the service lacks share one meter. */
+  private MethodMeter meterOf(Kind kind, String method, Activation actor) {
+    if (method == null) {
+      return shared.meters().of(kind, "(none)");
+    }
+    MethodMeter used = shared.meters().find(kind, method);
+    return used != null ? used : shared.meters().of(kind, isKnown(kind, method, actor) ? method : "(other)");
+  }
+
   /** The actor knows its methods unless the test kit has wrapped it; the deployment, unless it has only its class. */
-  private boolean isServed(String method, Activation actor, String partition) {
-    if (actor.hasMethod(method)) {
+  private boolean isKnown(Kind kind, String method, Activation actor) {
+    if (method == null) {
+      return false;
+    } else if (kind == Kind.TASK_RESULT || actor.hasMethod(method)) {
       return true;
     }
     Set<String> deployed = shared.rules().methods().apply(partition);
@@ -143,9 +159,14 @@ final class TurnObserver {
   /** Ends the observation with a failure or null, unless it has ended. */
   void end(BoroughException failure) {
     BoroughException outcome = failure != null ? failure : refusal;
-    if (measured != null) {
-      shared.metrics().measured(measured, outcome, shared.ticker().nanos() - begunNanos);
-      measured = null;
+    if (meter != null) {
+      Outcome counted = outcome == null ? Outcome.OK
+          : outcome instanceof HandlerException ? Outcome.REFUSED : Outcome.FAILED;
+      shared.metrics().measured(meter, counted, begunNanos);
+      if (counted == Outcome.FAILED) {
+        shared.metrics().lastFailures().add(meter.method(), partition, outcome, begunNanos, shared.clock().wallMs());
+      }
+      meter = null;
     }
     if (served != null) {
       served.end(outcome);

@@ -18,6 +18,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.metrics.LastFailures;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
@@ -33,6 +34,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,7 @@ public final class ReplicaPurges {
   private final Map<Replica, Progress> progresses = new HashMap<>();
   private final Set<Progress> waiting = new LinkedHashSet<>(); // the purges that have begun, in line for the worker
   private final Chores<Replica> proposing = new Chores<>();
+  private volatile LastFailures failures; // null until the node serves the application
   private Progress advancing; // the one that the worker has, or null
   private Deadline working; // from when that one is reported as working
 
@@ -85,6 +88,7 @@ public final class ReplicaPurges {
     private PurgeWait waitsFor = NOTHING;
     private ShardStore.Purge purge; // null between purges
     private long purgingIndex; // the purgedIndex after that purge
+    private List<OpenErasure> seen = List.of(); // the open erasures at the last poll
     private Deadline interval; // no purge begins before it; null before the first purge
 
     Progress(Replica replica) {
@@ -111,12 +115,24 @@ public final class ReplicaPurges {
     this.eventLoop = eventLoop;
   }
 
+  /** Takes the node's last failures, and forgets those that it has: an erasure may have passed them by. Any thread. */
+  public void alsoPurge(LastFailures kept) {
+    failures = kept;
+    kept.retain(partition -> false);
+  }
+
   public void poll(Collection<Replica> open) {
+    Ring ring = routes.ring();
+    if (failures != null && ring != null) { // an erasure reaches only the nodes that have a replica of its shard
+      failures.retain(partition -> replicas.of(ring.shardOf(partition).groupId()) != null);
+    }
     progresses.values().removeIf(Progress::isVoid);
     for (Replica replica : open) {
       if (!replica.isClosed()) {
         Progress progress = progresses.computeIfAbsent(replica, Progress::new);
-        if (progress.purge != null || begin(progress)) {
+        List<OpenErasure> erasures = replica.store().erasures();
+        forgetFailures(progress, erasures);
+        if (progress.purge != null || begin(progress, erasures)) {
           waiting.add(progress);
         }
       }
@@ -124,10 +140,20 @@ public final class ReplicaPurges {
     next();
   }
 
+  /** Forgets a partition's failures when its erasure begins, and again when the erasure is swept. */
+  private void forgetFailures(Progress progress, List<OpenErasure> erasures) {
+    if (failures != null && !erasures.equals(progress.seen)) {
+      Set<OpenErasure> seen = new HashSet<>(progress.seen);
+      erasures.stream().filter(each -> each.drops() && !seen.contains(each))
+          .forEach(each -> failures.erase(each.partition()));
+      progress.seen = List.copyOf(erasures);
+    }
+  }
+
   /** Begins a purge if one is due, and returns whether it did. */
-  private boolean begin(Progress progress) {
+  private boolean begin(Progress progress, List<OpenErasure> erasures) {
     long applied = progress.replica.appliedIndex();
-    List<OpenErasure> due = progress.replica.store().erasures().stream()
+    List<OpenErasure> due = erasures.stream()
         .filter(each -> each.purgeIndex() > Math.max(0, progress.purgedIndex) && each.purgeIndex() <= applied).toList();
     if (due.isEmpty()) {
       return false;

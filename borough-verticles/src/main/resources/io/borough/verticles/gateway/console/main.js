@@ -1,5 +1,6 @@
 // Starts the console: asks what the credentials open, and then shows the page that the address names.
 import { backupsPage } from './cluster/backups.js';
+import { callsPage } from './cluster/calls.js';
 import { erasuresPage } from './cluster/erasures.js';
 import { nodesPage } from './cluster/nodes.js';
 import { outboxesPage } from './cluster/outboxes.js';
@@ -23,6 +24,7 @@ import { empty, failed } from './ui/states.js';
 
 const PAGES = new Map([
   ['', { label: 'Cluster', show: overviewPage }],
+  ['calls', { label: 'Services', show: callsPage }],
   ['nodes', { label: 'Nodes', show: nodesPage }],
   ['shards', { label: 'Shards', show: shardsPage }],
   ['partitions', { label: 'Partitions', show: page => (page.path[1] ? partitionPage(page) : searchPage(page)) }],

@@ -1,4 +1,4 @@
-// The first page: what needs an operator, the ring, the nodes, the charts and the busiest partitions.
+// The first page: what needs an operator, the services, the ring, the nodes, the charts and the busiest partitions.
 import { cluster, isDown } from '../gateway/cluster.js';
 import { visible } from '../text/bytes.js';
 import { count, duration, number, size } from '../text/format.js';
@@ -7,6 +7,7 @@ import { badge, card, facts, h, heading, link, name } from '../ui/dom.js';
 import { live, loading } from '../ui/states.js';
 import { table } from '../ui/table.js';
 import { lastBackup } from './backups.js';
+import { callsCard } from './calls.js';
 import { charts } from './charts.js';
 import { nodeLabel } from './colors.js';
 import { briefNodes } from './nodes.js';
@@ -30,6 +31,7 @@ export function overviewPage(page) {
   return [
     heading('Cluster'),
     live(page, attention),
+    callsCard(page),
     h('div', { class: 'overview' },
       card('Ring', live(page, ringPicture)),
       h('div', {}, card(null, live(page, summary)), card('Nodes', live(page, briefNodes)))),

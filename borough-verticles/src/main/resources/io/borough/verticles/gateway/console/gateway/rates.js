@@ -57,7 +57,7 @@ function bucketsOf(pairs) {
 }
 
 /** Interpolates within the bucket that has the percentile. Returns null when nothing was measured. */
-function percentile(buckets, fraction) {
+export function percentile(buckets, fraction) {
   let rank = fraction * buckets.reduce((sum, [, count]) => sum + count, 0);
   let lower = 0;
   for (const [bound, count] of buckets) {
