@@ -19,8 +19,11 @@ record Total(long count, List<BigInteger> sums) {
 
   /** Returns the change by a row that is added, with the sign 1, or removed, with -1. */
   static Total ofRow(List<Long> amounts, int sign) {
-    return new Total(sign,
-        amounts.stream().map(BigInteger::valueOf).map(amount -> sign < 0 ? amount.negate() : amount).toList());
+    List<BigInteger> sums = new ArrayList<>(amounts.size());
+    for (long amount : amounts) {
+      sums.add(sign < 0 ? BigInteger.valueOf(amount).negate() : BigInteger.valueOf(amount));
+    }
+    return new Total(sign, sums);
   }
 
   static int bytes(int sums) {

@@ -30,8 +30,9 @@ final class TotalChanges {
     for (int i = 0; i < source.amounts().size(); i++) {
       Total row = Total.ofRow(source.amounts().get(i), sign);
       for (Buffer key : ViewLayout.totalKeys(generation, ViewLayout.keyOf(source.positions().get(i)))) {
-        bytes += changes.containsKey(key) ? 0 : EntryRows.WRITE_BYTES + key.length() + Total.bytes(row.sums().size());
+        int known = changes.size();
         changes.merge(key, row, Total::plus);
+        bytes += changes.size() == known ? 0 : EntryRows.WRITE_BYTES + key.length() + Total.bytes(row.sums().size());
       }
     }
   }

@@ -5,6 +5,7 @@ import io.borough.KeyRange;
 import io.borough.ViewPage;
 import io.borough.impl.topology.OwnPartitions;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 
 /**
  * The partitions, keys and values of views. They are a stored format.
@@ -82,8 +82,15 @@ final class ViewLayout {
 
     private static List<List<Long>> amounts(Buffer bytes, int rows) {
       int sums = bytes.length() / Long.BYTES / rows;
-      return IntStream.range(0, rows).mapToObj(row ->
-          IntStream.range(0, sums).mapToObj(sum -> bytes.getLong((row * sums + sum) * Long.BYTES)).toList()).toList();
+      List<List<Long>> amounts = new ArrayList<>(rows);
+      for (int row = 0; row < rows; row++) {
+        Long[] ofRow = new Long[sums];
+        for (int sum = 0; sum < sums; sum++) {
+          ofRow[sum] = bytes.getLong((row * sums + sum) * Long.BYTES);
+        }
+        amounts.add(List.of(ofRow));
+      }
+      return amounts;
     }
   }
 
@@ -178,16 +185,23 @@ final class ViewLayout {
   }
 
   static Buffer totalKey(long generation, int depth, Buffer group) {
-    return section(generation, 't').appendByte((byte) depth).appendBuffer(group);
+    return totalKey(generation, depth, group.getBytes(), group.length());
+  }
+
+  /** Allocates exactly, because each changed row needs the keys of all its totals. */
+  private static Buffer totalKey(long generation, int depth, byte[] rowKey, int groupBytes) {
+    return Buffer.buffer(ByteBuffer.allocate(SECTION_BYTES + 1 + groupBytes).put((byte) 'g').putLong(generation)
+        .put((byte) 't').put((byte) depth).put(rowKey, 0, groupBytes).array());
   }
 
   /** Returns the stored keys of the totals that count a row, beginning with that of all rows. */
   static List<Buffer> totalKeys(long generation, Buffer rowKey) {
     List<Buffer> keys = new ArrayList<>();
-    keys.add(totalKey(generation, 0, Buffer.buffer()));
-    for (int at = 0; at < rowKey.length();) {
-      at = endOfComponent(rowKey, at);
-      keys.add(totalKey(generation, keys.size(), rowKey.slice(0, at)));
+    byte[] bytes = rowKey.getBytes();
+    keys.add(totalKey(generation, 0, bytes, 0));
+    for (int at = 0; at < bytes.length;) {
+      at = endOfComponent(bytes, at);
+      keys.add(totalKey(generation, keys.size(), bytes, at));
     }
     return keys;
   }
@@ -204,19 +218,20 @@ final class ViewLayout {
   /** Splits a record's key. Throws {@link IllegalArgumentException} for other bytes. */
   static List<Buffer> components(Buffer key) {
     List<Buffer> components = new ArrayList<>();
-    for (int at = 0; at < key.length();) {
-      int end = endOfComponent(key, at);
+    byte[] bytes = key.getBytes();
+    for (int at = 0; at < bytes.length;) {
+      int end = endOfComponent(bytes, at);
       components.add(unescaped(key, at, end - Short.BYTES));
       at = end;
     }
     return components;
   }
 
-  private static int endOfComponent(Buffer key, int start) {
-    for (int at = start; at < key.length() - 1; at++) {
-      if (key.getByte(at) == 0 && key.getByte(at + 1) == 0) {
+  private static int endOfComponent(byte[] key, int start) {
+    for (int at = start; at < key.length - 1; at++) {
+      if (key[at] == 0 && key[at + 1] == 0) {
         return at + Short.BYTES;
-      } else if (key.getByte(at) == 0 && key.getByte(at + 1) != (byte) 0xff) {
+      } else if (key[at] == 0 && key[at + 1] != (byte) 0xff) {
         break;
       }
     }
@@ -263,13 +278,12 @@ final class ViewLayout {
   }
 
   private static Buffer unescaped(Buffer bytes, int start, int end) {
-    Buffer key = Buffer.buffer();
-    for (int at = start; at < end; at++) {
-      byte each = bytes.getByte(at);
-      key.appendByte(each);
-      at += each == 0 ? 1 : 0;
+    byte[] key = bytes.getBytes(start, end);
+    int length = 0;
+    for (int at = 0; at < key.length; at += key[at] == 0 ? 2 : 1) {
+      key[length++] = key[at];
     }
-    return key;
+    return Buffer.buffer(length).appendBytes(key, 0, length);
   }
 
   private static Buffer sized(Buffer target, Buffer part) {
