@@ -69,6 +69,8 @@ final class Aims {
       entry("a step of a migration leaves a repeated message to the last step", List.of("workload MigrationSteps")),
       entry("a sweep of erasures takes several steps", List.of(ERASURES, "limit the work of a sweep's step")),
       entry("a trim takes several entries", List.of(MESSAGES, SPLITS, QUIET, "limit the records of a trim's entry")),
+      entry("a view's totals are compared between writes after a split",
+          List.of("workload Views", "the view has totals", SPLITS, QUIET)),
       entry("a write comes from an evicted session",
           List.of("workload KeyValues", "fault CRASH", "limit the sessions of a shard")),
       entry("a write does not fit into a feed's page", List.of(FEEDS, "limit the bytes of a feed's page")),

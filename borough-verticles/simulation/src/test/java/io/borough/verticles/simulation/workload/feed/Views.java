@@ -7,6 +7,7 @@ import io.borough.ScanOptions;
 import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewPage;
+import io.borough.impl.probe.Probes;
 import io.borough.info.ViewInfo;
 import io.borough.verticles.kit.history.RandomWrites;
 import io.borough.verticles.kit.history.Tallies;
@@ -21,6 +22,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The data nodes keep a view of random writes. A list has the write that was awaited before it, and in the end the
@@ -35,9 +37,11 @@ public final class Views implements Workload {
   private static final Buffer NO_ROW = Buffer.buffer().appendInt(0); // a new keeper calls the function for some rows
   private static final Buffer FIRST_KEY = Buffer.buffer("first");
   private static final Buffer LAST_KEY = Buffer.buffer("last");
+  private static final int MAX_COMPARISONS = 20; // after one wait
 
   private RandomWrites writes;
   private boolean hasTotals;
+  private BooleanSupplier hasSplit;
   private int firstKeyCalls; // of the view's function
 
   @Override
@@ -81,6 +85,8 @@ public final class Views implements Workload {
   @Override
   public void start(Users users) {
     writes = new RandomWrites(NAME, users.random());
+    int shards = users.cluster().ring().shards().size();
+    hasSplit = () -> users.cluster().ring().shards().size() > shards;
     users.eventually(() -> assertThat(users.await(Borough::views)).as("the views").isNotEmpty());
     users.repeat("viewed write", 200, (node, id) -> writes.write(node));
     users.repeat("list", 1_000, this::listOwnWrite);
@@ -94,9 +100,18 @@ public final class Views implements Workload {
         .compose(revision -> id % 2 == 0 ? view.awaitWrite(MARKS, revision, limit) : view.awaitCurrent(limit))
         .compose(current -> ViewWorkload.list(view, new ScanOptions())).compose(rows -> {
           assertThat(rows.stream().filter(row -> row.sourceKey().equals(key))).as("the rows of %s", key).hasSize(1);
-          return (hasTotals ? Tallies.compare(node, NAME) : Future.succeededFuture(false))
+          return (hasTotals ? compareTotals(node, MAX_COMPARISONS) : Future.succeededFuture(false))
               .map(compared -> rows.size() + (compared ? " rows and their totals" : " rows"));
         });
+  }
+
+  /** Repeats a comparison that a write of the view has disturbed, and returns whether one was undisturbed. */
+  private Future<Boolean> compareTotals(Borough node, int attempts) {
+    boolean isAfterSplit = hasSplit.getAsBoolean();
+    return Tallies.compare(node, NAME).compose(compared -> {
+      Probes.reached("a view's totals are compared between writes after a split", compared && isAfterSplit);
+      return compared || attempts == 1 ? Future.succeededFuture(compared) : compareTotals(node, attempts - 1);
+    });
   }
 
   @Override
