@@ -3,8 +3,10 @@ package io.borough;
 import io.borough.codec.Codec;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Makes the rows of a {@link View} from one entry. The rows must depend on the arguments alone, because the function
@@ -50,17 +52,32 @@ public interface ViewFunction {
   }
 
   /**
-   * Returns this function for a view that keeps {@link View#totals(Buffer) totals}: a count and sums for every leading
-   * part of its key. Adding, changing or removing totals needs a new version of the view. No node keeps that version
-   * while the cluster's feature level is below 12.
+   * Returns this function for a view that keeps {@link View#totals(Buffer) totals}: a count for every leading part of
+   * its key. Adding, changing or removing totals needs a new version of the view. No node keeps that version while the
+   * cluster's feature level is below 12.
    *
    * @param key the record that is the key of every row. A row with another key makes the view stuck
-   * @param sums the names of at most 16 sums, formed as the names of views are; none for a view that only counts. Each
-   *     row gives its amounts to {@link ViewRow#counting}
    * @return the function to declare; one that wraps it has no totals
    */
-  default ViewFunction withTotals(Class<? extends Record> key, String... sums) {
-    return RangedViewFunction.of(this).totalling(Objects.requireNonNull(key, "key"), List.of(sums));
+  default ViewFunction withTotals(Class<? extends Record> key) {
+    return withTotals(key, Buffer.class, Map.of());
+  }
+
+  /**
+   * Returns this function for a view that keeps sums beside the counts of {@link #withTotals(Class)}.
+   *
+   * @param key the record that is the key of every row
+   * @param value the class of every row's value, as for {@link ViewPage.Row#valueAs}
+   * @param sums at most 16, whose names are formed as those of views are. Each function returns what a row adds to its
+   *     sum, and must depend on the value alone. An exception makes the view stuck, even if the view skips
+   *     unreadable entries
+   * @param <V> the values' type
+   * @return the function to declare; one that wraps it has no totals
+   */
+  default <V> ViewFunction withTotals(Class<? extends Record> key, Class<V> value,
+      Map<String, ToLongFunction<V>> sums) {
+    return RangedViewFunction.of(this)
+        .totalling(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"), Map.copyOf(sums));
   }
 
   /**

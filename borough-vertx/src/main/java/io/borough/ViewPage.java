@@ -1,7 +1,6 @@
 package io.borough;
 
 import io.borough.codec.Codec;
-import io.borough.impl.spi.RowTypes;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
@@ -50,9 +49,7 @@ public record ViewPage(List<Row> rows, boolean more, String cursor) {
      * @throws IllegalArgumentException when the bytes are not of this type, as after the renaming of a field
      */
     public <V> V valueAs(Class<V> type) {
-      V decoded = ViewRow.valueCodec(type).decode(value);
-      RowTypes.checkRead(type, value);
-      return decoded;
+      return ViewRow.valueAs(type, value);
     }
   }
 }

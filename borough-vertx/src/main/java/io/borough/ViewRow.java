@@ -7,44 +7,19 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.ZoneId;
-import java.util.List;
 import java.util.Objects;
-import java.util.stream.LongStream;
 
 /**
  * A row that a {@link ViewFunction} makes of an entry. Several rows may have the same key.
  *
  * @param key orders the row; at most {@code maxKeyBytes} - 30 bytes, where a zero byte counts twice
  * @param value what a reader gets without reading the entry; may be empty
- * @param amounts what the row adds to the sums of a view {@link ViewFunction#withTotals with totals}
  */
-public record ViewRow(Buffer key, Buffer value, List<Long> amounts) {
+public record ViewRow(Buffer key, Buffer value) {
   /** Refuses nulls. */
   public ViewRow {
     Objects.requireNonNull(key, "a row's key is null");
     Objects.requireNonNull(value, "a row's value is null");
-    amounts = List.copyOf(amounts);
-  }
-
-  /**
-   * Makes a row without amounts.
-   *
-   * @param key orders the row
-   * @param value what a reader gets
-   */
-  public ViewRow(Buffer key, Buffer value) {
-    this(key, value, List.of());
-  }
-
-  /**
-   * Returns this row with what it adds to the view's sums.
-   *
-   * @param amounts one for each sum of {@link ViewFunction#withTotals}, in that order. Any other number of them makes
-   *     the view stuck
-   * @return a new row
-   */
-  public ViewRow counting(long... amounts) {
-    return RowTypes.remade(this, new ViewRow(key, value, LongStream.of(amounts).boxed().toList()));
   }
 
   /**
@@ -77,6 +52,12 @@ public record ViewRow(Buffer key, Buffer value, List<Long> amounts) {
     return Codec.ordered(classOf(key)).encode(key);
   }
 
+  static <V> V valueAs(Class<V> type, Buffer value) {
+    V decoded = valueCodec(type).decode(value);
+    RowTypes.checkRead(type, value);
+    return decoded;
+  }
+
   @SuppressWarnings("unchecked") // the object is an instance of the class
   private static <T> Class<T> classOf(T object) {
     return (Class<T>) (object instanceof Buffer ? Buffer.class : object instanceof ZoneId ? ZoneId.class
@@ -84,7 +65,7 @@ public record ViewRow(Buffer key, Buffer value, List<Long> amounts) {
   }
 
   @SuppressWarnings("unchecked") // each codec is that of the class
-  static <T> Codec<T> valueCodec(Class<T> type) {
+  private static <T> Codec<T> valueCodec(Class<T> type) {
     return (Codec<T>) (type == Buffer.class ? Codec.buffer() : type == String.class ? Codec.string()
         : type == JsonObject.class ? Codec.json() : type == JsonArray.class ? Codec.jsonArray()
         : StateCodecs.ofErased(type));

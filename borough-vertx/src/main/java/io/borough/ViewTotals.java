@@ -15,7 +15,7 @@ import java.util.Map;
  * @param parts the same components as text: what their {@code toString} returns, an enum's name, or a buffer's
  *     hexadecimal digits
  * @param count how many rows the group has
- * @param sums by their names, in the order of {@link ViewFunction#withTotals}. They are exact, however large
+ * @param sums by their names, in the order of these. They are exact, however large
  */
 public record ViewTotals(Buffer key, List<String> parts, long count, Map<String, BigInteger> sums) {
   /** Copies the list and the map. */
@@ -27,7 +27,7 @@ public record ViewTotals(Buffer key, List<String> parts, long count, Map<String,
   /**
    * Returns one sum.
    *
-   * @param name as it was given to {@link ViewFunction#withTotals}
+   * @param name as it was given to {@link ViewFunction#withTotals(Class, Class, Map)}
    * @return the sum; 0 for a group without rows
    * @throws IllegalArgumentException when the view has no such sum
    * @throws ArithmeticException when the sum overflows a {@code long}; {@link #sums} has it nevertheless

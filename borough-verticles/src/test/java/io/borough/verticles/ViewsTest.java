@@ -393,12 +393,12 @@ class ViewsTest {
     eventually(() -> assertThat(await(view.info()).failure()).asString().contains("NoClassDefFoundError"));
   }
 
-  /** Reads values such as "still 2 450": a shop, a day of January 2030, and the amounts. */
+  /** Reads values such as "still 2 450": a shop, a day of January 2030, and the cents. */
   private static ViewFunction sales() {
     return (partition, entry) -> {
       String[] words = entry.value().toString().split(" ");
-      return List.of(ViewRow.of(new Sale(words[0], LocalDate.of(2030, 1, Integer.parseInt(words[1]))), "")
-          .counting(Stream.of(words).skip(2).mapToLong(Long::parseLong).toArray()));
+      return List.of(ViewRow.of(new Sale(words[0], LocalDate.of(2030, 1, Integer.parseInt(words[1]))),
+          words.length > 2 ? words[2] : ""));
     };
   }
 
@@ -414,7 +414,8 @@ class ViewsTest {
 
   @Test
   void totalsFollowTheRowsAndNameASumOnlyWhileItOverflows() {
-    View view = node.view("sales", 1, "sales/*", sales().withTotals(Sale.class, "cents"));
+    View view = node.view("sales", 1, "sales/*", sales().withTotals(Sale.class, String.class,
+        Map.of("cents", Long::parseLong)));
     assertThat(await(view.totals(Buffer.buffer())).sum("cents")).isZero();
     put("sales/1", "a", "still 1 100");
     put("sales/1", "b", "still 2 20");
@@ -445,7 +446,7 @@ class ViewsTest {
         .map(Futures::failureCode).containsOnly(ErrorCode.INVALID_ARGUMENT);
 
     put("sales/2", "a", "still 2");
-    eventually(() -> assertThat(await(view.info()).failure()).asString().contains("0 amounts", "[cents]"));
+    eventually(() -> assertThat(await(view.info()).failure()).asString().contains("sum cents", "NumberFormat"));
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The Java code of the views in docs/guide/views.md. */
@@ -75,8 +76,8 @@ class ViewRecipeTest {
     record Key(String status, String customer) {}
 
     borough.view("revenue", 1, "order/*", ViewFunction.ofValue(ORDER, (partition, order) ->
-        List.of(ViewRow.of(new Key(order.status(), order.customer()), "").counting(order.cents())))
-        .withTotals(Key.class, "cents"));
+        List.of(ViewRow.of(new Key(order.status(), order.customer()), order)))
+        .withTotals(Key.class, Order.class, Map.of("cents", Order::cents)));
     // end
     // snippet: view-totals-read
     View revenue = borough.view("revenue");

@@ -47,13 +47,6 @@ public final class RowTypes {
     return row;
   }
 
-  /** Gives a row the classes of the row that it was made of, and returns it. */
-  public static ViewRow remade(ViewRow former, ViewRow row) {
-    Map<ViewRow, Typed> made = MADE.get();
-    Typed typed = made == null ? null : made.get(former);
-    return typed == null ? row : made(row, typed.key(), typed.value());
-  }
-
   /** Returns whether this process has made the value of a row of a class. */
   public static boolean makesRows(Class<?> type) {
     return MAKES_ROWS.get(type).get();

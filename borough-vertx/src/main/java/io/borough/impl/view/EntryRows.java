@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,10 +30,11 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
    * Encodes the result of a view's function.
    *
    * @param totals null for a view without totals
+   * @param amountsOf tells from a row's value what the row adds to the sums; null for a view without totals
    * @throws IllegalArgumentException when the rows cannot be stored
    */
   static EntryRows of(long generation, String partition, Buffer key, List<ViewRow> rows, TotalsShape totals,
-      BoroughOptions limits) {
+      Function<Buffer, List<Long>> amountsOf, BoroughOptions limits) {
     require(rows != null, () -> "the function returned null; an entry without rows has an empty list");
     require(rows.size() <= MAX_ROWS, () -> "the function returned " + rows.size() + " rows; at most " + MAX_ROWS);
     Buffer sourceKey = ViewLayout.sourceKey(generation, partition, key);
@@ -50,14 +52,12 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
       int keyBytes = ViewLayout.ROW_PREFIX_BYTES + position.length();
       requireAtMost("a row's key takes ", keyBytes, limits.getMaxKeyBytes(), "maxKeyBytes");
       requireAtMost("a row's value takes ", value.length(), limits.getMaxValueBytes(), "maxValueBytes");
-      if (totals == null) {
-        require(row.amounts().isEmpty(), () -> "a row has amounts, and the function is not declared withTotals");
-      } else {
+      if (totals != null) {
         totals.check(row);
-        amounts.add(row.amounts());
-        sourceBytes += Long.BYTES * row.amounts().size();
+        amounts.add(amountsOf.apply(row.value()));
+        sourceBytes += Long.BYTES * totals.sums().size();
         rowBytes += (totals.parts().size() + 1L) // at most, because rows share totals
-            * (WRITE_BYTES + ViewLayout.ROW_PREFIX_BYTES + 1 + row.key().length() + Total.bytes(row.amounts().size()));
+            * (WRITE_BYTES + ViewLayout.ROW_PREFIX_BYTES + 1 + row.key().length() + Total.bytes(totals.sums().size()));
       }
       sourceBytes += Integer.BYTES + position.length();
       rowBytes += WRITE_BYTES + keyBytes + value.length();
@@ -73,7 +73,7 @@ record EntryRows(Buffer sourceKey, ViewLayout.Source source, List<Buffer> values
 
   /** Returns what is stored for an entry that the function cannot read. */
   static EntryRows skipped(long generation, ViewInfo.Failure entry, BoroughOptions limits) {
-    EntryRows none = of(generation, entry.partition(), entry.key(), List.of(), null, limits);
+    EntryRows none = of(generation, entry.partition(), entry.key(), List.of(), null, null, limits);
     return new EntryRows(none.sourceKey, none.source, none.values, none.bytes, entry);
   }
 

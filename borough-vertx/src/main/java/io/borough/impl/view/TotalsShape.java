@@ -12,7 +12,6 @@ import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,10 +25,9 @@ record TotalsShape(List<KeyPart> parts, List<String> sums) {
       return null;
     }
     List<String> sums = declared.sums();
-    if (sums.size() > MAX_SUMS || Set.copyOf(sums).size() < sums.size()
-        || !sums.stream().allMatch(ViewDeclaration::isName)) {
-      throw ViewDeclaration.invalid("the view " + view + " has at most " + MAX_SUMS + " sums, whose names differ and"
-          + " are formed as those of views, and not " + sums);
+    if (sums.size() > MAX_SUMS || !sums.stream().allMatch(ViewDeclaration::isName)) {
+      throw ViewDeclaration.invalid("the view " + view + " has at most " + MAX_SUMS + " sums, whose names are"
+          + " formed as those of views, and not " + sums);
     }
     try {
       Codec.ordered(declared.totalsKey());
@@ -39,12 +37,8 @@ record TotalsShape(List<KeyPart> parts, List<String> sums) {
     return new TotalsShape(Stream.of(declared.totalsKey().getRecordComponents()).map(KeyPart::of).toList(), sums);
   }
 
-  /** Throws {@link IllegalArgumentException} unless a row has the declared key, and an amount for each sum. */
+  /** Throws {@link IllegalArgumentException} unless a row has the declared key. */
   void check(ViewRow row) {
-    if (row.amounts().size() != sums.size()) {
-      throw new IllegalArgumentException("a row has " + row.amounts().size() + " amounts, and the view has the sums "
-          + sums);
-    }
     try {
       if (depthOf(row.key()) < parts.size()) {
         throw new IllegalArgumentException("it has too few components");

@@ -9,10 +9,12 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.OldForms;
+import io.borough.impl.spi.DeclaredTotals;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** What an application has declared on this node. */
@@ -47,6 +49,11 @@ record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction f
           + ". Finish the roll and run \"borough migrate\", or let the view's function read both forms.");
     }
     return rows;
+  }
+
+  /** Returns {@link DeclaredTotals#amounts}, or null for a view without totals. */
+  Function<Buffer, List<Long>> amounts() {
+    return function instanceof DeclaredTotals declared ? declared.amounts() : null;
   }
 
   static String requireName(String name) {

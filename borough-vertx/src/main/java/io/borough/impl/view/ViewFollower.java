@@ -295,7 +295,8 @@ final class ViewFollower {
       }
       return EntryRows.skipped(generation, failureAt(change, e, 1), host.options());
     }
-    return EntryRows.of(generation, change.partition(), change.key(), rows, declared.scope().totals(), host.options());
+    return EntryRows.of(generation, change.partition(), change.key(), rows, declared.scope().totals(),
+        declared.amounts(), host.options());
   }
 
   private static KeyRange clearedBy(Change change) {

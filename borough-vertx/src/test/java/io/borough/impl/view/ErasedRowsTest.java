@@ -31,7 +31,7 @@ class ErasedRowsTest {
   private void addRow(long generation, String partition, String text) {
     Buffer bytes = Buffer.buffer(text);
     List<ViewRow> rows = List.of(new ViewRow(bytes, bytes));
-    add(generation, EntryRows.of(generation, partition, bytes, rows, null, new BoroughOptions()));
+    add(generation, EntryRows.of(generation, partition, bytes, rows, null, null, new BoroughOptions()));
   }
 
   private void add(long generation, EntryRows rows) {
@@ -79,11 +79,12 @@ class ErasedRowsTest {
   @Test
   void totalsLoseTheAmountsAndTheGroupsOfThePartition() {
     ViewFunction none = (partition, entry) -> List.of();
-    TotalsShape shape = TotalsShape.of("sales", none.withTotals(Sale.class, "cents"));
+    TotalsShape shape = TotalsShape.of("sales", none.withTotals(Sale.class, String.class, Map.of("n", String::length)));
     TotalChanges totals = new TotalChanges(5);
     Map.of("order/1", "secret", "order/2", "kept").forEach((partition, customer) -> {
-      ViewRow row = ViewRow.of(new Sale("monday", customer), "").counting(customer.length());
-      EntryRows rows = EntryRows.of(5, partition, Buffer.buffer(), List.of(row), shape, new BoroughOptions());
+      ViewRow row = ViewRow.of(new Sale("monday", customer), customer);
+      EntryRows rows = EntryRows.of(5, partition, Buffer.buffer(), List.of(row), shape,
+          value -> List.of((long) value.length()), new BoroughOptions());
       add(5, rows);
       totals.add(rows.source());
     });

@@ -29,7 +29,7 @@ class ViewLayoutTest {
 
   @Test
   void rowsAndSourcesAreTheseBytes() {
-    EntryRows rows = EntryRows.of(7, "p", KEY, List.of(ViewRow.of("a\0", "v")), null, new BoroughOptions());
+    EntryRows rows = EntryRows.of(7, "p", KEY, List.of(ViewRow.of("a\0", "v")), null, null, new BoroughOptions());
     String position = "6100ff" + "0000" + "29151198d87d8e8881ac0354dcebe526" + "0000";
 
     assertThat(hex(ViewLayout.rowKey(7, rows.source().positions().get(0))))
@@ -67,8 +67,8 @@ class ViewLayoutTest {
 
   @Test
   void totalsAndTheAmountsOfASourceAreTheseBytes() {
-    ViewLayout.Source source = EntryRows.of(7, "p", KEY, List.of(ViewRow.of(new Name("a"), "v").counting(-2)), SHAPE,
-        new BoroughOptions()).source();
+    ViewLayout.Source source = EntryRows.of(7, "p", KEY, List.of(ViewRow.of(new Name("a"), "v")), SHAPE,
+        value -> List.of(-2L), new BoroughOptions()).source();
     TotalChanges changes = new TotalChanges(7);
     changes.add(source);
 

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Tells what the shop has sold, from the totals of a view. The time that this takes does not grow with the orders. */
@@ -21,6 +22,8 @@ public final class SalesBoard {
   private final View view;
 
   private record Key(Status status, String product) {}
+
+  record Amounts(long pieces, long cents) {}
 
   private record WithStatus(Status status) {}
 
@@ -35,8 +38,8 @@ public final class SalesBoard {
   /** Declares the view. When an order's status changes, its row moves to another group and takes its amounts along. */
   public SalesBoard(Borough borough) {
     view = borough.view("sales", 1, "order/*", ViewFunction.ofValue(Order.SUMMARY, (name, order) -> List.of(
-            ViewRow.of(new Key(order.status(), order.product()), "").counting(order.count(), order.cents())))
-        .withTotals(Key.class, "pieces", "cents"));
+            ViewRow.of(new Key(order.status(), order.product()), new Amounts(order.count(), order.cents()))))
+        .withTotals(Key.class, Amounts.class, Map.of("pieces", Amounts::pieces, "cents", Amounts::cents)));
   }
 
   /** Returns a line for each product that was sold, up to a page of them, and then one for all products. */

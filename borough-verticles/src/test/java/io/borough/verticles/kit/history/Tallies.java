@@ -37,9 +37,8 @@ public final class Tallies {
   /** Returns a function with the same rows, whose keys have a second component. One of the sums often overflows. */
   public static ViewFunction of(ViewFunction plain) {
     ViewFunction counting = (partition, entry) -> plain.rows(partition, entry).stream()
-        .map(row -> ViewRow.of(new Key(row.key(), isOdd(partition)), row.value())
-            .counting(row.value().length(), large(row.value()))).toList();
-    return counting.withTotals(Key.class, "bytes", "large");
+        .map(row -> ViewRow.of(new Key(row.key(), isOdd(partition)), row.value())).toList();
+    return counting.withTotals(Key.class, Buffer.class, Map.of("bytes", Buffer::length, "large", Tallies::large));
   }
 
   /** Returns the second component of the keys of a partition's rows. */

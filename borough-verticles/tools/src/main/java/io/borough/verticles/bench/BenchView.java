@@ -9,6 +9,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -41,20 +42,21 @@ final class BenchView {
     return switch (operation) {
       case TOTAL -> borough.view(OF_ENTRIES, 1, Workload.PREFIX + "*", summed((partition, entry) ->
           !entry.key().toString().startsWith(Workload.KEY_PREFIX) ? List.of()
-              : row(partition, Math.floorMod(entry.key().toString().hashCode(), GROUPS), Buffer.buffer())));
+              : row(partition, Math.floorMod(entry.key().toString().hashCode(), GROUPS))));
       case TOTALTURN -> borough.view("bench-totals", 1, BenchCounter.PATTERN, summed((partition, entry) ->
-          !entry.key().equals(BenchCounter.KEY) ? List.of() : row(partition, entry.value().getLong(0), entry.key())));
+          !entry.key().equals(BenchCounter.KEY) ? List.of() : row(partition, entry.value().getLong(0))));
       default -> borough.view("bench", 1, BenchCounter.PATTERN,
           (partition, entry) -> List.of(new ViewRow(entry.value(), entry.key())));
     };
   }
 
   private static ViewFunction summed(ViewFunction function) {
-    return function.withTotals(Key.class, "sum");
+    return function.withTotals(Key.class, Buffer.class, Map.of("sum", value -> value.getLong(0)));
   }
 
-  private static List<ViewRow> row(String partition, long number, Buffer value) {
-    return List.of(ViewRow.of(new Key(Math.floorMod(partition.hashCode(), GROUPS), number), value).counting(number));
+  private static List<ViewRow> row(String partition, long number) {
+    return List.of(ViewRow.of(new Key(Math.floorMod(partition.hashCode(), GROUPS), number),
+        Buffer.buffer().appendLong(number)));
   }
 
   /** Adds the longest wait until the view had all earlier writes. */

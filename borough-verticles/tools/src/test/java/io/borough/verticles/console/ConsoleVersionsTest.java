@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -114,9 +115,10 @@ class ConsoleVersionsTest {
     ViewFunction revenue = (partition, entry) -> {
       int day = Integer.parseInt(entry.value().toString());
       Sale sale = new Sale(day == 51 ? "" : "<b>/%2F", LocalDate.of(2026, 1, 1).plusDays(day));
-      return List.of(ViewRow.of(sale, JsonObject.of("day", day)).counting(day == 50 ? Long.MAX_VALUE : 2));
+      return List.of(ViewRow.of(sale, JsonObject.of("day", day)));
     };
-    View view = cluster.node(0).view("revenue", 1, "sale/*", revenue.withTotals(Sale.class, "cents"));
+    View view = cluster.node(0).view("revenue", 1, "sale/*", revenue.withTotals(Sale.class, JsonObject.class,
+        Map.of("cents", value -> value.getInteger("day") == 50 ? Long.MAX_VALUE : 2)));
     try {
       await(view.awaitCurrent(Duration.ofMinutes(1)));
       user.visit("views");

@@ -53,10 +53,10 @@ class ViewCommandTest {
         .forEach(i -> await(node.partition("sale/" + i).put(Buffer.buffer("k"), Buffer.buffer(sales.get(i)))));
     ViewFunction revenue = (partition, entry) -> {
       String[] sale = entry.value().toString().split(",");
-      return List.of(
-          ViewRow.of(new Sale(sale[0], LocalDate.parse(sale[1])), sale[2]).counting(Long.parseLong(sale[2])));
+      return List.of(ViewRow.of(new Sale(sale[0], LocalDate.parse(sale[1])), sale[2]));
     };
-    await(node.view("revenue", 1, "sale/*", revenue.withTotals(Sale.class, "cents"))
+    await(node.view("revenue", 1, "sale/*",
+        revenue.withTotals(Sale.class, String.class, Map.of("cents", Long::parseLong)))
         .awaitCurrent(Duration.ofMinutes(1)));
   }
 
