@@ -28,5 +28,6 @@ class ReleasedCompanionApiTest {
     Facts current = ApiFacts.companionSignatures(true);
     assertThat(recorded.missingFrom(current)).filteredOn(fact -> !fact.contains(": " + ApiFacts.REQUIRES)).isEmpty();
     assertThat(recorded.addedIn(current, ApiFacts.REQUIRES)).isEmpty();
+    assertThat(ApiFacts.changedRecords(recorded)).isEmpty();
   }
 }

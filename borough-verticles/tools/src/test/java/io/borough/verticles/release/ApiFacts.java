@@ -10,6 +10,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.net.URISyntaxException;
@@ -87,9 +88,32 @@ final class ApiFacts {
       if (isOpen(type)) {
         required(type).forEach(method -> lines.add(REQUIRES + call(method)));
       }
-      lines.forEach(line -> facts.add(type.getName(), line.replaceAll("\\b(java\\.lang|io\\.borough)\\.", "")));
+      lines.forEach(line -> facts.add(type.getName(), shortened(line)));
     }
     return facts;
+  }
+
+  /**
+   * Returns the canonical constructors and the components of released records that the release lacks. A record pattern
+   * of such a type would not compile, even if the type has kept its former constructor.
+   */
+  static List<String> changedRecords(Facts released) throws ReflectiveOperationException {
+    Facts current = new Facts();
+    for (String name : released.subjects()) {
+      if (released.of(name).stream().anyMatch(fact -> fact.matches("record( <.*)?"))) {
+        Class<?> type = Class.forName(name, false, Borough.class.getClassLoader());
+        List<Method> accessors = Arrays.stream(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
+        Constructor<?> canonical =
+            type.getDeclaredConstructor(accessors.stream().map(Method::getReturnType).toArray(Class<?>[]::new));
+        Stream.concat(Stream.of(canonical), accessors.stream())
+            .forEach(member -> current.add(name, shortened(signatures(type, member).get(0))));
+      }
+    }
+    return current.missingFrom(released);
+  }
+
+  private static String shortened(String fact) {
+    return fact.replaceAll("\\b(java\\.lang|io\\.borough)\\.", "");
   }
 
   /** Describes each error code: its number, and the exception that it comes as. */

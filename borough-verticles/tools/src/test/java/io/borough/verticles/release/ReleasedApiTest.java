@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,17 @@ class ReleasedApiTest {
   void everyTypeAndMemberHasItsSignature(Release release) throws IOException {
     assertThat(release.facts("api.txt").missingFrom(signatures))
         .filteredOn(fact -> !fact.contains(": " + ApiFacts.REQUIRES)).isEmpty();
+  }
+
+  /** The releases up to level 11 have added components to the records of their predecessors. */
+  static Stream<Release> releasesSinceLevel11() throws IOException {
+    return Release.all().stream().filter(each -> !List.of("level-0", "level-8", "level-10").contains(each.toString()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesSinceLevel11")
+  void everyRecordHasItsComponents(Release release) throws IOException, ReflectiveOperationException {
+    assertThat(ApiFacts.changedRecords(release.facts("api.txt"))).isEmpty();
   }
 
   /** An application's codec, actor, decorator or test double would not compile. A new method needs a default. */
