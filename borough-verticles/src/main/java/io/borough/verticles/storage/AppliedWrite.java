@@ -14,6 +14,10 @@ import java.util.List;
  */
 public record AppliedWrite(long timeMs, long logTimeMs, long revision, CommandView command,
     List<FeedRecord.Expired> expired) {
+  public String partition() {
+    return command != null ? command.partition() : expired.get(0).partition();
+  }
+
   /** Returns this write with another time of day. */
   public AppliedWrite at(long otherMs) {
     return new AppliedWrite(otherMs, logTimeMs, revision, command, expired);

@@ -7,6 +7,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
+import io.borough.impl.command.CommandView;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
@@ -28,8 +29,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A store that is made from another store's files outside of a node, for a new replica or to be read. The files that it
@@ -98,9 +102,16 @@ public final class StoreSeed implements AutoCloseable {
     }
   }
 
-  /** Applies the next entry of the log, which is not one of Raft's own, and returns its writes to a partition. */
-  public List<AppliedWrite> apply(long term, long index, byte[] entry, String partition) {
+  /** Applies the next entry of the log, which is not one of Raft's own, and returns its writes to partitions. */
+  public List<AppliedWrite> apply(long term, long index, byte[] entry, Predicate<String> partitions) {
+    return apply(term, index, entry, partitions, commands -> { });
+  }
+
+  /** Applies an entry likewise, but first passes on all its commands, including those that will not take effect. */
+  public List<AppliedWrite> apply(long term, long index, byte[] entry, Predicate<String> partitions,
+      Consumer<List<CommandView>> ahead) {
     LogEntry decoded = EntryApplier.decode(shard, index, entry);
+    ahead.accept(decoded.commands());
     List<AppliedWrite> writes = new ArrayList<>();
     List<FeedRecord.Expired> expired = new ArrayList<>();
     long revision = revision();
@@ -112,14 +123,15 @@ public final class StoreSeed implements AutoCloseable {
       CommandResult result = results.get(i);
       if (result.status() == CommandResult.Status.APPLIED && result.revision() > revision) { // else it is a repetition
         revision = result.revision();
-        if (decoded.commands().get(i).partition().equals(partition)) {
+        if (partitions.test(decoded.commands().get(i).partition())) {
           writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision, decoded.commands().get(i), List.of()));
         }
       }
     }
-    expired.removeIf(key -> !key.partition().equals(partition));
     if (!expired.isEmpty()) {
-      writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision(), null, expired));
+      expired.stream().filter(key -> partitions.test(key.partition()))
+          .collect(Collectors.groupingBy(FeedRecord.Expired::partition, TreeMap::new, Collectors.toList())).values()
+          .forEach(keys -> writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision(), null, keys)));
     }
     return writes;
   }

@@ -68,8 +68,8 @@ import picocli.CommandLine.ParseResult;
       "'borough --version' prints the version, and on a second line the highest feature level that it supports.",
       "A flag that has a value may be set in the environment too: --http-port as BOROUGH_HTTP_PORT.",
       "So may every option of a node: raft.auditMs as BOROUGH_RAFT_AUDIT_MS.",
-      "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until, the --from of export"
-          + " and the own flags of steps and task-limits have no variable."
+      "But --retry, --drop, --remove, --backup, --of-cluster, --at, --before, --since, --until, --of-key,"
+          + " --contains, the --from of export and the own flags of steps and task-limits have no variable."
     })
 public final class BoroughCommand implements Supplier<Console> {
   private final Console console;
@@ -94,7 +94,8 @@ public final class BoroughCommand implements Supplier<Console> {
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
     System.setOut(err); // output of a library or of a user's handler must not mix with the command's output
     System.setErr(new LogOutput(err));
-    System.exit(run(new Console(System.in, out, err, System.getenv(), isTerminal()), arguments));
+    System.exit(run(new Console(System.in, out, err, System.getenv(), isTerminal(),
+        Boolean.getBoolean("borough.errTerminal")), arguments));
   }
 
   /** Returns whether stdout is a terminal. The launcher knows; Java knows only whether stdin is one as well. */

@@ -1,6 +1,7 @@
 package io.borough.verticles.cli;
 
 import io.borough.verticles.cli.data.EntryCommands;
+import io.borough.verticles.cli.data.HistoryCommand;
 import io.borough.verticles.cli.data.StepsCommand;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +30,8 @@ final class LiteralStars {
       return Set.of("--prefix", "--key-prefix").contains(flag.longestName()) ? "a prefix with a star in it" : null;
     } else if (argument.paramLabel().equals("KEY")) { // only del succeeds for a key that does not exist
       return argument.command().userObject() instanceof EntryCommands.Delete ? "one key" : null;
-    } else if (argument.command().userObject() instanceof StepsCommand) { // it says itself when a pattern is wrong
+    } else if (argument.command().userObject() instanceof StepsCommand
+        || argument.command().userObject() instanceof HistoryCommand) { // they say themselves when a pattern is wrong
       return null;
     }
     return argument.paramLabel().equals("PARTITION") ? "one partition's name" : null;

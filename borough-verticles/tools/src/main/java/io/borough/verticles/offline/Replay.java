@@ -5,6 +5,7 @@ import io.borough.impl.async.Environment;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.command.CommandView;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.info.ExportInfo;
@@ -14,6 +15,7 @@ import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.storage.AppliedWrite;
+import io.vertx.core.buffer.Buffer;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -121,8 +123,14 @@ public final class Replay implements AutoCloseable {
 
   /** Advances to a time, or to the end of the unbroken log if that is earlier, and passes on the partition's writes. */
   public void advance(long untilMs, Consumer<AppliedWrite> writes) {
+    advance(untilMs, commands -> { }, writes);
+  }
+
+  /** Advances likewise, and passes on each entry's commands, of any partition, before the entry is applied. */
+  public void advance(long untilMs, Consumer<List<CommandView>> ahead, Consumer<AppliedWrite> writes) {
     shard.advance(untilMs, entry -> {
-      for (AppliedWrite write : shard.store().apply(entry.term(), entry.index(), entry.commands(), partition)) {
+      for (AppliedWrite write
+          : shard.store().apply(entry.term(), entry.index(), entry.commands(), partition::equals, ahead)) {
         hasWrites = true;
         if (!isErased(write.revision())) {
           writes.accept(write.at(shard.timeMs()));
@@ -130,6 +138,11 @@ public final class Replay implements AutoCloseable {
       }
     });
     reach(untilMs);
+  }
+
+  /** Returns a key's value after the last entry that was applied, or null. It may have been erased later. */
+  public Buffer get(Buffer key) {
+    return shard.store().get(partition, key);
   }
 
   /** Lets the replay advance into the moments that the target has got since, and returns its new route. */

@@ -211,6 +211,32 @@ class ReplayTest {
     assertThat(markers.in(folder.resolve("data"))).containsOnlyKeys("later");
   }
 
+  /** The target knows only of the erasure of p, which comes after the search's end. */
+  @Test
+  void aSearchNamesAnErasedPartitionOnlyForItsLaterWrites() throws IOException {
+    log.write(2_000, put("p", "a", "1"), put("q", "a", "1"), put("r", "a", "1"));
+    log.write(3_000, Command.of("q", new Mutation.Erase()), Command.of("r", new Mutation.Erase()), put("r", "a", "2"));
+    recordErasure("p", log.write(4_000, Command.of("p", new Mutation.Erase())));
+    log.moment(5_000);
+
+    assertThat(Run.of("history", "*", "--from=" + folder.resolve("target"), "--scratch=" + scratch, "-o", "json",
+        "--until=1970-01-01T00:00:03Z").out().replace("1970-01-01T00:00:", ""))
+        .isEqualTo("{\"partition\":\"r\",\"first\":\"03.000Z\",\"last\":\"03.000Z\",\"writes\":1}\n");
+  }
+
+  @Test
+  void theSumsOfMorePartitionsThanTheHeapHoldsAreMergedFromFiles() throws IOException {
+    WriteCounts counts = new WriteCounts(scratch, 2);
+    for (int i = 0; i < 300; i++) {
+      counts.add(new Written("p" + i % 3, i, i, 1, i % 3 == 2 && i > 290 ? 9 : 0));
+    }
+    List<Written> sums = new ArrayList<>();
+    counts.drainTo(sums::add);
+
+    assertThat(sums).containsExactly(new Written("p0", 0, 297, 100, 0), new Written("p1", 1, 298, 100, 0),
+        new Written("p2", 293, 299, 3, 9));
+  }
+
   @Test
   void aRestoreErasesAPartitionThatHasOnlyAStalePointerAndMoreThanAShardAdmitsAtOnce() throws IOException {
     List<String> names = IntStream.range(0, OpenErasure.MAX_OPEN).mapToObj(i -> "open/" + i).toList();

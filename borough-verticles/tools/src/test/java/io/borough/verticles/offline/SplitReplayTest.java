@@ -15,6 +15,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ChainVerifier;
 import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.cli.Run;
 import io.borough.verticles.ring.StoppedFolder;
 import io.borough.verticles.storage.StoreSeed;
 import io.borough.verticles.storage.StoreVerifier;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -147,6 +149,9 @@ class SplitReplayTest {
     log.moment(5_000);
 
     assertThat(NAMES.stream().map(name -> PartitionHash.of(name) >>> 62).distinct()).hasSize(4);
+    Map.of("01Z", 3, "03.1Z", 1).forEach((since, writes) -> assertThat(Run.of("history", "p*", "--names", "-o", "json",
+        "--from=" + folder.resolve("target"), "--since=1970-01-01T00:00:" + since).out().lines())
+        .hasSameSizeAs(NAMES).allMatch(line -> line.endsWith("\"writes\":" + writes + "}")));
     for (String name : NAMES) {
       try (Replay replay = Replay.open(log.target(), log.id(), name, 2_000, folder, bytes -> { })) {
         assertThat(replay.export(line -> { }).entries()).isOne();

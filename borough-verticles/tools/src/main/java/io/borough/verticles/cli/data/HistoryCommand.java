@@ -1,34 +1,46 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.BackupSpan;
 import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.cli.http.GatewayClient;
+import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.PartitionCommand;
+import io.borough.verticles.cli.http.RequestUri;
 import io.borough.verticles.cli.offline.BackupChoice;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
+import io.borough.verticles.cli.shell.TextTable;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.io.SystemErrors;
 import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.WriteSearch;
+import io.borough.verticles.offline.history.Event;
+import io.borough.verticles.offline.history.FormerValues;
 import io.borough.verticles.offline.history.WriteEvents;
+import io.borough.verticles.offline.history.WriteFilter;
 import io.borough.verticles.storage.AppliedWrite;
+import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists a partition's writes from the log in a target. */
+/** Lists a partition's writes, or the written partitions of a pattern, from the log in a target. */
 @Command(name = "history", description = {
   "Lists the writes of a partition from the log in a target: their times, values, timers, tasks and messages.",
+  "For a pattern, such as 'order/*', it lists the written partitions.",
   "It needs no cluster. With --url the cluster first backs up its log, so that the last seconds are listed too.",
   "With -o json a line is a write with its whole values. --timeout-ms is 60000 by default."
 })
@@ -55,10 +67,23 @@ public final class HistoryCommand extends PartitionCommand {
   @Option(names = "--of-cluster", paramLabel = "ID", description = BackupChoice.OF_CLUSTER)
   private String ofCluster;
 
+  @Option(names = "--of-key", paramLabel = "KEY", description = "Only writes of this key, which may end with a star.")
+  private String key;
+
+  @Option(names = "--contains", paramLabel = "TEXT", description = "Only writes that put a value with this text.")
+  private String text;
+
+  @Option(names = "--names", description = "Lists partitions, even if one has the pattern as its name.")
+  private boolean names;
+
+  @Option(names = "--whole", description = "Prints whole values.")
+  private boolean whole;
+
   @Mixin
   private ScratchFlag scratch;
 
   private long listed;
+  private long reachedMs;
 
   @Override
   protected long defaultTimeoutMs() {
@@ -69,7 +94,10 @@ public final class HistoryCommand extends PartitionCommand {
   protected boolean runWithoutNode() throws IOException, CommandException {
     if (sinceMs != null && untilMs < sinceMs) {
       throw new CommandException(ExitCodes.FAILED, "--until is before --since");
-    } else if (!hasUrl()) {
+    } else if (asksForNames()) {
+      requirePattern();
+    }
+    if (!hasUrl()) {
       list(null);
     }
     return !hasUrl();
@@ -77,38 +105,49 @@ public final class HistoryCommand extends PartitionCommand {
 
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
-    list(new HttpPartitionGateway(this, gateway));
+    list(gateway);
     return ExitCodes.DONE;
   }
 
-  /** Lists the writes; the gateway may be null. */
-  private void list(PartitionGateway gateway) throws IOException, CommandException {
+  /** Returns whether the flags rule out that the argument is one partition's name. */
+  private boolean asksForNames() {
+    return names || partitionName().contains("*") && (key != null || text != null);
+  }
+
+  private void requirePattern() throws CommandException {
+    if (!NamePattern.isValid(partitionName())) {
+      throw new CommandException(ExitCodes.FAILED, "a pattern is a name with one star at its end, unlike "
+          + partitionName());
+    } else if (OwnPartitions.VIEWS.covers(partitionName())) {
+      throw new CommandException(ExitCodes.FAILED, "a view follows its partitions, so search those");
+    }
+  }
+
+  /** Lists the writes or the names; the client may be null. */
+  private void list(GatewayClient client) throws IOException, CommandException {
+    PartitionGateway gateway = client == null ? null : new HttpPartitionGateway(this, client);
     ServingCluster cluster = gateway == null ? null : new ServingCluster(gateway, console());
     BackupChoice choice = new BackupChoice(from, backup, ofCluster);
     try (BackupTarget target = choice.open()) {
       BackupId any = cluster == null ? choice.in(target) : cluster.backupIn(target, choice);
       boolean hasMoment = cluster != null && cluster.makeMoment(NAME);
-      long erasedAt = gateway == null ? 0 : gateway.erasedAt();
+      long erasedAt = gateway == null || asksForNames() ? 0 : gateway.erasedAt();
       Chain chain = target.log().chain(any);
       long startMs = start(chain);
       requireUnbrokenFrom(startMs, chain);
-      try (Replay replay = open(target, any, startMs); OutputStream out = stdout()) {
-        if (replay.isErasedLater() || replay.revision() < erasedAt) {
-          console().warn(NAME, "the partition was erased, and its writes from before the erasure are left out");
-        }
-        replay.advance(untilMs, write -> {
-          if (write.revision() >= erasedAt) {
-            print(write, out);
-          }
-        });
-        out.flush();
-        requireNoPattern(partitionName(), replay);
-        String behind = hasMoment && replay.timeMs() < untilMs ? cluster.whyBehind(chain) : null;
-        if (behind != null) {
-          console().warn(NAME, behind);
-        }
-        console().err().println("writes after " + TimeFlag.text(startMs) + " and up to "
-            + TimeFlag.text(replay.timeMs()) + ": " + listed);
+      boolean isPattern = asksForNames() || !listWrites(target, any, startMs, erasedAt);
+      if (isPattern) {
+        listNames(target, chain.through(startMs), startMs, client);
+      }
+      String behind = hasMoment && reachedMs < untilMs ? cluster.whyBehind(chain) : null;
+      if (behind != null) {
+        console().warn(NAME, behind);
+      }
+      console().err().println((isPattern ? "partitions written" : "writes") + " after " + TimeFlag.text(startMs)
+          + " and up to " + TimeFlag.text(reachedMs) + ": " + listed);
+      if (isPattern && sinceMs != null && startMs > sinceMs && followsGap(startMs, chain)) {
+        throw new CommandException(ExitCodes.FAILED,
+            "the list is incomplete, because the log has a gap from --since to " + TimeFlag.text(startMs));
       }
     } catch (BoroughException e) {
       throw CommandException.of(e);
@@ -127,6 +166,52 @@ public final class HistoryCommand extends PartitionCommand {
     }
   }
 
+  /** Lists a partition's writes. Returns false, and prints nothing, if no partition has this name with a star. */
+  private boolean listWrites(BackupTarget target, BackupId any, long startMs, long erasedAt)
+      throws IOException, CommandException {
+    try (Replay replay = open(target, any, startMs); OutputStream out = stdout()) {
+      if (replay.isErasedLater() || replay.revision() < erasedAt) {
+        console().warn(NAME, "the partition was erased, and its writes from before the erasure are left out");
+      }
+      FormerValues former = new FormerValues(partitionName(), replay::get);
+      WriteFilter filter = new WriteFilter(key, text);
+      replay.advance(untilMs, former::readAhead, write -> {
+        List<Event> events = new ArrayList<>();
+        WriteEvents.of(write, former, events::add);
+        if (write.revision() >= erasedAt && filter.test(write)) {
+          print(write, events, out);
+        }
+      });
+      reachedMs = replay.timeMs();
+      if (!partitionName().contains("*")) {
+        return true;
+      }
+      boolean isName = replay.knowsPartition();
+      if (isName) {
+        console().warn(NAME, partitionName() + " is taken as one partition's name; --names takes it as a pattern");
+      }
+      return isName;
+    }
+  }
+
+  private void listNames(BackupTarget target, Chain.Route route, long startMs, GatewayClient client)
+      throws IOException, CommandException {
+    requirePattern();
+    JsonArray erasures = client == null ? JsonArray.of() // first, since the target learns of an erasure later
+        : send(client, GatewayRequest.get(RequestUri.of("/erasures").parameter("timeoutMs", timeoutMs()))).orFail()
+            .array();
+    WriteSearch search = new WriteSearch(target, route,
+        new WriteSearch.Query(partitionName(), startMs, untilMs, new WriteFilter(key, text)));
+    TextTable.objects(erasures)
+        .forEach(each -> search.addErasure(each.getString("nameHash"), each.getLong("revision")));
+    listed = new WrittenNames(console(), json()).print(search, route.base().shards(), scratch);
+    reachedMs = search.timeMs();
+  }
+
+  private static boolean followsGap(long startMs, Chain chain) {
+    return chain.spans().stream().anyMatch(span -> span.fromMs() < startMs);
+  }
+
   /** Returns the time after which the list begins, and warns if the log lacks a part of what was asked before it. */
   private long start(Chain chain) {
     if (sinceMs != null && chain.reaches(sinceMs)) {
@@ -136,7 +221,7 @@ public final class HistoryCommand extends PartitionCommand {
     long startMs = sinceMs == null
         ? starts.stream().max(Long::compare).orElse(Math.min(untilMs, System.currentTimeMillis()))
         : starts.stream().filter(fromMs -> fromMs > sinceMs).min(Long::compare).orElse(sinceMs);
-    boolean followsGap = starts.stream().anyMatch(fromMs -> fromMs < startMs);
+    boolean followsGap = followsGap(startMs, chain);
     if (sinceMs == null ? followsGap : startMs > sinceMs) {
       console().warn(NAME, (followsGap ? "the log has a gap before " : "the log begins at ") + TimeFlag.text(startMs)
           + ", so earlier writes are left out; 'borough backups' lists the times that it reaches");
@@ -156,21 +241,27 @@ public final class HistoryCommand extends PartitionCommand {
   }
 
   private Replay open(BackupTarget target, BackupId any, long startMs) throws CommandException {
+    boolean isQuiet = partitionName().contains("*") && !console().errTerminal(); // as the search that may follow
     try {
       return Replay.open(target, any, partitionName(), startMs, scratch.folder(),
-          new ProgressLines(console()).adding("reading the partition's shard"));
+          isQuiet ? bytes -> { } : new ProgressLines(console()).adding("reading the partition's shard"));
     } catch (IOException e) {
       throw scratch.unusable(e);
     }
   }
 
-  private void print(AppliedWrite write, OutputStream out) {
+  private void print(AppliedWrite write, List<Event> events, OutputStream out) {
     String time = TimeFlag.text(write.timeMs());
     StringJoiner lines = !json() ? new StringJoiner("\n", "", "\n") : new StringJoiner(",",
         "{\"time\":\"" + time + "\",\"revision\":" + write.revision() + ",\"events\":[", "]}\n");
-    WriteEvents.of(write,
-        event -> lines.add(json() ? event.toJson().encode() : time + "  " + write.revision() + "  " + event));
-    listed += lines.setEmptyValue("").length() == 0 ? 0 : 1;
+    for (Event event : events) {
+      if (json()) {
+        lines.add(event.toJson().encode());
+      } else {
+        event.lines(whole).forEach(line -> lines.add(time + "  " + write.revision() + "  " + line));
+      }
+    }
+    listed++;
     try {
       out.write(lines.toString().getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {

@@ -19,14 +19,20 @@ import java.util.Map;
  * @param err stderr, for failures and logs
  * @param environment the environment variables
  * @param terminal whether stdout is a terminal
+ * @param errTerminal whether stderr is one
  */
 public record Console(InputStream in, OutputStream out, PrintStream err, Map<String, String> environment,
-    boolean terminal) {
+    boolean terminal, boolean errTerminal) {
   /** An environment variable: with any value, failures are printed with their stack traces. */
   static final String DEBUG = "BOROUGH_DEBUG";
 
   /** The environment variable with the token that commands send. */
   public static final String TOKEN_VARIABLE = "BOROUGH_TOKEN";
+
+  /** Makes a console whose stdout and stderr are both terminals, or neither. */
+  public Console(InputStream in, OutputStream out, PrintStream err, Map<String, String> environment, boolean terminal) {
+    this(in, out, err, environment, terminal, terminal);
+  }
 
   /** Returns a stream to stdout, escaped for a terminal and unchanged otherwise. Closing it leaves stdout open. */
   public OutputStream output() {

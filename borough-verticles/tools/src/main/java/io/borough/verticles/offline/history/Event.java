@@ -8,8 +8,11 @@ import io.borough.impl.text.Escapes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** One thing that a write has done, or that a rewind would do. Each field is added to its text and to its JSON. */
 public final class Event {
@@ -32,13 +35,17 @@ public final class Event {
     }
   }
 
+  /** A piece of the text, with its leading blank. Each of several texts gets a line of its own. */
+  private interface Part {
+    List<String> texts(boolean whole);
+  }
+
   private final Kind kind;
-  private final StringBuilder text;
+  private final List<Part> parts = new ArrayList<>();
   private final JsonObject json;
 
   Event(Kind kind) {
     this.kind = kind;
-    text = new StringBuilder(kind.word());
     json = JsonObject.of("kind", kind.word());
   }
 
@@ -48,7 +55,7 @@ public final class Event {
 
   /** Adds words to the text alone. */
   Event say(String words) {
-    text.append(' ').append(words);
+    parts.add(whole -> List.of(" " + words));
     return this;
   }
 
@@ -72,7 +79,24 @@ public final class Event {
   }
 
   Event value(String field, Buffer value) {
-    return bytes(field, value).say(ShownBytes.value(value));
+    parts.add(whole -> List.of(" " + (whole ? ShownBytes.whole(value) : ShownBytes.value(value))));
+    return bytes(field, value);
+  }
+
+  Event change(StateChange change) {
+    parts.add(change::texts);
+    if (change.after() != null) {
+      bytes("value", change.after());
+    }
+    if (change.before() != null) {
+      bytes("before", change.before());
+    } else if (!change.isKnown()) {
+      json.put("beforeUnknown", true);
+    }
+    if (change.fields() != null) {
+      json.put("fields", change.fields().toJson());
+    }
+    return this;
   }
 
   /** Adds the method and the body of a payload, as far as it has them. */
@@ -106,9 +130,19 @@ public final class Event {
     return json;
   }
 
+  /** Returns the text as escaped lines, with whole values or with their beginnings and their changed fields. */
+  public List<String> lines(boolean whole) {
+    Stream<String> lines = Stream.of(kind.word());
+    for (Part part : parts) {
+      List<String> texts = part.texts(whole);
+      lines = lines.flatMap(line -> texts.stream().map(line::concat));
+    }
+    return lines.map(Escapes::line).toList();
+  }
+
   /** Returns the text as one escaped line. */
   @Override
   public String toString() {
-    return Escapes.line(text.toString());
+    return String.join("; ", lines(false));
   }
 }

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -27,7 +28,19 @@ final class ShownBytes {
     return value(value, 0);
   }
 
-  /** Returns a value likewise, but from shortly before it differs from another text, if that is far from its start. */
+  /** Returns whether {@link #value(Buffer)} may leave out a part of a text. */
+  static boolean isCut(Buffer value) {
+    return value.length() > MAX_CHARS;
+  }
+
+  /** Returns all of a text, and bytes that are no UTF-8 in Base64. */
+  static String whole(Buffer value) {
+    String text = value.toString();
+    return text.isEmpty() ? value(value) : Buffer.buffer(text).equals(value) ? text
+        : "base64:" + Base64.getEncoder().encodeToString(value.getBytes());
+  }
+
+  /** Returns a value as {@link #value(Buffer)} does, but from shortly before a late difference from another text. */
   static String value(Buffer value, Buffer other) {
     String text = ExportWriter.textOf(value.getBytes());
     String otherText = ExportWriter.textOf(other.getBytes());

@@ -1,5 +1,6 @@
 package io.borough.verticles.offline.history;
 
+import io.borough.KeyRange;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
@@ -17,15 +18,22 @@ import java.util.function.Consumer;
 /** Tells what a write has done. Stored replies and the leader's notes on deliveries and attempts are left out. */
 public final class WriteEvents implements CommandView.Visitor<RuntimeException> {
   private final AppliedWrite write;
+  private final FormerValues former; // null when they are not shown
   private final Consumer<Event> events;
 
-  private WriteEvents(AppliedWrite write, Consumer<Event> events) {
+  private WriteEvents(AppliedWrite write, FormerValues former, Consumer<Event> events) {
     this.write = write;
+    this.former = former;
     this.events = events;
   }
 
   /** Passes on the events of a write, in their order. */
   public static void of(AppliedWrite write, Consumer<Event> events) {
+    of(write, null, events);
+  }
+
+  /** Passes on the events with the former values of declared state, which must see each write of their partition. */
+  public static void of(AppliedWrite write, FormerValues former, Consumer<Event> events) {
     write.expired().forEach(expired -> events.accept(new Event(Kind.EXPIRE).key("key", expired.key())));
     if (write.command() == null) {
       return;
@@ -35,7 +43,7 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
         events.accept(new Event(Kind.END_TASK).text("key", endedTask(condition)));
       }
     }
-    write.command().forEach(new WriteEvents(write, events));
+    write.command().forEach(new WriteEvents(write, former, events));
   }
 
   /** Returns the key of the task whose result has run the turn with this condition, or null. */
@@ -49,7 +57,20 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
   }
 
   private void entry(Buffer key, Buffer value, long expiresMs) {
-    events.accept(new Event(Kind.PUT).key("key", key).say("=").value("value", value).time("expires", expiresMs));
+    Event event = new Event(Kind.PUT).key("key", key);
+    events.accept((showsChange(key) ? event.change(former.replace(key, value)) : event.say("=").value("value", value))
+        .time("expires", expiresMs));
+  }
+
+  private boolean showsChange(Buffer key) {
+    return former != null && FormerValues.isDeclared(key);
+  }
+
+  private void cleared(KeyRange keys, Event event) {
+    if (former != null) {
+      former.clear(keys);
+    }
+    events.accept(event);
   }
 
   @Override
@@ -69,23 +90,30 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
 
   @Override
   public void delete(int key, int keyLength) {
-    events.accept(new Event(Kind.DELETE).key("key", bytes(key, keyLength)));
+    Buffer deleted = bytes(key, keyLength);
+    Event event = new Event(Kind.DELETE).key("key", deleted);
+    events.accept(showsChange(deleted) ? event.change(former.replace(deleted, null)) : event);
   }
 
   @Override
   public void clear(int from, int fromLength, int to, int toLength) {
     Event event = new Event(Kind.CLEAR).say("from").key("gte", bytes(from, fromLength));
-    events.accept(toLength < 0 ? event : event.say("to").key("lt", bytes(to, toLength)));
+    KeyRange keys = KeyRange.all().gte(bytes(from, fromLength));
+    if (toLength < 0) {
+      cleared(keys, event);
+    } else {
+      cleared(keys.lt(bytes(to, toLength)), event.say("to").key("lt", bytes(to, toLength)));
+    }
   }
 
   @Override
   public void drop() {
-    events.accept(new Event(Kind.DROP));
+    cleared(KeyRange.all(), new Event(Kind.DROP));
   }
 
   @Override
   public void erase() {
-    events.accept(new Event(Kind.ERASE));
+    cleared(KeyRange.all(), new Event(Kind.ERASE));
   }
 
   @Override

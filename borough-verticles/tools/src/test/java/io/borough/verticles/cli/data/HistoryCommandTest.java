@@ -8,6 +8,7 @@ import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
@@ -127,6 +128,10 @@ class HistoryCommandTest {
       log.moment(7_000);
       assertPart("late", "the log has a gap before 05.000Z", "--since", MINUTE + "04Z");
       assertPart("late", "the log has a gap before 05.000Z");
+      assertThat(historyOf("*", "--since", MINUTE + "04Z")).returns(ExitCodes.FAILED, Run::exitCode)
+          .returns("p\n", Run::out).extracting(Run::err).asString().contains("the list is incomplete");
+      assertThat(historyOf("*", "--since", MINUTE + "02Z")).returns(ExitCodes.FAILED, Run::exitCode)
+          .returns("", Run::out).extracting(Run::err).asString().contains("the log has a gap after");
     }
   }
 
@@ -145,19 +150,98 @@ class HistoryCommandTest {
     assertThat(run.err()).contains("the cluster began it anew");
   }
 
+  private static Mutation put(String key, String value) {
+    return new Mutation.Put(buffer(key), buffer(value.replace('\'', '"')));
+  }
+
+  private static Command put(String partition, String key, String value) {
+    return Command.of(partition, put(key, value));
+  }
+
   @Test
-  void aPatternIsRefusedAndAPartitionOfSuchANameIsListed() throws IOException {
+  void aPartitionWhoseNameLooksLikeAPatternIsListedUnlessNamesAreAskedFor() throws IOException {
     try (ScriptedLog log = new ScriptedLog(folder)) {
       log.backup(1_000);
-      log.write(2_000, Command.of("customer/1", new Mutation.Put(buffer("k"), buffer("v"))),
-          Command.of("odd/*", new Mutation.Put(buffer("k"), buffer("v"))));
+      log.write(2_000, put("customer/1", "k", "v"), put("odd/*", "k", "v"), put("odd/1", "k", "v"));
       log.moment(3_000);
     }
-    Run pattern = historyOf("customer/*");
-    assertThat(pattern.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(pattern.err()).contains("takes no pattern");
+    assertThat(historyOf("customer/*").out()).isEqualTo("customer/1\n");
     assertThat(historyOf("odd/*").out()).endsWith("put k = v\n");
-    assertThat(historyOf("odd/*", "--since", MINUTE + "02.5Z").exitCode()).isZero();
+    assertThat(historyOf("odd/*", "--since", MINUTE + "02.5Z").err()).contains("--names", "writes after");
+    assertThat(historyOf("odd/*", "--names").out()).isEqualTo("odd/*\nodd/1\n");
+    assertThat(historyOf("*/1")).returns(ExitCodes.FAILED, Run::exitCode)
+        .extracting(Run::err).asString().contains("one star at its end");
+  }
+
+  @Test
+  void aPatternListsEachPartitionOnceWhoseWritesTookEffectAndPassTheFilters() throws IOException {
+    Buffer row = buffer(":rows/").appendLong(17 ^ Long.MIN_VALUE);
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.write(500, put("o/before", "k", "bad"));
+      log.backup(1_000);
+      log.write(1_500, Command.of("o/expired", new Mutation.PutExpiring(buffer("k"), buffer("bad"), 100)));
+      log.append(new CommandBatch(2_000, List.of(new CommandBatch.Item(null, put("o/a\nb", "k", "a bad").toBytes())))
+          .toBytes(FeatureLevel.LEVEL_12 - 1));
+      log.write(3_000, put("o/a\nb", "k", "good"), put("other", "k", "bad"), Command.of("o/drop", new Mutation.Drop()),
+          new Command("o/refused", 0, List.of(new Command.Condition(buffer("k"), 7)), List.of(put("k", "bad"))),
+          Command.of("o/note", new OutboxChange.RemoveArrived("q", 1)),
+          Command.of("o/timer", new Mutation.SetTimer(buffer("t"), StoredTimer.of(null, 0).toBuffer(), 9_000)),
+          Command.of("o/row", new Mutation.Put(row, buffer("bad"))),
+          Command.of("o/clear", new Mutation.Clear(buffer(":rows/"), buffer(":rows0"))));
+      log.append(LogEntry.expire(FeatureLevel.NEWEST, 4_000, 10));
+      log.write(5_000, put("o/late", "k", "bad"));
+      log.moment(6_000);
+    }
+    String since = "--since=" + MINUTE + "01.5Z";
+    String until = "--until=" + MINUTE + "04Z";
+    String odd = "\"o/a\\nb\"";
+
+    assertThat(historyOf("o/*", since, until).out().lines())
+        .containsExactly(odd, "o/clear", "o/drop", "o/expired", "o/row", "o/timer");
+    assertThat(historyOf("o/*", since, until, "--contains=bad").out().lines()).containsExactly(odd, "o/row");
+    assertThat(historyOf("o/*", since, "--of-key=k", "--contains=bad").out().lines()).containsExactly(odd, "o/late");
+    assertThat(historyOf("o/*", "--of-key=:rows/17").out().lines()).containsExactly("o/clear", "o/drop", "o/row");
+    assertThat(historyOf("o/*", since, until, "--of-key=k*", "-o", "json").out().replace(MINUTE, "")).isEqualTo("""
+        {"partition":"o/a\\nb","first":"02.000Z","last":"03.000Z","writes":2}
+        {"partition":"o/drop","first":"03.000Z","last":"03.000Z","writes":1}
+        {"partition":"o/expired","first":"04.000Z","last":"04.000Z","writes":1}
+        """);
+    assertThat(historyOf("o/a\nb", "--contains=good").out()).hasLineCount(1).endsWith("put k = good\n");
+  }
+
+  @Test
+  void aWriteOfDeclaredStateShowsWhatChanged() throws IOException {
+    String note = "x".repeat(300);
+    String open = "{'note':'" + note + "','items':[{'n':1}],'status':'OPEN'}";
+    String paid = "{'note':'" + note + "','items':[{'n':2},7]}";
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.write(500, write(put(":n", "1"), put(":t/a", "tea")));
+      log.backup(1_000);
+      log.write(2_000, write(put(":o", open), put(":n", "2")),
+          new Command("p", 0, List.of(new Command.Condition(buffer("k"), 7)), List.of(put(":n", "9"))),
+          write(put(":o", paid), put(":n", "2"), put(":t/a", "mug")));
+      log.write(3_000, write(new Mutation.Delete(buffer(":n")), new Mutation.Clear(buffer(":t/"), buffer(":t0")),
+          put(":t/a", "cup")));
+      log.moment(4_000);
+    }
+
+    assertThat(history().out().replace(MINUTE, "").replaceAll("x+", "x")).isEqualTo("""
+        02.000Z  2  put :o .note = "x... (302 bytes)
+        02.000Z  2  put :o .items = [{"n":1}]
+        02.000Z  2  put :o .status = "OPEN"
+        02.000Z  2  put :n = 2 (was 1)
+        02.000Z  3  put :o .items[0].n = 2 (was 1)
+        02.000Z  3  put :o .items[1] = 7
+        02.000Z  3  put :o .status removed (was "OPEN")
+        02.000Z  3  put :n = 2 (unchanged)
+        02.000Z  3  put :t/a = mug (was tea)
+        03.000Z  4  delete :n (was 2)
+        03.000Z  4  clear from :t/ to :t0
+        03.000Z  4  put :t/a = cup
+        """);
+    assertThat(history("--whole").out().replace('"', '\'')).contains("put :o = " + paid + " (was " + open + ")\n");
+    assertThat(history("-o", "json").out().replace('"', '\'')).contains("{'kind':'delete','key':':n','before':'2'}",
+        "'value':'2','before':'1','fields':{'count':1,'first':[{'path':'','before':'1','after':'2'}]}}");
   }
 
   @Test

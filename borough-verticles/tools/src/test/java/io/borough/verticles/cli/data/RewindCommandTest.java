@@ -605,6 +605,7 @@ class RewindCommandTest {
       assertThat(failed("rewind", "p", "--at", time, "--dry-run")).contains("was erased").doesNotContain("secret");
       assertThat(done("history", "p") + done("export", "p")).doesNotContain("secret");
       assertThat(run("history", "p").err()).contains("warning: the partition was erased");
+      assertThat(done("history", "p*")).isEmpty();
       assertThat(undo()).doesNotExist();
     }
   }
