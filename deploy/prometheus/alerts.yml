@@ -1,0 +1,169 @@
+# Alerts for Borough, where the label "job" names the cluster. After a change: promtool test rules alerts-test.yml
+groups:
+  - name: borough-cluster
+    rules:
+      - alert: BoroughNodeNotScraped
+        expr: up{job=~".*borough.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
+          description: Start the node. If it runs, Prometheus's page of targets says why the scrape fails.
+
+      # Remove this alert if your nodes have no gateway. Those that need the status then never fire.
+      - alert: BoroughStatusNotScraped
+        expr: count by (job) (borough_shards_held) unless count by (job) (borough_ready)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No node of {{ $labels.job }} reports its status, so several alerts cannot fire."
+          description: Scrape /metrics with the parameter status=true.
+
+      - alert: BoroughNodeNotReady
+        expr: borough_ready == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is not ready."
+          description: Its /health/ready says why. Read "Health" in the manual before you restart the node.
+
+      # The nodes judge backups, disks and certificates by their own options. The kinds that are left out have alerts
+      # of their own, which also work without a gateway.
+      - alert: BoroughNeedsAttention
+        expr: >-
+          max by (job, kind, severity) (borough_attention{kind!~"COPIES|REPLICA|DEAD_LETTER|STUCK_MESSAGE|STUCK_VIEW"})
+          > 0
+        for: 1m
+        annotations:
+          summary: "{{ $labels.job }} needs attention: {{ $labels.kind }}."
+          description: '"borough status" and the console say what is wrong, and what to do.'
+
+      # A node that is DOWN needs attention, as NODE_DOWN.
+      - alert: BoroughNodeNotUp
+        expr: max by (job, state) (borough_nodes{state=~"JOINING|DRAINING"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A node of {{ $labels.job }} has been {{ $labels.state }} for 15 minutes."
+          description: '"borough nodes" names it. Read its log, and look at the moves in "borough shards".'
+
+      - alert: BoroughMoveSlow
+        expr: max by (job, shard) (borough_shard_moving) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shard {{ $labels.shard }} of {{ $labels.job }} has been moving for 15 minutes."
+          description: >-
+            "borough shards" names the node that gets the replica; check its log and disk. A large shard may need a
+            higher placement.snapshotBytesPerSecond.
+
+      - alert: BoroughCopiesLacking
+        expr: max by (job) (borough_shards_lacking_copies) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shards of {{ $labels.job }} have too few copies on live nodes."
+          description: Start the nodes that are down, or let more nodes join.
+
+      - alert: BoroughReplicaSilent
+        expr: min by (job, replica) (borough_shard_lag_entries) == -1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replica on {{ $labels.replica }} does not answer its leader."
+          description: Check that node's log, disk and Raft port.
+
+      - alert: BoroughReplicaBehind
+        expr: >-
+          max by (job, replica) (borough_shard_lag_entries >= 10000
+          or borough_shard_lag_entries > 1000 and delta(borough_shard_lag_entries[2m]) > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replica on {{ $labels.replica }} is far behind its leader, or keeps falling behind."
+          description: Check that node's disk and network.
+
+      - alert: BoroughReplicaDiffers
+        expr: borough_replicas_differing > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A replica differs from its leader, {{ $labels.instance }}."
+          description: The leader's log names the replica. Check the memory and the disk of its node.
+
+      - alert: BoroughStorageDamaged
+        expr: borough_storage_damaged_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file since it started."
+          description: The replica is rebuilt from the others. Check the disk; the log names the file.
+
+      - alert: BoroughBackupCleanupFailed
+        expr: borough_backup_cleanup_failed > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports that old files of backups cannot be deleted."
+          description: >-
+            If all nodes report it, "borough backups" says why; repair the cause and start a backup. Otherwise this
+            node cannot delete its checkpoints: read its log.
+
+  - name: borough-application
+    rules:
+      # Refusals are the application's answers, and count as no failures.
+      - alert: BoroughCallsFailing
+        expr: >-
+          sum by (job, pattern, method) (rate(borough_turns_duration_seconds_count{outcome="failed"}[5m]))
+          / sum by (job, pattern, method) (rate(borough_turns_duration_seconds_count[5m])) > 0.01
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls of {{ $labels.pattern }} {{ $labels.method }} fail."
+          description: >-
+            The console's first page leads to the last failures, with their partitions and exceptions. If a bug has
+            written wrong data, follow "Repairing after a bug" in the manual.
+
+      # A failed attempt is repeated, so the threshold is higher than that of calls.
+      - alert: BoroughTasksFailing
+        expr: >-
+          sum by (job, task) (rate(borough_tasks_duration_seconds_count{outcome="failed"}[5m]))
+          / sum by (job, task) (rate(borough_tasks_duration_seconds_count[5m])) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the attempts of the task {{ $labels.task }} fail."
+          description: >-
+            The console's first page leads to the last failures. Repair what the task calls; "borough task-limits" can
+            pause the task meanwhile.
+
+      - alert: BoroughDeadLetters
+        expr: sum by (job) (borough_messages_dead) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has dead letters."
+          description: Retry or drop each; "borough outbox" lists them.
+
+      - alert: BoroughMessagesStuck
+        expr: sum by (job) (borough_messages_stuck) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has stuck queues of messages."
+          description: Repair the receiver; "borough outbox" says why it fails.
+
+      # Set the threshold to a delay that your users would notice.
+      - alert: BoroughMessagesLate
+        expr: max by (job) (borough_messages_oldest_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A message of {{ $labels.job }} has waited for {{ $value | humanizeDuration }}."
+          description: Its receiver fails, or is slower than its senders. Look at "borough outbox" and the dashboard.
+
+      - alert: BoroughViewsStuck
+        expr: sum by (job) (borough_views_stuck) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a stuck view."
+          description: Repair the view's function; GET /views says why it fails.
