@@ -14,6 +14,7 @@ import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
@@ -233,6 +234,7 @@ public final class ShardService implements MetricSource {
         .on(ExportOpen.class, reads::read)
         .on(FeedHeadRequest.class, reads::read)
         .on(FeedSnapshotOpen.class, reads::read)
+        .on(RecentWritesRequest.class, reads::read)
         .on(ConfirmReads.class, reads::read)
         .on(TimersRequest.class, reads::read)
         .on(PartitionsRequest.class, reads::read)

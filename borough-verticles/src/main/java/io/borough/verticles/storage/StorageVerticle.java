@@ -8,6 +8,7 @@ import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
@@ -145,6 +146,7 @@ public final class StorageVerticle extends VerticleBase {
         .onForwarded(SchedulesRequest.class, byScanner(requests::schedules))
         .onForwarded(FeedSnapshotOpen.class, byScanner(requests::openFeedSnapshot))
         .onForwarded(FeedHeadRequest.class, requests::feedHead)
+        .onForwarded(RecentWritesRequest.class, byScanner(requests::recentWrites))
         .on(FeedPoll.class, this::poll)
         .on(QueueAgesRequest.class, byScanner(requests::queueAges))
         .on(ScanNext.class, byScanner(requests::nextPage))

@@ -11,6 +11,8 @@ import io.borough.impl.message.FeedMessages.FeedHead;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.FeedMessages.RecentWrites;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
@@ -260,6 +262,17 @@ final class StoreQueries {
     FeedScope scope = inbound.message().scope();
     open(inbound, scope.shard(), store -> store.ensureHeld(scope),
         store -> stores.scans().open(store, scope, inbound.from()));
+  }
+
+  /** Answers with a partition's last writes. */
+  void recentWrites(Inbound<RecentWritesRequest> inbound) {
+    answer(inbound, request -> {
+      ensureRoom(inbound);
+      RocksStore store = store(request.shard());
+      RecentWrites writes = stores.feeds().recentWrites(request);
+      store.ensureHeld(KeyLayout.prefix(request.partition()));
+      return writes;
+    });
   }
 
   /** Answers with the store's last revision. Does not block. */

@@ -62,7 +62,7 @@ class HeededHeadersTest {
       read("GET", "/access"), read("HEAD", "/access"), read("GET", "/console/{file}"), read("HEAD", "/console/{file}"),
       new Sample("GET", "/console", null, 302, false), new Sample("HEAD", "/console", null, 302, false),
       read("GET", "/partitions/{p}/timers"), read("HEAD", "/partitions/{p}/timers"),
-      read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
+      read("GET", "/partitions/{p}/history"), read("GET", "/partitions/{p}/changes"), read("GET", "/changes"),
       read("GET", "/views"), read("HEAD", "/views"), read("GET", "/views/{name}"), read("HEAD", "/views/{name}"),
       read("GET", "/views/{name}/rows"), read("GET", "/views/{name}/totals"), read("GET", "/views/{name}/groups"),
       read("GET", "/patterns/{pattern}/pending"), read("GET", "/patterns/{pattern}/versions"),

@@ -96,6 +96,7 @@ class RolesHttpTest {
       "GET, /partitions, reader writer",
       "DELETE, /partitions/p, writer",
       "GET, /partitions/p/timers, reader writer",
+      "GET, /partitions/p/history, reader writer",
       "GET, /partitions/p/export, reader writer",
       "POST, /partitions/p/import, writer",
       "GET, /partitions/p/changes, reader writer",

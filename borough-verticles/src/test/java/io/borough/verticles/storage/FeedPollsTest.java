@@ -24,6 +24,7 @@ import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -94,6 +95,34 @@ class FeedPollsTest extends OpenStore {
     List<Change> changes = new ArrayList<>();
     new ChangeReader(await(page).changes(), KeyRange.all()).forEachRemaining(changes::add);
     return changes;
+  }
+
+  private List<Change> recent(String partition, int limit) {
+    List<Change> changes = new ArrayList<>();
+    stores.feeds().recentWrites(new RecentWritesRequest(SHARD, partition, limit)).writes()
+        .forEach(write -> new ChangeReader(write.changes(), KeyRange.all()).forEachRemaining(changes::add));
+    return changes;
+  }
+
+  @Test
+  void theRecentWritesOfAPartitionAreItsLastOnesAndNoneBeforeItsErasure() {
+    apply(100, put("p", "a", "v"), put("p", "b", "v"), put("p2", "other", "v"), putFor(1, "p", "c", "v"));
+    apply(LogEntry.expire(FeatureLevel.NEWEST, 200, 10));
+    assertThat(recent("p", 3)).extracting(Change::kind, Change::key)
+        .containsExactly(tuple(Kind.PUT, bytes("b")), tuple(Kind.PUT, bytes("c")), tuple(Kind.EXPIRED, bytes("c")));
+
+    apply(200, Command.of("p", new Mutation.Erase()));
+    assertThat(recent("p", 9)).extracting(Change::kind).containsExactly(Kind.DROPPED);
+  }
+
+  @Test
+  void recentWritesEndAtABoundOfBytesAndALargeOneLacksItsValues() {
+    for (int i = 0; i < 7; i++) {
+      apply(0, put("p", "k", "v".repeat(110_000)));
+    }
+    apply(0, put("p", "k", "v".repeat(140_000)));
+    assertThat(recent("p", 9)).extracting(change -> change.value() != null)
+        .containsExactly(true, true, true, true, true, false);
   }
 
   @Test

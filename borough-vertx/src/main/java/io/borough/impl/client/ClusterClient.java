@@ -42,6 +42,8 @@ import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.SentRequest;
+import io.borough.impl.message.FeedMessages.RecentWrites;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
@@ -135,6 +137,12 @@ public final class ClusterClient {
   /** Opens the feed of a prefix: see {@link io.borough.Borough#changes}. */
   public ChangeStream changes(String prefix, ChangeOptions options) {
     return FeedStream.of(state.feed(prefix, true, options, limits));
+  }
+
+  /** Returns a partition's last writes, as far as its leader has them in memory. */
+  public Future<RecentWrites> recentWrites(String name, int limit, long timeoutMs) {
+    return new PartitionCalls(state, limits, name, null, timeoutMs)
+        .list(Feature.RECENT_WRITES, null, limit, shard -> new RecentWritesRequest(shard, name, limit));
   }
 
   /** Opens the feed of one value or table in all partitions with a prefix. */

@@ -133,6 +133,31 @@ public sealed interface FeedMessages extends RecordMessage {
    */
   record FeedHeadRequest(ShardId shard, @Added @Nullable FeedScope scope) implements FeedMessages, ShardRead {}
 
+  /** Asks the leader for a partition's last writes that it has in memory; answered with {@link RecentWrites}. */
+  record RecentWritesRequest(ShardId shard, String partition, int limit) implements FeedMessages, ShardRead {}
+
+  /**
+   * A write with at least one change, and what its command tells of the turn that has made it.
+   *
+   * @param changes as {@link ChangeWriter} encodes them; those of a large write lack their values
+   * @param timer the id of the timer that the write has ended
+   * @param sender of the message that the write has taken
+   * @param task the key of the task whose result the write has taken
+   */
+  record RecentWrite(Buffer changes, @Nullable String timer, @Nullable String sender, @Nullable String task) {}
+
+  /**
+   * A partition's last writes, without a gap, and the oldest first.
+   *
+   * @param sinceMs the time of the shard's oldest write that was examined; null if there was none
+   */
+  record RecentWrites(List<RecentWrite> writes, @Nullable Long sinceMs) implements FeedMessages {
+    @Override
+    public int heldBytes() {
+      return writes.stream().mapToInt(each -> StorageMessages.ITEM_BYTES + each.changes().length()).sum();
+    }
+  }
+
   /** A shard's last revision. */
   record FeedHead(long revision) implements FeedMessages {}
 

@@ -40,6 +40,8 @@ import io.borough.impl.message.FeedMessages.FeedHeadRequest;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
+import io.borough.impl.message.FeedMessages.RecentWrites;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -336,6 +338,8 @@ public enum MessageType {
   FEED_HEAD_REQUEST(182, FeedHeadRequest.class, Service.RAFT, Sender.CLUSTER),
   FEED_HEAD(183, FeedHead.class, null, Sender.NODE),
   FEED_SNAPSHOT_OPEN(184, FeedSnapshotOpen.class, Service.RAFT, Sender.CLUSTER),
+  RECENT_WRITES_REQUEST(240, RecentWritesRequest.class, Service.RAFT, Sender.CLUSTER),
+  RECENT_WRITES(241, RecentWrites.class, null, Sender.NODE),
 
   STATUS_REQUEST(185, StatusRequest.class, Service.STATUS, Sender.NODE),
   STATUS_REPLY(186, StatusReply.class, null, Sender.NODE);

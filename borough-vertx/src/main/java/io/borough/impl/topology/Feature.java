@@ -34,7 +34,8 @@ public enum Feature {
   NAMED_TIMERS(FeatureLevel.LEVEL_12, "a named timer"),
   ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message"),
   TASK_SETTINGS(FeatureLevel.LEVEL_12, "an operator's setting for tasks"),
-  VIEW_TOTALS(FeatureLevel.LEVEL_12, "a view with totals");
+  VIEW_TOTALS(FeatureLevel.LEVEL_12, "a view with totals"),
+  RECENT_WRITES(FeatureLevel.LEVEL_12, "a list of recent writes");
 
   private final int firstLevel;
   private final String description;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** Lists the partitions, and the timers and the service's methods of one. */
+/** Lists the partitions, and the timers, the last writes and the service's methods of one. */
 public final class ListRoutes {
   private static final String CURSOR = "Borough-Cursor";
   private static final String SEARCHED = "Borough-Searched";
@@ -81,6 +81,10 @@ public final class ListRoutes {
   void openApi(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
     exchange.respond(200, node.openApi(target.partition()));
+  }
+
+  void history(HttpExchange exchange, PartitionRoutes.Target target) {
+    HistoryRoute.serve(node, exchange, target);
   }
 
   void timers(HttpExchange exchange, PartitionRoutes.Target target) {

@@ -76,6 +76,7 @@ public final class PartitionRoutes {
     routes.add("/partitions/{p}/import")
         .on(HttpMethod.POST, Permission.WRITE, Heeds.writing(Part.BODY), transfers::importBody);
     routes.add("/partitions/{p}/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPartition);
+    routes.add("/partitions/{p}/history").on(HttpMethod.GET, Permission.READ, Heeds.reading(), lists::history);
     routes.add("/changes").on(HttpMethod.GET, Permission.READ, Heeds.reading(), feeds::ofPrefix);
     routes.add("/views").onGet(Permission.INSPECT, Heeds.reading(), derived::list);
     routes.add("/views/{name}").onGet(Permission.INSPECT, Heeds.reading(), derived::info);

@@ -15,6 +15,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
+import java.util.function.Function;
 
 /** Reads a range of keys as lines of JSON. */
 public final class ScanRoute {
@@ -35,6 +36,8 @@ public final class ScanRoute {
     ScanOptions options = target.parameters().scan(encoding);
     ValueWindow window = target.parameters().window(encoding, options);
     boolean tellsMore = target.parameters().more();
+    Function<Entry, String> rowKeys = target.parameters().rowKeys() && options.isKeys()
+        ? entry -> RowKeys.textOf(node, target.partition(), entry.key()) : entry -> null;
     target.parameters().end();
     long limit = options.getLimit() < 0 ? Long.MAX_VALUE : options.getLimit();
     if (tellsMore && limit < Long.MAX_VALUE) {
@@ -44,7 +47,7 @@ public final class ScanRoute {
     StreamMemory.Room room = rooms.of(exchange, options.isValues() ? maxValueBytes : 0);
     room.begin(() -> {
       EntryStream entries = node.partition(target.partition(), exchange.remainingMs()).scan(options);
-      new ScanResponse(vertx.getOrCreateContext(), exchange, entries, lines, room, limit, tellsMore).begin();
+      new ScanResponse(vertx.getOrCreateContext(), exchange, entries, lines, rowKeys, room, limit, tellsMore).begin();
     });
   }
 
@@ -64,6 +67,7 @@ public final class ScanRoute {
     private final HttpServerResponse response;
     private final EntryStream entries;
     private final EntryJson lines;
+    private final Function<Entry, String> rowKeys;
     private final StreamMemory.Room room;
     private final boolean tellsMore; // the scan then reads one entry beyond the limit
     private long left; // entries until the limit; negative when one beyond it has come
@@ -73,7 +77,7 @@ public final class ScanRoute {
     private boolean complete; // there are no more entries
 
     ScanResponse(Context context, HttpExchange exchange, EntryStream entries, EntryJson lines,
-        StreamMemory.Room room, long limit, boolean tellsMore) {
+        Function<Entry, String> rowKeys, StreamMemory.Room room, long limit, boolean tellsMore) {
       this.left = limit;
       this.tellsMore = tellsMore;
       this.context = context;
@@ -81,6 +85,7 @@ public final class ScanRoute {
       this.response = exchange.response();
       this.entries = entries;
       this.lines = lines;
+      this.rowKeys = rowKeys;
       this.room = room;
     }
 
@@ -134,7 +139,7 @@ public final class ScanRoute {
 
     private void write(Entry entry) {
       beginResponse();
-      lines.appendLine(chunk, entry);
+      lines.appendLine(chunk, entry, rowKeys.apply(entry));
       if (chunk.length() >= CHUNK_BYTES) {
         flush();
       } else if (!flushing) { // the entries of a page share a chunk

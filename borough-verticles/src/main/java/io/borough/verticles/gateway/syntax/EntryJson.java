@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.syntax;
 
 import io.borough.Entry;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -62,9 +63,12 @@ public record EntryJson(ByteEncoding encoding, boolean keys, boolean values, Val
     json.appendByte((byte) '}');
   }
 
-  /** Appends the object of an entry and a line feed. */
-  public void appendLine(Buffer json, Entry entry) {
+  /** Appends the object of an entry, with the text of its decoded key unless that is null, and a line feed. */
+  public void appendLine(Buffer json, Entry entry, String rowKey) {
     append(json, entry);
+    if (rowKey != null) {
+      json.setString(json.length() - 1, ",\"rowKey\":" + Json.encode(rowKey) + "}"); // in place of the closing brace
+    }
     json.appendByte((byte) '\n');
   }
 

@@ -161,6 +161,11 @@ public final class QueryParameters {
     return flag("more", false);
   }
 
+  /** Returns whether a scan also has the decoded keys of declared tables' rows. */
+  public boolean rowKeys() {
+    return flag("rowKeys", false);
+  }
+
   /** Returns whether a list of outboxes has those too that need no attention. */
   public boolean all() {
     return flag("all", false);

@@ -7,8 +7,11 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
+import io.borough.impl.message.FeedMessages.RecentWrites;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.FeedOptions;
 import io.borough.verticles.logging.EscapingLogger;
@@ -91,7 +94,7 @@ public final class FeedServer implements MetricSource {
     } else if (!windows.keepsHistory()) {
       inbound.fail(ErrorCode.UNSUPPORTED.failure("this node keeps no history for feeds"));
     } else if (window == null) {
-      inbound.fail(noReplica(request));
+      inbound.fail(noReplica(request.scope().shard()));
     } else {
       OpenPoll poll = new OpenPoll(inbound, window, Math.min(request.waitMs(), longestWaitMs(inbound)));
       if (open.incrementAndGet() > maxPolls) {
@@ -100,6 +103,17 @@ public final class FeedServer implements MetricSource {
         serveLater(List.of(poll));
       }
     }
+  }
+
+  /** Returns a partition's last writes from the window alone. It takes too long for an event loop. */
+  public RecentWrites recentWrites(RecentWritesRequest request) {
+    FeedWindow window = windows.find(request.shard());
+    if (!windows.keepsHistory()) {
+      throw ErrorCode.UNSUPPORTED.failure("the shard's leader keeps no recent writes: see feed.windowBytes");
+    } else if (window == null) {
+      throw noReplica(request.shard());
+    }
+    return RecentWriteSearch.in(window, request);
   }
 
   /** A poll is answered before its caller gives up, because the answer moves the reader's cursor. */
@@ -189,7 +203,7 @@ public final class FeedServer implements MetricSource {
     if (poll.position() > request.after()) {
       answer(poll, new FeedPage(Buffer.buffer(0), poll.position(), poll.window().head()));
     } else if (poll.window().isClosed()) {
-      fail(poll, noReplica(request));
+      fail(poll, noReplica(request.scope().shard()));
     } else {
       poll.window().ensureHolds(request.scope()); // another shard may have the history
       Probes.reached("a replica lacks the changes that a feed asks for");
@@ -225,8 +239,8 @@ public final class FeedServer implements MetricSource {
     return ErrorCode.OVERLOADED.failure("too many polls of feeds are open on this node, whose heap allows " + maxPolls);
   }
 
-  private static BoroughException noReplica(FeedPoll request) {
-    return ErrorCode.NOT_LEADER.failure("this node has no replica of shard " + request.scope().shard());
+  private static BoroughException noReplica(ShardId shard) {
+    return ErrorCode.NOT_LEADER.failure("this node has no replica of shard " + shard);
   }
 
   /** Ends the threads when they have answered the polls that were woken. */

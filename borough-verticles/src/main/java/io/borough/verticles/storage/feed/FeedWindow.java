@@ -110,12 +110,20 @@ public final class FeedWindow {
 
   /** Returns all that polls can read from the window. */
   SavedWindow whole() {
+    return newest(Integer.MAX_VALUE);
+  }
+
+  /** Returns the end of what polls can read from the window, with at most so many records. */
+  SavedWindow newest(int most) {
     Split split = origin;
     SavedWindow own;
     synchronized (this) {
-      own = new SavedWindow(floor, head, List.copyOf(records.subList(evicted, records.size())), erased);
+      int from = Math.max(evicted, records.size() - most);
+      own = new SavedWindow(from == evicted ? floor : records.get(from - 1).revision(), head,
+          List.copyOf(records.subList(from, records.size())), erased);
     }
-    return split == null || own.floor() > split.revision() ? own : own.after(split.parent().whole());
+    return split == null || own.floor() > split.revision() ? own
+        : own.after(split.parent().newest(most - own.records().size()));
   }
 
   /** Returns whether the store is to append its records. */

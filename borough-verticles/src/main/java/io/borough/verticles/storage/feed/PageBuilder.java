@@ -4,16 +4,19 @@ import io.borough.KeyRange;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.command.TaskCondition;
 import io.borough.impl.message.ChangeWriter;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.RecentWrite;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.stream.Stream;
 
 /** Decodes records into the page of one poll: the changes of its partitions and keys, in whole writes. One thread. */
 final class PageBuilder implements CommandView.Visitor<RuntimeException> {
@@ -25,10 +28,11 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
   private final byte[] from;
   private final byte[] to; // or null
   private final ChangeWriter page = new ChangeWriter();
-  private byte[] entry; // of the record that is being read, as the times
+  private byte[] entry; // of the record that is being read, as the time
   private long timeMs;
-  private long timeOfDayMs;
   private String requestId; // of the command that is being read
+  private String timer; // the last that a command has ended
+  private String sender; // of the last message that a command has taken
 
   private PageBuilder(FeedPoll poll, ErasedPartitions erased) {
     this.poll = poll;
@@ -52,36 +56,62 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
     return new FeedPage(builder.page.toBuffer(), end, slice.applied());
   }
 
+  /** Returns one write of a record. */
+  static RecentWrite writeOf(FeedScope scope, ErasedPartitions erased, FeedRecord record, int write) {
+    PageBuilder builder = unbounded(scope, erased);
+    builder.addWrite(record, write);
+    String task = record.commandOf(write).conditions().stream().filter(TaskCondition::isOne).map(TaskCondition::of)
+        .flatMap(each -> each instanceof TaskCondition.IsStarted ended ? Stream.of(ended.key()) : Stream.empty())
+        .findFirst().orElse(null);
+    return new RecentWrite(builder.page.toBuffer(), builder.timer, builder.sender, task);
+  }
+
+  /** Returns what has expired in a record. */
+  static RecentWrite expiryOf(FeedScope scope, ErasedPartitions erased, FeedRecord record) {
+    PageBuilder builder = unbounded(scope, erased);
+    builder.addExpired(record);
+    return new RecentWrite(builder.page.toBuffer(), null, null, null);
+  }
+
+  private static PageBuilder unbounded(FeedScope scope, ErasedPartitions erased) {
+    return new PageBuilder(new FeedPoll(scope, 0, 0, Integer.MAX_VALUE, true, false), erased);
+  }
+
   /** Adds a record's writes after a revision while they fit. Returns the revision up to which the page is complete. */
   private long add(FeedRecord record, long after) {
-    entry = record.entry();
-    timeMs = record.timeMs();
-    timeOfDayMs = record.timeOfDayMs();
     for (int write = 0; write < record.writeCount(); write++) {
       long revision = record.revisionOf(write);
       if (revision > after && isWanted(record.partitionOf(write), revision)) {
         int before = page.length();
-        CommandView command = record.commandOf(write);
-        requestId = null;
-        page.begin(revision, timeOfDayMs, entry, command.nameAt(), command.nameLength());
-        command.forEach(this);
-        page.end(requestId);
+        addWrite(record, write);
         if (!keepSince(before)) {
           return revision - 1;
         }
       }
     }
     int before = page.length();
-    record.expired().forEach(expired -> add(expired, record.revision()));
+    addExpired(record);
     return keepSince(before) ? record.revision() : record.revision() - 1;
   }
 
-  private void add(FeedRecord.Expired expired, long revision) {
-    if (isWanted(expired.partition(), revision)) {
-      byte[] name = expired.partition().getBytes(StandardCharsets.UTF_8);
-      page.begin(revision, timeOfDayMs, name, 0, name.length);
-      expire(expired.key(), expired.isLease());
-      page.end(null);
+  private void addWrite(FeedRecord record, int write) {
+    entry = record.entry();
+    timeMs = record.timeMs();
+    requestId = null;
+    CommandView command = record.commandOf(write);
+    page.begin(record.revisionOf(write), record.timeOfDayMs(), entry, command.nameAt(), command.nameLength());
+    command.forEach(this);
+    page.end(requestId);
+  }
+
+  private void addExpired(FeedRecord record) {
+    for (FeedRecord.Expired expired : record.expired()) {
+      if (isWanted(expired.partition(), record.revision())) {
+        byte[] name = expired.partition().getBytes(StandardCharsets.UTF_8);
+        page.begin(record.revision(), record.timeOfDayMs(), name, 0, name.length);
+        expire(expired.key(), expired.isLease());
+        page.end(null);
+      }
     }
   }
 
@@ -183,12 +213,16 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
 
   @Override
   public void removeTimer(int id, int idLength, long atMs) {
-    // no change of an entry
+    if (atMs != 0) { // otherwise the timer is cancelled
+      timer = new String(entry, id, idLength, StandardCharsets.UTF_8);
+    }
   }
 
   @Override
   public void outbox(OutboxChange change) {
-    // no change of an entry
+    if (change instanceof OutboxChange.SetMark mark) {
+      sender = mark.sender();
+    }
   }
 
   @Override

@@ -449,12 +449,12 @@ class ConsoleTest {
     user.tabTo("keys/only", Keys.ENTER);
     browser.awaitText("tbody th", "k");
     assertThat(browser.texts(":focus")).containsExactly("keys/only");
+    user.tabTo("k", Keys.ENTER);
+    browser.awaitTexts(".value", List.of("v"));
     user.tabTo("Drop partition", Keys.ENTER);
     user.awaitTrue("document.activeElement.id === 'confirmation'");
     browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);
     browser.awaitTexts(":focus", List.of("Drop partition"));
-    user.tabTo("k", Keys.ENTER);
-    browser.awaitTexts(".value", List.of("v"));
   }
 
   @Test

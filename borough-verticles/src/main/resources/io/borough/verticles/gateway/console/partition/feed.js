@@ -77,9 +77,14 @@ function changesOf(feed) {
   ], feed.changes, change => change.id);
 }
 
+/** Returns the bounds of a clear in words. */
+export function rangeOf({ gte, lt }) {
+  return ['from ', gte ? keyName(gte) : 'the start', lt === undefined ? ' to the end' : [' to before ', keyName(lt)]];
+}
+
 function keyOf({ partition, kind, key, gte, lt }) {
   if (kind === 'clear') {
-    return ['from ', gte ? keyName(gte) : 'the start', lt === undefined ? ' to the end' : [' to before ', keyName(lt)]];
+    return rangeOf({ gte, lt });
   }
   return kind === 'dropped' ? 'all keys' : entryLink(partition, key);
 }

@@ -14,10 +14,12 @@ import { entriesPart } from './entries.js';
 import { feedPart } from './feed.js';
 import { messagesPart } from './messages.js';
 import { tasksPart, timersPart } from './schedule.js';
+import { statePart } from './state.js';
 import { readRun, stepsPart } from './steps.js';
 
 /** Each part's label, the permission that it needs, and its content. */
 const PARTS = new Map([
+  ['state', ['State', 'read', statePart]],
   ['entries', ['Entries', 'read', entriesPart]],
   ['timers', ['Timers', 'read', timersPart]],
   ['messages', ['Messages', 'inspect', messagesPart]],
@@ -29,18 +31,17 @@ const PARTS = new Map([
 ]);
 
 export function partitionPage(visited) {
-  const [, partition, shown = 'entries'] = visited.path;
+  const [, partition, shown = 'state'] = visited.path;
   const page = { ...visited, path: ['partitions', partition, shown], partition };
   const [, permission, content] = PARTS.get(shown) ?? [];
   return [
-    h('div', { class: 'title' },
-      h('div', {}, heading(name(partition)), placement(page)),
-      h('div', { class: 'actions' },
-        actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' }),
-        actionButton('Erase partition', 'erase', () => erase(page), { id: 'erase', class: 'danger' }))),
+    h('div', { class: 'title' }, heading(name(partition)), placement(page)),
     partTabs(page, shown),
     h('div', {},
       content ? refusal(permission) || content(page) : empty('A partition has no such part. Choose one above.')),
+    h('div', { class: 'actions removal' },
+      actionButton('Drop partition', 'write', () => drop(page), { id: 'drop', class: 'danger' }),
+      actionButton('Erase partition', 'erase', () => erase(page), { id: 'erase', class: 'danger' })),
   ];
 }
 

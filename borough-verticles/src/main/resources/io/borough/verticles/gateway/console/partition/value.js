@@ -31,6 +31,22 @@ export function keyName(key) {
   return h('bdi', { class: 'name' }, keyText(fromBase64(key)));
 }
 
+/** Returns the declared value or table to which a key in base64 belongs by its form, or null. */
+export function declarationOf(key) {
+  const [, name, slash] = /^:([\w.-]{1,64})(\/|$)/.exec(atob(key)) ?? [];
+  return name ? { name, isTable: slash === '/' } : null;
+}
+
+/** Returns a key as an actor knows it: a value's name, or a row's decoded key. Any other key is shown as stored. */
+export function stateKey({ key, rowKey }, namesTable) {
+  const declared = declarationOf(key);
+  if (!declared || (declared.isTable && rowKey === undefined)) {
+    return keyName(key);
+  }
+  const row = declared.isTable && visible(rowKey);
+  return h('bdi', { class: 'name' }, !row ? declared.name : namesTable ? `${declared.name}[${row}]` : row);
+}
+
 /** Returns the links that choose a format for the page. */
 export function formatChoices(page, current, withAutomatic) {
   const formats = [...(withAutomatic ? [[undefined, 'Automatic']] : []), ...FORMATS];
