@@ -11,6 +11,7 @@ import io.borough.verticles.cli.data.ListCommands;
 import io.borough.verticles.cli.data.OutboxCommand;
 import io.borough.verticles.cli.data.RequestCommand;
 import io.borough.verticles.cli.data.RewindCommand;
+import io.borough.verticles.cli.data.RewindsCommand;
 import io.borough.verticles.cli.data.ScanCommand;
 import io.borough.verticles.cli.data.SchedulesCommand;
 import io.borough.verticles.cli.data.StepsCommand;
@@ -149,6 +150,7 @@ public final class BoroughCommand implements Supplier<Console> {
         .addSubcommand(new ExportCommands.Import())
         .addSubcommand(new HistoryCommand())
         .addSubcommand(new RewindCommand())
+        .addSubcommand(RewindsCommand.group(console))
         .addSubcommand(new ClusterCommands.Ring())
         .addSubcommand(new ClusterCommands.Nodes())
         .addSubcommand(new ClusterCommands.Shards())

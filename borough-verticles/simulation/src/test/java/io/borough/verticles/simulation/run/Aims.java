@@ -55,6 +55,7 @@ final class Aims {
       entry("a message would overtake its predecessor", List.of(MESSAGES, "fault REFUSALS", "fault SLOW_SUBMIT")),
       entry("a moment fails for good", FAILING_BACKUPS),
       entry("a partition is rewound", REWINDS),
+      entry("a plan of many rewinds is applied and undone", List.of("workload Rewinds", "calm rewinds of many")),
       entry("a repeated request finds its reply erased", List.of(ERASURES, "customers name all requests")),
       entry("a request takes the slot of one in a longer queue", List.of("workload Crowds", "workload Floods")),
       entry("a restore has messages in flight", List.of(BACKUPS, "undeleted backups", QUIET)),

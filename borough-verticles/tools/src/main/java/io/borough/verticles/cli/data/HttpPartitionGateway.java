@@ -3,6 +3,7 @@ package io.borough.verticles.cli.data;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.Feature;
 import io.borough.verticles.access.AccessRole;
+import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
 import io.borough.verticles.cli.http.GatewayResponse;
@@ -24,14 +25,32 @@ final class HttpPartitionGateway implements PartitionGateway {
   /** The default deadline of the commands, and the least that a node waits for a moment. */
   static final long TIMEOUT_MS = 60_000;
 
-  private final PartitionCommand command;
+  private final ClientCommand command;
+  private final String partition;
   private final GatewayClient gateway;
   private final JsonObject ring;
 
   HttpPartitionGateway(PartitionCommand command, GatewayClient gateway) throws IOException, CommandException {
+    this(command, command.partitionName(), gateway);
+  }
+
+  /** Asks about a partition, or for null only about the cluster. */
+  HttpPartitionGateway(ClientCommand command, String partition, GatewayClient gateway)
+      throws IOException, CommandException {
+    this(command, partition, gateway,
+        command.send(gateway, GatewayRequest.get(RequestUri.of("/ring"))).orFail().object());
+  }
+
+  private HttpPartitionGateway(ClientCommand command, String partition, GatewayClient gateway, JsonObject ring) {
     this.command = command;
+    this.partition = partition;
     this.gateway = gateway;
-    ring = command.send(gateway, GatewayRequest.get(RequestUri.of("/ring"))).orFail().object();
+    this.ring = ring;
+  }
+
+  /** Returns the gateway of another partition, without a request. */
+  HttpPartitionGateway of(String other) {
+    return new HttpPartitionGateway(command, other, gateway, ring);
   }
 
   @Override
@@ -90,7 +109,7 @@ final class HttpPartitionGateway implements PartitionGateway {
   }
 
   private RequestUri route(String name) {
-    return command.partition().segment(name.getBytes(StandardCharsets.US_ASCII))
+    return RequestUri.ofPartition(partition).segment(name.getBytes(StandardCharsets.US_ASCII))
         .parameter("timeoutMs", command.timeoutMs());
   }
 }

@@ -10,7 +10,7 @@ public abstract class PartitionCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "PARTITION", description = "The partition's name.")
   private String partition;
 
-  protected final String partitionName() {
+  public final String partitionName() {
     return partition;
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Counts events, and keeps the first of each kind, so that a thousand messages do not hide one task. */
 final class EventList {
@@ -26,6 +27,10 @@ final class EventList {
 
   boolean isEmpty() {
     return counts.isEmpty();
+  }
+
+  Set<Kind> kinds() {
+    return counts.keySet();
   }
 
   JsonObject toJson() {

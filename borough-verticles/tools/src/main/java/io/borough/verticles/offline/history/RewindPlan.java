@@ -18,6 +18,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** What a rewind would change, leave out, and fail to undo. Its memory does not grow with the partition or the log. */
 public final class RewindPlan {
@@ -45,8 +47,13 @@ public final class RewindPlan {
 
   /** Writes the past state to a file. */
   public void save(Replay replay, Path past) throws IOException {
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(past))) {
-      replay.export(line -> {
+    save(replay::export, past);
+  }
+
+  /** Writes the lines that an export passes on to a file. */
+  void save(Consumer<Consumer<ExportLine>> export, Path file) throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+      export.accept(line -> {
         try {
           out.write(ExportWriter.bytesOf(line, version));
         } catch (IOException e) {
@@ -106,8 +113,12 @@ public final class RewindPlan {
     }
   }
 
+  static boolean isImportMark(ExportLine.Timer timer) {
+    return timer.id().equals(ImportMark.ID) && timer.dueMs() == ImportMark.AT_MS;
+  }
+
   private static void requireNoImport(ExportLine.Timer timer) {
-    if (timer.id().equals(ImportMark.ID) && timer.dueMs() == ImportMark.AT_MS) {
+    if (isImportMark(timer)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("at that time the partition had only a part of an import or a rewind");
     }
   }
@@ -188,6 +199,10 @@ public final class RewindPlan {
 
   public boolean needsForce() {
     return !notUndone.isEmpty();
+  }
+
+  Set<Kind> kindsNotUndone() {
+    return notUndone.kinds();
   }
 
   public JsonObject toJson() {

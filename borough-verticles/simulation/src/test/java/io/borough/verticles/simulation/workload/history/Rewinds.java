@@ -42,6 +42,7 @@ import java.util.function.Predicate;
  * all, and not without {@code --force} past a message, a task or an overdue timer, nor ever past an erasure. No write
  * that comes meanwhile is lost unnoticed, and the undo file takes the rewind back. Both keep timers whole, and leave an
  * equal entry its revision and an open task its id. Without faults a rewind succeeds. A view's totals follow it.
+ * Some runs also have the story of {@link ManyRewinds}.
  */
 public final class Rewinds implements Workload {
   private static final String PREFIX = "rewind";
@@ -102,7 +103,11 @@ public final class Rewinds implements Workload {
   public void start(Users same) {
     Diaries.backUpLog(users);
     operator = new Operator(users);
+    boolean hasMany = users.cluster().world().choices().isOn("rewinds of many beside faults", 0.3);
     users.finishAfter(operator.begin(() -> {
+      if (hasMany) {
+        repairMany();
+      }
       for (int count = 0; count < BESIDE_FAULTS; count++) {
         operator.sleep(users.random().nextInt(4_000));
         repair(Sequel.values()[users.random().nextInt(Sequel.values().length)]);
@@ -111,8 +116,16 @@ public final class Rewinds implements Workload {
   }
 
   private void repair(Sequel sequel) {
+    tell(new Repair(sequel)::run);
+  }
+
+  private void repairMany() {
+    tell(() -> new ManyRewinds(users, operator, PREFIX + "/many" + partitions.size() + "/", partitions).run(OTHER));
+  }
+
+  private void tell(Runnable story) {
     try {
-      new Repair(sequel).run();
+      story.run();
     } catch (BoroughException e) {
       assertThat(isExplained(e)).as("a fault explains %s", e).isTrue();
     }
@@ -134,6 +147,9 @@ public final class Rewinds implements Workload {
       if (users.cluster().world().choices().isOn("calm rewinds with sequels", 0.3)) { // faults end most stories early
         repair(Sequel.LATE_WRITE);
         repair(Sequel.SENT_MESSAGE);
+      }
+      if (users.cluster().world().choices().isOn("calm rewinds of many", 0.2)) {
+        repairMany();
       }
     }));
     if (hasView) {

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Makes the calls that the gateway's routes make for {@code borough rewind}. Thread: that of its operator. */
-final class SimulatedGateway implements PartitionGateway {
+class SimulatedGateway implements PartitionGateway {
   /** The command's default deadline. */
   static final long TIMEOUT_MS = 60_000;
 
@@ -57,7 +57,7 @@ final class SimulatedGateway implements PartitionGateway {
     return new ListStream<>(List.of(Buffer.buffer(Files.readAllBytes(file))), null);
   }
 
-  private <T> T call(Function<Borough, Future<T>> call) throws CommandException {
+  <T> T call(Function<Borough, Future<T>> call) throws CommandException {
     try {
       return operator.call(call);
     } catch (BoroughException e) {
