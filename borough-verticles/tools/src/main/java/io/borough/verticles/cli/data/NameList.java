@@ -62,6 +62,9 @@ final class NameList {
     if (line.startsWith("\"")) {
       return Json.decodeValue(line, String.class);
     } else if (!line.startsWith("{")) {
+      if (line.chars().anyMatch(Character::isISOControl)) { // of columns, of line ends by CR alone, or of UTF-16
+        throw invalid("it has a control character, such as a tab or a CR; such a name must be a JSON string");
+      }
       return line;
     } else if (new JsonObject(line).getValue("partition") instanceof String name) {
       return name;

@@ -46,7 +46,7 @@ class NameListTest {
   @Test
   void aLineWithoutANameFailsWithItsNumber() {
     for (String line : List.of("\"open", "\"a\" \"b\"", "\"\"", "{}", "{\"partition\":1}", "\377",
-        "x".repeat(20_000))) {
+        "b\rc", "b\t2", "x".repeat(20_000))) {
       assertThatThrownBy(() -> read(("a\n" + line).getBytes(ISO_8859_1))).isInstanceOf(CommandException.class)
           .hasMessageStartingWith("line 2 of stdin names no partition");
     }
