@@ -183,8 +183,9 @@ public final class Histories implements Workload {
     }
   }
 
-  private Terminal history(String partition, long sinceMs, long untilMs) {
+  private Terminal history(String partition, long sinceMs, long untilMs, String... more) {
     List<String> flags = new ArrayList<>(List.of(partition, "--since", TimeFlag.text(sinceMs)));
+    flags.addAll(List.of(more));
     if (untilMs != UNKNOWN_MS) {
       flags.addAll(List.of("--until", TimeFlag.text(untilMs)));
     }
@@ -264,12 +265,17 @@ public final class Histories implements Workload {
     assertThat(history.failure()).as("the cause of a gap").doesNotContain("a shard was split");
   }
 
-  /** Checks that {@code --since} leaves out its own millisecond, and that {@code --until} includes it. */
+  /** Checks that {@code --since} leaves out its own millisecond, that {@code --until} includes it, and a search. */
   private void checkBounds(String partition, List<Listed> listed) {
     List<Long> times = Stream.generate(() -> pick(listed).timeMs()).limit(2).sorted().toList();
+    List<Listed> between =
+        listed.stream().filter(each -> each.timeMs() > times.get(0) && each.timeMs() <= times.get(1)).toList();
     assertThat(linesOf(history(partition, times.get(0), times.get(1)))).as("the history between %s", times)
-        .isEqualTo(listed.stream().filter(each -> each.timeMs() > times.get(0) && each.timeMs() <= times.get(1))
-            .toList());
+        .isEqualTo(between);
+    Terminal search = history(partition + "*", times.get(0), times.get(1), "--names");
+    assertThat(search.failure()).as("the failure of a search within a span").isEmpty();
+    assertThat(search.lines()).as("the writes that a search counts between %s", times)
+        .map(line -> line.getInteger("writes")).isEqualTo(between.isEmpty() ? List.of() : List.of(between.size()));
   }
 
   /** Exports the state at the time of a write, or a millisecond before it. */
