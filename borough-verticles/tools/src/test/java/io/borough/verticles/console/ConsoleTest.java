@@ -9,6 +9,7 @@ import io.borough.info.NodeState;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -205,6 +206,40 @@ class ConsoleTest {
   }
 
   @Test
+  void aPartitionLeadsWithItsStateAndItsHistoryUntilItIsErased() {
+    String partition = "desk/ordered";
+    call(partition, "order", JsonArray.of("OPEN", 50));
+    call(partition, "order", JsonArray.of(MARKUP, 0));
+    call(partition, "remind", JsonArray.of());
+    user.await(() -> cluster.get(partition, ":total").body().equals("2"));
+
+    user.visit("partitions/desk%2Fordered");
+    assertThat(browser.texts("main h2")).containsExactly("State", "History");
+    assertThat(browser.texts("[aria-label=Values] tbody th")).containsExactly("order", "total");
+    assertThat(browser.texts("#state .indented")).singleElement().asString()
+        .contains("\n  \"id\": 9007199254740993,\n", "\n  \"status\": " + Json.encode(MARKUP));
+    assertThat(browser.texts("[aria-label='Table lines'] tbody th")).hasSize(10)
+        .startsWith("{\"product\":\"tea\",\"number\":0}");
+    assertThat(browser.texts("#history .changed"))
+        .containsExactly("1 → 2", ".status \"OPEN\" → " + Json.encode(MARKUP));
+    assertThat(browser.texts("[data-label=Cause]"))
+        .containsExactly("message from " + partition, "timer reminder", "request", "request");
+    assertThat(browser.texts("#history").get(0)).contains("and 31 more changes", "reaches back to");
+    assertThat(browser.texts("main > :last-child button")).containsExactly("Drop partition", "Erase partition");
+    assertThat(PageAudit.flaws(browser, user, "state")).isEmpty();
+
+    erase(partition);
+    user.visit(part(partition, "state"));
+    assertThat(browser.texts("#state .empty")).hasSize(1);
+    assertThat(browser.texts("#history .change")).containsExactly("all keys dropped");
+  }
+
+  private static void call(String partition, String method, JsonArray arguments) {
+    cluster.send("POST", "/partitions/" + DeskCluster.encoded(partition) + "/requests/" + method, arguments.encode(),
+        "Content-Type", "application/json");
+  }
+
+  @Test
   void aSearchShowsEachNameOnceInPagesOfFifty() {
     List<String> names = IntStream.range(0, 60).mapToObj(i -> "found/" + i).toList();
     names.parallelStream().forEach(name -> cluster.put(name, "k", "v"));
@@ -232,6 +267,7 @@ class ConsoleTest {
     places.put("", "#attention");
     places.put("partitions?prefix=desk/", ".names");
     places.put("outboxes", "tbody th");
+    places.put(part(partition, "state"), "#history .change");
     places.put(part(partition, "entries"), "[data-label=Value]");
     places.put(entry(partition, MARKUP), ".value");
     places.put(part(partition, "timers"), "tbody th");
