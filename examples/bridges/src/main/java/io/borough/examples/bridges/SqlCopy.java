@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
  * Keeps a copy of a declared table in PostgreSQL. Each change takes effect exactly once, because one SQL transaction
  * stores whole writes together with their cursor. Run this verticle as a singleton.
  *
- * <p>The copy's row in {@code borough_copies} has the cursor and a <em>generation</em>, which grows with each
+ * <p>The copy's row in {@code feed_copies} has the cursor and a <em>generation</em>, which grows with each
  * connection and each snapshot. A transaction fails unless the generation is still its own, which refuses a previous
  * holder of the singleton. The singleton's token would not do, because tokens repeat after a restore. Each copied row
  * has the generation that wrote it, so the end of a snapshot can delete the rows that the snapshot lacked.
  *
  * <p>Nothing is skipped: after any failure the copy resumes at the stored cursor, and meets the same row again. So
- * after repairing a row in Borough, make the copy begin anew: {@code UPDATE borough_copies SET cursor = NULL,
+ * after repairing a row in Borough, make the copy begin anew: {@code UPDATE feed_copies SET cursor = NULL,
  * generation = generation + 1 WHERE name = 'payments'}.
  *
  * <p>Thread: one event loop, which alone touches the fields.
@@ -43,13 +43,13 @@ import java.util.concurrent.TimeUnit;
 public final class SqlCopy<K, V> extends VerticleBase {
   /** Creates the table that all copies share. Run it once, with your other migrations. */
   public static final String SCHEMA =
-      "CREATE TABLE borough_copies (name text PRIMARY KEY, generation bigint NOT NULL, cursor text)";
+      "CREATE TABLE feed_copies (name text PRIMARY KEY, generation bigint NOT NULL, cursor text)";
 
   private static final String CLAIM = """
-      INSERT INTO borough_copies VALUES ($1, 1, NULL)
-      ON CONFLICT (name) DO UPDATE SET generation = borough_copies.generation + 1 RETURNING generation, cursor""";
-  private static final String ADVANCE = "UPDATE borough_copies SET cursor = $3 WHERE name = $1 AND generation = $2";
-  private static final String RENEW = "UPDATE borough_copies SET generation = $2 WHERE name = $1";
+      INSERT INTO feed_copies VALUES ($1, 1, NULL)
+      ON CONFLICT (name) DO UPDATE SET generation = feed_copies.generation + 1 RETURNING generation, cursor""";
+  private static final String ADVANCE = "UPDATE feed_copies SET cursor = $3 WHERE name = $1 AND generation = $2";
+  private static final String RENEW = "UPDATE feed_copies SET generation = $2 WHERE name = $1";
   private static final int BATCH_BYTES = 256 * 1024; // a batch exceeds this by at most one write
   private static final int CHANGE_BYTES = 200; // counted for each change, besides its value
   private static final long SQL_MINUTES = 5; // a database that is silent for so long gets a new connection

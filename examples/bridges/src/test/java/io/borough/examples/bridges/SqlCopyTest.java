@@ -273,9 +273,9 @@ class SqlCopyTest {
   void aPreviousHolderIsRefused() {
     deploy("ledger/", Duration.ofHours(1), (number, cents) -> Tuple.of(number, -1L));
     awaitSnapshot();
-    String claimed = sql("SELECT generation FROM borough_copies").get(0);
+    String claimed = sql("SELECT generation FROM feed_copies").get(0);
     startCopy();
-    AWAIT.until(() -> !sql("SELECT generation FROM borough_copies").contains(claimed));
+    AWAIT.until(() -> !sql("SELECT generation FROM feed_copies").contains(claimed));
 
     put("ledger/a", 0, 10, 1);
 
@@ -318,7 +318,7 @@ class SqlCopyTest {
 
     assertThat(awaitFailure("cannot be decoded")).hasMessageContainingAll("ledger/a", "77");
     assertThat(copied()).hasSize(40);
-    sql("UPDATE borough_copies SET cursor = NULL, generation = generation + 1 WHERE name = 'payments'");
+    sql("UPDATE feed_copies SET cursor = NULL, generation = generation + 1 WHERE name = 'payments'");
     awaitEqual(42);
   }
 
@@ -355,7 +355,7 @@ class SqlCopyTest {
 
   /** Only a cursor within a snapshot does not include itself. */
   private static void awaitSnapshot() {
-    AWAIT.until(() -> sql("SELECT cursor FROM borough_copies WHERE cursor IS NOT NULL").stream()
+    AWAIT.until(() -> sql("SELECT cursor FROM feed_copies WHERE cursor IS NOT NULL").stream()
         .map(ChangeCursor::parse).anyMatch(cursor -> cursor.includes(cursor)));
   }
 
