@@ -8,6 +8,7 @@ import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.ScanOptions;
 import io.borough.TaskInfo;
+import io.borough.ViewFunction;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
@@ -270,6 +271,9 @@ class HeededHeadersTest {
     }
   }
 
+  record RowKey(String name) {
+  }
+
   @BeforeAll
   static void start() {
     cluster = new LocalCluster(folder);
@@ -283,7 +287,8 @@ class HeededHeadersTest {
       return Future.succeededFuture(Payload.of(null));
     });
     cluster.awaitSettled();
-    await(node.view("v", 1, "unused", (partition, entry) -> List.of()).awaitCurrent(Duration.ofSeconds(60)));
+    ViewFunction noRows = (partition, entry) -> List.of();
+    await(node.view("v", 1, "unused", noRows.withTotals(RowKey.class)).awaitCurrent(Duration.ofSeconds(60)));
     port = await(node.ring()).nodes().get(0).httpPort();
   }
 
