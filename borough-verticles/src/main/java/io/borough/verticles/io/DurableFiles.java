@@ -102,6 +102,11 @@ public final class DurableFiles {
     }
   }
 
+  /** Forces the bytes of an open file to the disk. Opening it a second time for that would release its lock. */
+  public static void sync(FileChannel file) throws IOException {
+    file.force(false);
+  }
+
   /** Forces a folder that holds only files to the disk: the files, their names, and the folder's own name. */
   public static void syncWithFiles(Path folder) throws IOException {
     for (Path file : list(folder)) {

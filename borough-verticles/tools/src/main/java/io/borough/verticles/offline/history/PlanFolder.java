@@ -300,7 +300,7 @@ public final class PlanFolder implements AutoCloseable {
   private void write(int index, char letter) throws IOException {
     steps[index] = (byte) letter;
     progress.write(ByteBuffer.wrap(steps, index, 1), UNDO_AT + index);
-    progress.force(false);
+    DurableFiles.sync(progress);
   }
 
   @Override
