@@ -489,7 +489,7 @@ final class ActorCall {
 
   /** Notes that the reply of a read is not used, because the read runs again. */
   void superseded() {
-    observer.end(ErrorCode.UNAVAILABLE.failure("the partition has changed during the read, which runs again"));
+    observer.endUncounted(ErrorCode.UNAVAILABLE.failure("the partition has changed during the read, which runs again"));
   }
 
   void fail(BoroughException failure) {

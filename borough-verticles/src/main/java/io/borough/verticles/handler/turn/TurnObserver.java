@@ -156,6 +156,12 @@ final class TurnObserver {
     refusal = why;
   }
 
+  /** Ends the observation of a read that runs again. Its caller sees no failure, so only the last run is counted. */
+  void endUncounted(BoroughException why) {
+    meter = null;
+    end(why);
+  }
+
   /** Ends the observation with a failure or null, unless it has ended. */
   void end(BoroughException failure) {
     BoroughException outcome = failure != null ? failure : refusal;

@@ -172,6 +172,8 @@ class ActorReadsTest {
     take(held).complete();
     assertThat(await(read).<String>body()).isEqualTo("after 0");
     assertThat(activations).hasValue(2);
+    assertThat(node.metrics.methods().figures()).filteredOn(each -> each.failures() > 0).isEmpty();
+    assertThat(node.metrics.lastFailures().all()).isEmpty();
   }
 
   @Test
