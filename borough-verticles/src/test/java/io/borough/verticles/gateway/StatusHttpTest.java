@@ -59,6 +59,7 @@ class StatusHttpTest {
   private static String monitor;
   private static String operator;
   private static String readerOfOthers;
+  private static String readerOfInbox;
   private static String withdrawn;
 
   @BeforeAll
@@ -66,6 +67,7 @@ class StatusHttpTest {
     monitor = token(AccessRole.MONITOR);
     operator = token(AccessRole.OPERATOR);
     readerOfOthers = token(AccessRole.READER, "other/");
+    readerOfInbox = token(AccessRole.READER, "inbox");
     withdrawn = token(AccessRole.READER); // the file's last line
     vertx = Vertx.vertx();
     BoroughOptions options = new BoroughOptions().setHost("127.0.0.1").setTransport(Transport.SOCKETS).setShards(1)
@@ -268,6 +270,28 @@ class StatusHttpTest {
 
     await(node.admin().startErasure("other/card/1"));
     eventually(() -> failures(readerOfOthers), List.of("card of other/card/22")::equals);
+  }
+
+  @Test
+  void aHistoryNamesTheSenderOfAMessageOnlyToItsReaders() {
+    node.turns("inbox", turn -> {
+      turn.put(Buffer.buffer("key"), Buffer.buffer("value"));
+      return Future.succeededFuture();
+    });
+    node.turns("author", turn -> {
+      turn.send("inbox", BODY);
+      return Future.succeededFuture();
+    });
+    await(node.request("author", BODY));
+
+    assertThat(eventually(() -> writesOfInbox(ALL), writes -> !writes.isEmpty()))
+        .map(write -> write.getString("sender")).containsExactly("author");
+    assertThat(writesOfInbox(readerOfInbox)).singleElement().asString().doesNotContain("author");
+    assertThat(RawHttp.ask(port, "GET", "/partitions/inbox/history", readerOfOthers).status()).isEqualTo(403);
+  }
+
+  private static List<JsonObject> writesOfInbox(String token) {
+    return items(new JsonObject(RawHttp.ask(port, "GET", "/partitions/inbox/history", token).text()), "writes");
   }
 
   private static List<String> failures(String token) {

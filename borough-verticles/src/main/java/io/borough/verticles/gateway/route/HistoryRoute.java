@@ -5,6 +5,7 @@ import io.borough.KeyRange;
 import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.RecentWrite;
 import io.borough.impl.message.FeedMessages.RecentWrites;
+import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.syntax.FieldChanges;
 import io.vertx.core.buffer.Buffer;
@@ -31,18 +32,20 @@ final class HistoryRoute {
   private static final int FIELD_CHARS = 500;
 
   private final GatewayNode node;
+  private final HttpExchange exchange;
   private final String partition;
   private final NavigableMap<byte[], Buffer> values = new TreeMap<>(Arrays::compareUnsigned); // as far as known
 
-  private HistoryRoute(GatewayNode node, String partition) {
+  private HistoryRoute(GatewayNode node, HttpExchange exchange, String partition) {
     this.node = node;
+    this.exchange = exchange;
     this.partition = partition;
   }
 
   static void serve(GatewayNode node, HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
     exchange.respond(200, node.cluster().recentWrites(target.partition(), READ_WRITES, exchange.remainingMs())
-        .map(recent -> new HistoryRoute(node, target.partition()).json(recent).toBuffer()));
+        .map(recent -> new HistoryRoute(node, exchange, target.partition()).json(recent).toBuffer()));
   }
 
   private JsonObject json(RecentWrites recent) {
@@ -66,8 +69,9 @@ final class HistoryRoute {
       }
       apply(change);
     }
+    String sender = write.sender() != null && exchange.allows(Permission.READ, write.sender()) ? write.sender() : null;
     return withoutNulls(JsonObject.of("revision", Long.toString(change.revision()), "time", change.time().toString(),
-        "requestId", change.requestId(), "timer", write.timer(), "sender", write.sender(), "task", write.task(),
+        "requestId", change.requestId(), "timer", write.timer(), "sender", sender, "task", write.task(),
         "changeCount", count, "changes", shown));
   }
 
