@@ -19,6 +19,8 @@ import io.borough.impl.command.WriteId;
 import io.borough.impl.message.ErasureMessages.ErasureList;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.StatusMessages.CalledMethod;
+import io.borough.impl.message.StatusMessages.FailedCall;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -26,6 +28,7 @@ import io.borough.info.ErasureInfo;
 import io.borough.options.ActorOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.RandomMarkers;
+import io.borough.verticles.metrics.LastFailures;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.CalmPhase;
 import io.borough.verticles.simulation.Scenario;
@@ -224,6 +227,34 @@ class SimulatedErasuresTest {
     scenario.await(follower.start());
     awaitErased(UPPER, upper);
     awaitErased(LOWER, lower);
+  }
+
+  /** The two nodes that join take some of the six replicas of the two halves from the first three. */
+  @Test
+  void aNodeForgetsAPartitionsFailuresWithItsReplicaOrAtItsErasure() {
+    split(FIRST);
+    new CalmPhase(cluster).verify();
+    List<LastFailures> kept = cluster.nodes().stream().map(SimulatedErasuresTest::failInBothHalves).toList();
+    Stream.of(cluster.join(), cluster.join()).forEach(node -> scenario.await(node.started()));
+
+    scenario.until(LIMIT, () -> failed(kept).size() < 6);
+    assertThat(failed(kept)).contains(LOWER, UPPER);
+
+    scenario.await(borough.admin().erase(UPPER));
+    scenario.until(LIMIT, () -> !failed(kept).contains(UPPER));
+    assertThat(failed(kept)).contains(LOWER);
+  }
+
+  private static LastFailures failInBothHalves(SimulatedNode node) {
+    LastFailures failures = new LastFailures(node.messenger().ticker());
+    node.shards().alsoPurge(failures);
+    Stream.of(LOWER, UPPER).forEach(name -> failures.add(new CalledMethod("customer/*", "pay", "request"), name,
+        new IllegalStateException(), node.messenger().ticker().nanos(), 0));
+    return failures;
+  }
+
+  private static List<String> failed(List<LastFailures> kept) {
+    return kept.stream().flatMap(each -> each.all().stream()).map(FailedCall::partition).toList();
   }
 
   /** The seed's number is ahead of the ring, so that no node deletes it. */

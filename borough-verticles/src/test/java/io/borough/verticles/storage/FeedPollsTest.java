@@ -18,12 +18,15 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.LogEntry;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.command.TaskCondition;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.RecentWrite;
 import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
@@ -113,6 +116,15 @@ class FeedPollsTest extends OpenStore {
 
     apply(200, Command.of("p", new Mutation.Erase()));
     assertThat(recent("p", 9)).extracting(Change::kind).containsExactly(Kind.DROPPED);
+  }
+
+  @Test
+  void aRecentWriteNamesTheTaskWhoseResultItHasTaken() {
+    apply(0, Command.of("p", new TaskChange.Start("charge", "card", Buffer.buffer())));
+    apply(0, put("p", "k", "paid").with(new TaskCondition.IsStarted("charge", TaskChange.MAX_NUMBERED).toCondition()),
+        put("p", "k", "sent"));
+    assertThat(stores.feeds().recentWrites(new RecentWritesRequest(SHARD, "p", 9)).writes()).map(RecentWrite::task)
+        .containsExactly("charge", null);
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.ShardId;
@@ -116,6 +117,14 @@ class InheritedHistoryTest {
     return changes;
   }
 
+  private static List<String> recent(FeedWindow window) {
+    List<String> changes = new ArrayList<>();
+    RecentWriteSearch.in(window, new RecentWritesRequest(ShardId.of(2), MOVES, 9)).writes()
+        .forEach(write -> new ChangeReader(write.changes(), KeyRange.all())
+            .forEachRemaining(each -> changes.add(each.revision() + " " + each.key())));
+    return changes;
+  }
+
   private String filesOf(int shard) throws IOException {
     StringBuilder all = new StringBuilder();
     for (Path file : DurableFiles.list(rootOf(shard).resolve(FeedLogs.FOLDER))) {
@@ -140,6 +149,20 @@ class InheritedHistoryTest {
     child.noteSplit();
     FeedWindow grandchild = open(3, 6, LOWER);
     assertThat(changes(grandchild::after, UPPER)).isEqualTo(changes(child::after, UPPER));
+  }
+
+  @Test
+  void recentWritesCrossASplitButNoErasureOnEitherSideOfIt() throws IOException {
+    parent.hide(MOVES, 3);
+    parent.scrub(null);
+    FeedWindow child = split();
+    put(child, MOVES, "of the child");
+    assertThat(recent(child)).containsExactly("3 moves", "5 moves", "6 of the child");
+
+    child.hide(MOVES, 7);
+    put(child, MOVES, "anew");
+    child.scrub(UPPER);
+    assertThat(recent(child)).containsExactly("7 anew");
   }
 
   @Test
