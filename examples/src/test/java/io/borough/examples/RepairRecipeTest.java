@@ -2,14 +2,19 @@ package io.borough.examples;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
-import io.borough.Partition;
-import io.borough.Payload;
 import io.borough.ServiceActor;
-import io.borough.TaskResult;
-import io.borough.Value;
-import io.borough.error.HandlerException;
+import io.borough.examples.shop.Checkout.Choice;
+import io.borough.examples.shop.HttpPayments;
+import io.borough.examples.shop.Order;
+import io.borough.examples.shop.OrderActor;
+import io.borough.examples.shop.PaymentProvider;
+import io.borough.examples.shop.Payments;
+import io.borough.examples.shop.Releases;
+import io.borough.examples.shop.Stock;
+import io.borough.examples.shop.StockActor;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
@@ -17,164 +22,165 @@ import io.borough.testing.NodeTest;
 import io.borough.verticles.cli.InProcessCommand;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/operating/repair.md, and compares their output but for times and revisions. */
+/** Plays the incident of docs/operating/repair.md, and compares its output but for times, revisions and ids. */
 @NodeTest
 class RepairRecipeTest {
   private static final Pattern COMMAND = Pattern.compile("(?m)^\\$ borough (.+)\n((?:[^$`].*\n)*)");
   private static final Pattern TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z)(  \\d+)?");
+  private static final Pattern RECEIPT = Pattern.compile("\"id\":\"[^\"]+\"");
+  private static final List<String> PRODUCTS = List.of("tea", "coffee", "cocoa");
+  private static final List<String> ORDERS = List.of("order/17", "order/18");
 
-  private final AtomicLong charged = new AtomicLong();
+  private final Vertx vertx = Vertx.vertx();
+  private final PaymentProvider provider = new PaymentProvider(card -> Future.succeededFuture(true));
+  private final Map<String, String> deployments = new HashMap<>(); // by pattern
   private final Map<String, String> actual = new HashMap<>(); // of the page's times and files
+  private Borough node;
+  private Map<String, String> environment;
 
-  /** An order that is paid by card, and reported to a ledger. */
-  public interface Order {
-    Future<Void> place(long price);
-
-    Future<Void> pay();
-
-    Future<Void> lapse();
-
-    Future<Long> lowerPrice(long rightCents);
-  }
-
-  enum Status { OPEN, PAYING, PAID, LAPSED }
-
-  private static final class OrderActor extends ServiceActor implements Order {
-    private final Value<Long> cents = declareValue("cents", Long.class, 0L);
-    private final Value<Status> status = declareValue("status", Status.class, null);
-
-    @Override
-    public Future<Void> place(long price) {
-      cents.set(price);
-      turn().setTimer("lapse", Duration.ofMinutes(15), Order.class, Order::lapse);
-      return become(Status.OPEN);
-    }
-
-    @Override
-    public Future<Void> pay() {
-      turn().cancelTimer("lapse");
-      turn().startTask("payment", "charge", Payload.of(cents.get().toString()));
-      return become(Status.PAYING);
-    }
-
-    @Override
-    protected Future<Void> taskEnded(TaskResult result) {
-      if (status.get() == Status.PAYING) {
-        turn().send("ledger", Payload.of(cents.get().toString()));
-      }
-      return become(Status.PAID);
-    }
-
-    @Override
-    public Future<Void> lapse() {
-      return become(Status.LAPSED);
-    }
-
-    // snippet: repair-turn
-    @Override
-    public Future<Long> lowerPrice(long rightCents) {
-      if (status.get() != Status.PAID) {
-        throw new HandlerException(409, "NOT_PAID", "the order is " + status.get());
-      }
-      long excess = Math.max(0, cents.get() - rightCents); // 0 when the repair is repeated
-      if (excess > 0) {
-        cents.set(rightCents);
-        turn().startTask("refund-to-" + rightCents, "refund", Payload.of(Long.toString(excess)));
-        turn().send("ledger", Payload.of(Long.toString(-excess)));
-      }
-      return Future.succeededFuture(excess);
-    }
-    // end
-
-    private Future<Void> become(Status next) {
-      status.set(next);
-      return Future.succeededFuture();
-    }
+  @AfterEach
+  void stop() {
+    await(vertx.close());
   }
 
   @Test
-  void thePricesAreRewoundAndThePaidOrderIsCompensated(@TempDir Path folder) throws IOException {
-    String target = folder.resolve("backups").toString();
+  void theStocksAreRewoundAndThePaidOrdersAreCompensated(@TempDir Path folder) throws IOException {
     try (LocalCluster cluster = new LocalCluster(folder).withShards(1)) {
-      BoroughOptions options = cluster.options(0).setHttpPort(0);
-      options.getBackup().setTo(target).setLogEveryMs(60_000);
-      Borough node = cluster.add(options);
-      deploy(node);
-      await(node.admin().backup());
-      actual.put("10m", await(node.admin().backupLog()).toString());
-      actual.put("wrong.jsonl", folder.resolve("wrong.jsonl").toString());
-      sellAtAWrongPrice(node);
-      Map<String, String> environment = Map.of("BOROUGH_FROM", target, "BOROUGH_TIMEOUT_MS", "60000",
-          "BOROUGH_URL", "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort());
+      openShop(cluster, folder);
+      sellWithTheBug();
+      assertThatTheFailuresShow();
+      deploy("stock/*", Stock.class, StockActor::new);
 
-      Partition order = node.partition("order/17");
       COMMAND.matcher(Files.readString(Pages.DOCS.resolve("operating/repair.md"))).results().forEach(command -> {
-        Awaitility.await().atMost(Duration.ofMinutes(1))
-            .until(() -> await(order.tasks(null, 1)).isEmpty() && await(order.outbox(null, 1)).isEmpty());
-        run(environment, command.group(1), command.group(2));
+        if (command.group(1).contains("writeOff")) {
+          assertThatARewindOfAnOrderIsRefused();
+          deploy("stock/*", Releases.MendedStock.class, Releases.MendedStockActor::new);
+          deploy("order/*", Releases.MendedOrder.class, Releases.MendedOrderActor::new);
+          actual.put("1m", await(node.admin().backupLog()).toString());
+        }
+        check(command.group(1), command.group(2));
+        awaitOrders();
       });
 
-      assertThat(charged).hasValue(450);
+      assertThat(provider.taken("good")).isZero();
+      assertThat(PRODUCTS).map(product -> await(stock(product).left())).containsExactly(5L, 5L, 5L);
+      check("import stock/cocoa wrong.jsonl", "entries: 1, timers: 0");
+      assertThat(await(stock("cocoa").left())).isEqualTo(20);
     }
   }
 
-  private void deploy(Borough node) {
-    Set<String> done = ConcurrentHashMap.newKeySet();
-    Map.of("charge", 1, "refund", -1).forEach((name, sign) -> node.task(name, new TaskOptions(), task -> {
-      charged.addAndGet(done.add(task.id()) ? sign * Long.parseLong(task.payload().body()) : 0);
-      return Future.succeededFuture();
-    }));
-    Buffer key = Buffer.buffer("sum");
-    node.turns("ledger", turn -> turn.get(key).map(sum -> {
-      long before = sum == null ? 0 : Long.parseLong(sum.toString());
-      turn.put(key, Buffer.buffer(Long.toString(before + Long.parseLong(turn.payload().body()))));
-      return null;
-    }));
-    await(node.deployService("order/*", Order.class, OrderActor::new, new ActorOptions()));
+  private void openShop(LocalCluster cluster, Path folder) {
+    String target = folder.resolve("backups").toString();
+    BoroughOptions options = cluster.options(0).setHttpPort(0);
+    options.getBackup().setTo(target).setLogEveryMs(60_000);
+    node = cluster.add(vertx, options);
+    environment = Map.of("BOROUGH_FROM", target, "BOROUGH_TIMEOUT_MS", "60000",
+        "BOROUGH_URL", "http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort());
+    Stream.of("repair", "wrong.jsonl").forEach(file -> actual.put(file, folder.resolve(file).toString()));
+    URI bank = await(provider.listen(vertx));
+    node.tasks(Payments.class, task -> new HttpPayments(bank, task.id()), new TaskOptions());
+    deploy("order/*", Order.class, OrderActor::new);
+    deploy("stock/*", Stock.class, StockActor::new);
+    PRODUCTS.forEach(product -> await(stock(product).add(2)));
+    await(node.admin().backup());
+    actual.put("1h", await(node.admin().backupLog()).toString());
   }
 
-  /** The moments keep the steps in different milliseconds. */
-  private static void sellAtAWrongPrice(Borough node) {
-    Partition prices = node.partition("prices");
-    Order order = node.service(Order.class, "order/17");
-    Buffer mug = Buffer.buffer("mug");
-    Buffer tea = Buffer.buffer("tea");
-    await(prices.batch().put(mug, Buffer.buffer("900")).put(tea, Buffer.buffer("450")).write());
-    await(node.admin().backupLog());
-    await(prices.batch().delete(mug).put(tea, Buffer.buffer("4500")).write());
-    await(order.place(4_500));
-    await(node.admin().backupLog());
-    await(order.pay());
+  private <A extends ServiceActor> void deploy(String pattern, Class<? super A> service, Supplier<A> actor) {
+    if (deployments.containsKey(pattern)) {
+      await(vertx.undeploy(deployments.get(pattern)));
+    }
+    deployments.put(pattern, await(node.deployService(pattern, service, actor, new ActorOptions())));
   }
 
-  private void run(Map<String, String> environment, String command, String shown) {
-    InProcessCommand run = InProcessCommand.run(environment,
+  private void sellWithTheBug() {
+    deploy("stock/*", Stock.class, Releases.FaultyStockActor::new);
+    await(node.admin().backupLog()); // keeps the first wrong write out of the millisecond of --since
+    PRODUCTS.forEach(product -> await(stock(product).add(3)));
+    assertThatThrownBy(() -> await(stock("sugar").add(3)));
+    Map<String, Integer> counts = Map.of("order/17", 10, "order/18", 20);
+    for (String name : ORDERS) {
+      Order order = node.service(Order.class, name);
+      await(order.buy(new Choice("tea", counts.get(name), "good")));
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> await(order.status()).state().hasEnded());
+    }
+    awaitOrders();
+    assertThat(provider.taken("good")).isEqualTo(30 * 450);
+  }
+
+  /** Reads the series that the alert's rule divides, and the routes of the console's table and its failures. */
+  private void assertThatTheFailuresShow() throws IOException {
+    assertThat(get("/metrics").lines().filter(line -> line.startsWith("borough_turns_duration_seconds_count")))
+        .anySatisfy(line -> assertThat(line).contains("method=\"add\",outcome=\"failed\",pattern=\"stock/*\"")
+            .matches(".* 1(\\.0)?"));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() ->
+        assertThat(new JsonObject(get("/calls")).getJsonArray("methods").getJsonObject(0).getMap())
+            .containsAllEntriesOf(Map.of("pattern", "stock/*", "method", "add", "failures", 1)));
+    assertThat(get("/calls/failures")).contains("stock/sugar", "NullPointerException", "FaultyStockActor.add");
+  }
+
+  private void assertThatARewindOfAnOrderIsRefused() {
+    InProcessCommand refused = run("rewind order/18 --at 1h");
+
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.out())
+        .containsSubsequence("cancel-timer clear", "cannot undo:", "send to stock/tea", "start-task", "end-task");
+  }
+
+  private void awaitOrders() {
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(() ->
+        Stream.concat(ORDERS.stream(), Stream.of("stock/tea")).map(node::partition)
+            .allMatch(each -> await(each.tasks(null, 1)).isEmpty() && await(each.outbox(null, 1)).isEmpty()));
+  }
+
+  private Stock stock(String product) {
+    return node.service(Stock.class, "stock/" + product);
+  }
+
+  private String get(String path) throws IOException {
+    try (InputStream body = URI.create(environment.get("BOROUGH_URL") + path).toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private InProcessCommand run(String command) {
+    return InProcessCommand.run(environment,
         Stream.of(command.replace("'", "").split(" ")).map(word -> actual.getOrDefault(word, word)).toList());
-    String expected = shown.replaceAll("(?m)^borough rewind: .*\n", ""); // that line goes to stderr
+  }
+
+  private void check(String command, String shown) {
+    InProcessCommand run = run(command);
     String out = run.out().replace(actual.get("wrong.jsonl"), "wrong.jsonl");
 
-    assertThat(TIME.matcher(out.strip()).replaceAll("T")).as(command)
-        .isEqualTo(TIME.matcher(expected.strip()).replaceAll("T"));
-    assertThat(run.exitCode()).as(command).isEqualTo(expected.equals(shown) ? 0 : 2);
+    assertThat(comparable(out)).as(command).isEqualTo(comparable(shown));
+    assertThat(run.exitCode()).as(command).isEqualTo(command.startsWith("rewinds undo") ? 1 : 0);
     Iterator<MatchResult> times = TIME.matcher(out).results().iterator();
-    TIME.matcher(expected).results().forEach(time -> actual.put(time.group(1), times.next().group(1)));
+    TIME.matcher(shown).results().forEach(time -> actual.put(time.group(1), times.next().group(1)));
+  }
+
+  private static String comparable(String output) {
+    return RECEIPT.matcher(TIME.matcher(output.strip()).replaceAll("T")).replaceAll("R");
   }
 }
