@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * by one write. Thread: the operator's.
  */
 final class ManyRewinds implements RewindsGateway {
-  private static final int CLOCK_ERROR_MS = 2_000; // between two shards
+  private static final int CLOCK_ERROR_MS = 2_500; // one shard may be 1,260 ms early, and another a second late
   private static final int MAX_RUNS = 8;
   private static final int MAX_STOPS = 2;
 
@@ -123,6 +123,9 @@ final class ManyRewinds implements RewindsGateway {
     write(Fate.SENDS_AFTER_PLAN, Step.of("put", "k", "wrong"));
     write(Fate.WRITTEN_AFTER_REWIND, Step.of("put", "k", "wrong"));
     write(Fate.ERASED, Step.of("delete", "k", ""));
+    if (users.cluster().logs().hasMisdatedEntry(0, users.nowMs())) {
+      return; // no one time need separate the right writes from the wrong ones on all shards
+    }
 
     Terminal planned = run(new PlanRewindsCommand(), prefix + "*", "--before", TimeFlag.text(wrongMs));
     if (!planned.failure().isEmpty()) {
