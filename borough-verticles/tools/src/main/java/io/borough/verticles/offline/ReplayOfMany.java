@@ -36,7 +36,7 @@ public final class ReplayOfMany {
     void add(String partition, AppliedWrite write);
 
     /**
-     * Is called once for each needed arc, after its last write.
+     * Takes the stores of each needed arc once, after its last write.
      *
      * @param past has the arc's partitions at the time that {@link ReplayOfMany#read} was given; null without a time
      */

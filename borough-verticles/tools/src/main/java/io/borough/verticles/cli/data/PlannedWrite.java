@@ -54,8 +54,7 @@ final class PlannedWrite {
     PartitionState wanted = state(file, "wanted", nowMs);
     PartitionState found = export(nowMs);
     if (log.isErased() || isErased()) { // asked after the export, so that a later erasure changes a full export
-      return erased(inDoubt && !log.othersFollowErasure() && !found.isEmpty()
-          && (found.isPartial() || found.isSameAs(wanted)));
+      return inDoubt ? takeBack(found, log, nowMs) : erased();
     } else if (inDoubt && !found.isPartial() && (found.isSameAs(wanted) || hasArrived(log))) {
       return arrive();
     }
@@ -76,10 +75,12 @@ final class PlannedWrite {
     hasWritten = true;
     if (!gateway.replace(sha256, wanted.file())) {
       plan.note(item, step);
-      boolean cameLate = inDoubt && export(nowMs).isSameAs(wanted); // the write of the stopped command
-      return isErased() ? erased(cameLate && found.isEmpty()) : cameLate ? arrive() : written();
-    } else if (found.isEmpty() && isErased()) { // an erasure leaves an empty export as it was, so the import misses it
-      return erased(export(nowMs).isSameAs(wanted));
+      if (isErased()) {
+        return inDoubt && !found.hasEntries() ? takeBack(export(nowMs), log, nowMs) : erased();
+      }
+      return inDoubt && export(nowMs).isSameAs(wanted) ? arrive() : written(); // the stopped command's write came late
+    } else if (!found.hasEntries() && isErased()) { // the import's condition covers only entries, so it misses this
+      return takeBack(export(nowMs), log, nowMs);
     }
     return arrive();
   }
@@ -104,14 +105,25 @@ final class PlannedWrite {
     return gateway.erasedAt() > item.change().pastRevision();
   }
 
-  /** Removes what the plan's own write has put into the partition after its erasure, if it has. */
-  private Problem erased(boolean hasReturned) throws IOException, CommandException {
-    if (!hasReturned) {
-      return new Problem("erased", "was left alone: it was erased");
+  /**
+   * Empties an erased partition if it has nothing but the write that is in doubt. That write may be a rewind even
+   * though this command is an undo.
+   */
+  private Problem takeBack(PartitionState found, Writes log, long nowMs) throws IOException, CommandException {
+    if (found.isEmpty() && !log.importFollowsErasure()) {
+      return erased();
     }
-    boolean isEmptied = gateway.replace(sha256, PartitionState.empty(item.partition(), scratch.resolve("empty")));
-    return new Problem("erase-again", "was erased just before its write, "
-        + (isEmptied ? "which was taken back" : "and was written since") + "; erase it again");
+    Path sent = plan.step(item) == Step.REWINDING ? plan.past(item) : plan.present(item);
+    boolean isEmptied = found.isEmpty()
+        || !log.othersFollowErasure() && (found.isPartial() || found.isSameAs(state(sent, "sent", nowMs)))
+        && gateway.replace(sha256, PartitionState.empty(item.partition(), scratch.resolve("empty")));
+    return new Problem("erase-again", isEmptied
+        ? "was erased just before its write, which was taken back; erase it again"
+        : "was erased, and its write may have brought data back; if 'borough export' shows any, erase it again");
+  }
+
+  private static Problem erased() {
+    return new Problem("erased", "was left alone: it was erased");
   }
 
   private Problem written() {

@@ -14,21 +14,23 @@ import java.util.List;
  * @param isPartial whether the partition has only a part of an import. Such a state equals no other
  * @param isEmpty whether it has neither entries nor timers
  */
-public record PartitionState(Path file, boolean isPartial, boolean isEmpty) {
+public record PartitionState(Path file, boolean isPartial, boolean isEmpty, boolean hasEntries) {
   /** Copies what has not expired from an export into another file. */
   public static PartitionState of(Path export, Path copy, boolean timers, long nowMs) throws IOException {
     boolean isEmpty = true;
+    boolean hasEntries = false;
     try (ExportFile in = new ExportFile(export)) {
       in.next();
       for (ExportLine line = in.next(); !(line instanceof ExportLine.End); line = in.next()) {
         if (line instanceof ExportLine.Timer timer && RewindPlan.isImportMark(timer)) {
-          return new PartitionState(export, true, false);
+          return new PartitionState(export, true, false, hasEntries);
         }
         isEmpty = false;
+        hasEntries |= line instanceof ExportLine.Entry;
       }
     }
     new RewindPlan(0, true).select(export, copy, timers, nowMs);
-    return new PartitionState(copy, false, isEmpty);
+    return new PartitionState(copy, false, isEmpty, hasEntries);
   }
 
   /** Writes the export of an empty partition, and returns its file. */

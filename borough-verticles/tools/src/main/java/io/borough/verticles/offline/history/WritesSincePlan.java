@@ -28,6 +28,7 @@ public final class WritesSincePlan implements ReplayOfMany.Reader {
     private boolean hasOthers;
     private boolean isErased;
     private boolean othersFollowErasure;
+    private boolean importFollowsErasure;
     private boolean othersPrecedeRewind;
     private boolean othersPrecedeUndo;
 
@@ -46,10 +47,12 @@ public final class WritesSincePlan implements ReplayOfMany.Reader {
       } else if (!conditions.contains(ImportMark.EXACT)) {
         hasOthers = true;
         othersFollowErasure = isErased && !kinds.contains(Kind.ERASE);
+        importFollowsErasure &= !kinds.contains(Kind.ERASE);
         isErased |= kinds.contains(Kind.ERASE);
       } else if (conditions.stream().anyMatch(ImportMark::isCondition) ? ofMark.contains(Kind.CANCEL_TIMER)
           : !ofMark.contains(Kind.SET_TIMER)) { // the last write of its import
         imports++;
+        importFollowsErasure = isErased;
         othersPrecedeRewind |= hasOthers && imports == 1;
         othersPrecedeUndo |= hasOthers && imports <= 2;
       }
@@ -71,6 +74,10 @@ public final class WritesSincePlan implements ReplayOfMany.Reader {
 
     public boolean othersFollowErasure() {
       return othersFollowErasure;
+    }
+
+    public boolean importFollowsErasure() {
+      return importFollowsErasure;
     }
 
     /** Returns whether other writes have come before the end of the rewind, or of the undo. */

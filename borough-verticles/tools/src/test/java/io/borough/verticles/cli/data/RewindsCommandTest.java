@@ -255,6 +255,29 @@ class RewindsCommandTest {
   }
 
   @Test
+  void whatAKilledRewindHasWrittenAfterAnErasureIsTakenBackOrNamedUntilItIsErasedAgain() throws IOException {
+    List<String> names = List.of("i/calm", "i/written");
+    String time = spoil(names.toArray(String[]::new));
+    names.forEach(name -> await(node.partition(name).drop()));
+    rewinds(0, "plan", "i/*", "--at", time);
+    forget('.', 'r');
+    for (String name : names) {
+      await(node.admin().startErasure(name));
+      Buffer past = buffer(Files.readAllBytes(plan().resolve(names.indexOf(name) + ".past")));
+      await(node.partition(name).importFrom(new ListStream<>(List.of(past), null)));
+    }
+    put("later", "i/written");
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(rewinds(ExitCodes.LEFT_ALONE, "undo")).contains("i/calm was erased just before its write",
+          "i/written was erased, and its write may have brought data back");
+      assertThat(values("i/calm", "i/written")).containsExactly("", "later");
+    }
+    await(node.admin().startErasure("i/calm"));
+    assertThat(rewinds(ExitCodes.LEFT_ALONE, "undo")).contains("i/calm was left alone: it was erased");
+  }
+
+  @Test
   void aRewindOfSeveralWritesThatWasKilledMidwayIsCompleted() throws IOException {
     IntStream.range(0, 8).forEach(i -> await(node.partition("f").put(buffer("a" + i), buffer("x".repeat(50_000)))));
     String time = spoil("f");
