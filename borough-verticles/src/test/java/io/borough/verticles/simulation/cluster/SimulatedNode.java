@@ -52,6 +52,7 @@ public final class SimulatedNode {
   private long skewMs;
   private boolean wasSkewed;
   private boolean stopping;
+  private boolean wasStopped;
   private boolean hasPower;
   private boolean hasLeft;
   private boolean keepsFeedFiles;
@@ -125,6 +126,7 @@ public final class SimulatedNode {
   public Future<Void> stop() {
     trace("stops");
     stopping = true;
+    wasStopped = true;
     Future<Void> end = ended.future();
     return call(node -> node.stop().onComplete(stopped -> exit("has stopped"))).compose(stopped -> end);
   }
@@ -270,6 +272,11 @@ public final class SimulatedNode {
   /** Returns whether the wall clock was ever wrong. */
   public boolean wasSkewed() {
     return wasSkewed;
+  }
+
+  /** Returns whether one of its lives has ended by a stop, which saves the windows of feeds for the next. */
+  public boolean wasStopped() {
+    return wasStopped;
   }
 
   public boolean hasLeft() {

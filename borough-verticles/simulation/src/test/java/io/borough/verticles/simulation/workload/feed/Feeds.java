@@ -233,7 +233,8 @@ public final class Feeds implements Workload {
     }
     close(all);
     for (SimulatedNode node : users.cluster().running()) {
-      assertThat(gauge(node, "window.bytes")).isBetween(0L, gauge(node, "recorded.bytes.total"));
+      long resumed = node.wasStopped() ? gauge(node, "window.max.bytes") : 0; // which this life has not recorded
+      assertThat(gauge(node, "window.bytes")).isBetween(0L, resumed + gauge(node, "recorded.bytes.total"));
       assertThat(gauge(node, "polls.open")).isBetween(0L, 100L);
     }
     Map<String, Instant> times = new HashMap<>();
