@@ -102,7 +102,10 @@ public final class StoreSeed implements AutoCloseable {
     }
   }
 
-  /** Applies the next entry of the log, which is not one of Raft's own, and returns its writes to partitions. */
+  /**
+   * Applies the next entry of the log, which is not one of Raft's own, and returns its writes to partitions. Leaves out
+   * those that only remove timers which have already ended, or were dropped or replaced.
+   */
   public List<AppliedWrite> apply(long term, long index, byte[] entry, Predicate<String> partitions) {
     return apply(term, index, entry, partitions, commands -> { });
   }
@@ -115,6 +118,8 @@ public final class StoreSeed implements AutoCloseable {
     List<AppliedWrite> writes = new ArrayList<>();
     List<FeedRecord.Expired> expired = new ArrayList<>();
     long revision = revision();
+    List<Boolean> isWanted = decoded.commands().stream()
+        .map(command -> partitions.test(command.partition()) && !removesOnlyGoneTimers(command)).toList();
     store.divertHistory(decoded instanceof LogEntry.Expire ? record -> expired.addAll(record.expired()) : null);
     List<CommandResult> results = store.apply(term, index, entry);
     store.divertHistory(null);
@@ -123,7 +128,7 @@ public final class StoreSeed implements AutoCloseable {
       CommandResult result = results.get(i);
       if (result.status() == CommandResult.Status.APPLIED && result.revision() > revision) { // else it is a repetition
         revision = result.revision();
-        if (partitions.test(decoded.commands().get(i).partition())) {
+        if (isWanted.get(i)) {
           writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision, decoded.commands().get(i), List.of()));
         }
       }
@@ -134,6 +139,19 @@ public final class StoreSeed implements AutoCloseable {
           .forEach(keys -> writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision(), null, keys)));
     }
     return writes;
+  }
+
+  /** To be called before the command's entry is applied: a removal by time is judged by the state before its entry. */
+  private boolean removesOnlyGoneTimers(CommandView command) {
+    List<Mutation.RemoveTimer> removals = command.onlyTimerRemovals();
+    return !removals.isEmpty() && removals.stream()
+        .allMatch(removal -> removal.atMs() != 0 && !hasTimer(command.partition(), removal.id(), removal.atMs()));
+  }
+
+  private boolean hasTimer(String partition, Buffer id, long atMs) {
+    byte[] key = KeyLayout.timer(KeyLayout.prefix(partition), id);
+    byte[] stored = store.onCurrent(current -> current.use("read a timer", db -> db.get(key)));
+    return stored != null && KeyLayout.expiresMs(stored) == atMs;
   }
 
   /** Returns the date of the last entry. */

@@ -8,6 +8,7 @@ import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -395,6 +396,16 @@ public final class CommandView {
   /** Returns the number of mutations. */
   public int mutations() {
     return mutations;
+  }
+
+  /** Returns the mutations if they all remove timers; otherwise none. */
+  public List<Mutation.RemoveTimer> onlyTimerRemovals() {
+    WireReader wire = new WireReader(bytes, mutationsAt, end - mutationsAt);
+    List<Mutation.RemoveTimer> removals = new ArrayList<>();
+    while (removals.size() < mutations && wire.int8() == Command.REMOVE_TIMER) {
+      removals.add(new Mutation.RemoveTimer(wire.buffer(), wire.int64()));
+    }
+    return removals.size() == mutations ? removals : List.of();
   }
 
   /** Calls the visitor for each mutation, in order. */

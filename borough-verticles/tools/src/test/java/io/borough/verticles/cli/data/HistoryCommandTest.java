@@ -87,6 +87,29 @@ class HistoryCommandTest {
   }
 
   @Test
+  void theRemovalOfATimerThatIsGoneIsNotListed() throws IOException {
+    Mutation end = new Mutation.RemoveTimer(buffer("t"), 3_000);
+    Mutation early = new Mutation.RemoveTimer(buffer("t"), 2_500);
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, write(new Mutation.SetTimer(buffer("t"), StoredTimer.of(null, 0).toBuffer(), 3_000)));
+      log.write(2_500, write(early));
+      log.write(3_000, write(end));
+      log.write(4_000, write(early, end), write(new Mutation.RemoveTimer(buffer("t"), 0)),
+          write(end, new Mutation.Drop()));
+      log.moment(5_000);
+    }
+
+    assertThat(history().out().replace(MINUTE, "")).isEqualTo("""
+        02.000Z  1  set-timer t due 03Z
+        03.000Z  3  end-timer t
+        04.000Z  5  cancel-timer t
+        04.000Z  6  end-timer t
+        04.000Z  6  drop
+        """);
+  }
+
+  @Test
   void aListThatWouldBeIncompleteFailsWithItsCause() throws IOException {
     try (ScriptedLog log = new ScriptedLog(folder)) {
       log.backup(1_000);
