@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs the tasks of one shard during one term: the attempts of each name that this node has a function for, and the
@@ -81,7 +82,9 @@ final class ShardTasks implements TermDriver.Work {
   @Override
   public void poll() {
     Map<String, TaskTotals> totals = led.store().taskTotals();
-    totals.keySet().stream().map(this::attemptsOf).filter(Objects::nonNull).forEach(TaskAttempts::poll);
+    // A queue whose last task was removed may still wait for slots.
+    Stream.concat(totals.keySet().stream(), List.copyOf(names.keySet()).stream()).distinct().map(this::attemptsOf)
+        .filter(Objects::nonNull).forEach(TaskAttempts::poll);
     if (!totals.isEmpty() || !names.isEmpty()) { // a shard that has had no task is not read
       outcomes.poll();
     }
