@@ -83,7 +83,7 @@ final class Aims {
       entry("an erasure waits for the purge of a split", List.of(ERASURES, SPLITS, QUIET)),
       entry("an id is refused for its stream alone", List.of("workload Repeats")),
       entry("one run of a periodic timer makes up for several", List.of("workload Timers", "fault OUTAGE")),
-      entry("the backup of the log begins anew", GAP));
+      entry("the backup of the log begins anew", List.of(BACKUPS, "workload Histories", "a gap in the log")));
 
   private Aims() {}
 
