@@ -18,10 +18,10 @@ import java.util.function.LongSupplier;
  * <ol>
  *   <li>Between any two entries the clock goes on by the time that has passed, and at most one percent more. It follows
  *       the median of the voters' clocks only within that percent. So nothing expires early, however wrong they are.
- *   <li>A new leader goes on from the last entry that it has received, as if it had led before. The time since then it
- *       has from its machine's even clock. So an election changes nothing. If that entry came late, because the replica
- *       had been down, the clock is behind by as much: what expires lives longer.
- *   <li>Only a replica that has received no entry since it was opened asks for the time of day, as after a night
+ *   <li>A new leader goes on from the last entry that it has applied, as if it had led before. The time since then it
+ *       has from its machine's even clock. If the replica applied that entry late, with the next heartbeat or because
+ *       it had been down, the clock is behind by as much: what expires lives longer.
+ *   <li>Only a replica that has applied no entry since it was opened asks for the time of day, as after a night
  *       without a cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock
  *       was behind that median ({@link io.borough.impl.command.LogEntry.SetClockLag}), so that this error is not
  *       taken for time that has passed. Neither the lag nor the median is exact, so the leader withholds up to
