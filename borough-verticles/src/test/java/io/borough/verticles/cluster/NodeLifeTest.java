@@ -9,10 +9,13 @@ import io.borough.Borough;
 import io.borough.Entry;
 import io.borough.EntryIterator;
 import io.borough.Partition;
+import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.ReadTurn;
 import io.borough.Request;
 import io.borough.RequestVerticle;
 import io.borough.ScanOptions;
+import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
@@ -20,12 +23,14 @@ import io.borough.impl.async.Ticker;
 import io.borough.info.NodeInfo;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.Role;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.NodeProvider;
 import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.kit.BlockedThreads;
 import io.borough.verticles.kit.ByteSource;
+import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -40,6 +45,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -276,6 +283,50 @@ class NodeLifeTest {
     await(first.undeploy(id));
     assertThat(failureCode(node.request("p", Payload.of("x")), LIMIT)).isEqualTo(ErrorCode.NO_HANDLER);
     await(node.stop());
+  }
+
+  /** A request that never ended would keep its place among the open requests of actors that outlive the stop. */
+  @Test
+  void requestsThatAnActorReachesAfterTheStopEndWithoutAnUncaughtException() {
+    Promise<Context> reading = Promise.promise();
+    Semaphore stopped = new Semaphore(0);
+    Promise<Payload> reply = Promise.promise();
+    List<Throwable> uncaught = new CopyOnWriteArrayList<>();
+    Vertx alone = Vertx.vertx().exceptionHandler(uncaught::add);
+    Borough node = Borough.create(alone, options("reading").setClusterName("reading").setShards(1));
+    try {
+      await(node.start(() -> node.deployActor("*", () -> new PartitionActor() {
+        @Override
+        public Future<Payload> turn(Turn turn) {
+          return Future.succeededFuture(Payload.of("turned"));
+        }
+
+        @Override
+        public Future<Payload> read(ReadTurn read) {
+          reading.tryComplete(Vertx.currentContext());
+          stopped.acquireUninterruptibly();
+          return reply.future();
+        }
+      }, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER))));
+      await(node.request("p", Payload.of("x"))); // only an active actor reads without a turn
+      node.request("p", Payload.of("x"), new RequestOptions().setRead(true));
+      Context actors = await(reading.future());
+      node.request("p", Payload.of("queued first"));
+      node.request("p", Payload.of("queued second"));
+      await(node.partition("q").put(Buffer.buffer("k"), Buffer.buffer("v"))); // behind the two requests
+      await(node.stop());
+      stopped.release();
+      await(Future.future(ended -> actors.runOnContext(queued -> {
+        reply.complete(Payload.of("late"));
+        actors.runOnContext(confirmed -> ended.complete());
+      })));
+      await(node.start());
+      assertThat(await(node.request("p", Payload.of("x"))).<String>body()).isEqualTo("turned");
+      assertThat(uncaught).isEmpty();
+    } finally {
+      stopped.release();
+      await(node.stop().eventually(alone::close));
+    }
   }
 
   @Test

@@ -72,16 +72,26 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests {
 
   /** Queues a request, or fails it when too many wait, or too many bytes. */
   void add(TurnRequest request) {
-    if (isFullFor(request)) {
-      failExpired();
-    }
-    if (isFullFor(request)) {
-      shared.requests().fail(request, ErrorCode.OVERLOADED.failure(queue.size() + " requests of " + queue.bytes()
-          + " bytes to partition " + name + " wait already"));
+    BoroughException refusal = refusalOf(request);
+    if (refusal != null) {
+      shared.requests().fail(request, refusal);
     } else {
       queue.add(request);
       resting = false;
       next();
+    }
+  }
+
+  /** Returns why a request cannot be queued, or null. */
+  private BoroughException refusalOf(TurnRequest request) {
+    try {
+      if (isFullFor(request)) {
+        failExpired();
+      }
+      return !isFullFor(request) ? null : ErrorCode.OVERLOADED.failure(queue.size() + " requests of " + queue.bytes()
+          + " bytes to partition " + name + " wait already");
+    } catch (BoroughException e) { // the node has stopped, and has no budget
+      return e;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.handler.turn.view;
 
+import io.borough.error.BoroughException;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.transport.Messenger;
@@ -7,7 +8,7 @@ import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** Sends messages to the Raft groups and stores of this node. Throws while the node does not run. Thread: any. */
+/** Sends messages to the Raft groups and stores of this node, for actors that may outlive it. Thread: any. */
 public final class LocalReplicas {
   private static final long GATE_MS = 1_000;
 
@@ -17,8 +18,14 @@ public final class LocalReplicas {
     this.messenger = messenger;
   }
 
+  /** Sends a request. Its future fails while the node does not run. */
   public <R extends WireMessage> Future<R> request(WireMessage message, long timeoutMs) {
-    Messenger current = messenger.get();
+    Messenger current;
+    try {
+      current = messenger.get();
+    } catch (BoroughException notRunning) {
+      return Future.failedFuture(notRunning);
+    }
     return current.request(current.busId(), message, timeoutMs);
   }
 
@@ -27,6 +34,7 @@ public final class LocalReplicas {
     return request(request, GATE_MS);
   }
 
+  /** Sends a message. Throws while the node does not run. */
   public void send(WireMessage message) {
     Messenger current = messenger.get();
     current.send(current.busId(), message);

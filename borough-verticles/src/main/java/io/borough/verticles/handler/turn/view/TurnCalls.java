@@ -60,14 +60,10 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
     }
     LeaderHint leader = view.leader();
     Future<?> former = view.formerWrites();
-    try {
-      return outlet.replicas().request(new ConfirmReads(leader.shard(), leader.term(), List.of()), timeoutMs)
-          .compose(leads -> former.isComplete() ? former.<Void>mapEmpty()
-              : outlet.environment().timeout(former, timeoutMs).<Void>mapEmpty())
-          .recover(cause -> Future.failedFuture(notSent(cause)));
-    } catch (BoroughException e) { // the node has stopped
-      return Future.failedFuture(e);
-    }
+    return outlet.replicas().request(new ConfirmReads(leader.shard(), leader.term(), List.of()), timeoutMs)
+        .compose(leads -> former.isComplete() ? former.<Void>mapEmpty()
+            : outlet.environment().timeout(former, timeoutMs).<Void>mapEmpty())
+        .recover(cause -> Future.failedFuture(Failures.of(cause).code() == ErrorCode.STOPPED ? cause : notSent(cause)));
   }
 
   private BoroughException notSent(Throwable cause) {
