@@ -16,8 +16,7 @@ final class MemoryGroup implements AutoCloseable {
   MemoryGroup(String name, long bytes) {
     try {
       boolean separate = Files.isDirectory(OF_MEMORY);
-      folder = Files.createDirectory((separate ? OF_MEMORY : UNIFIED)
-          .resolve("borough-" + ProcessHandle.current().pid() + "-" + name));
+      folder = Files.createDirectory(parent().resolve("borough-" + ProcessHandle.current().pid() + "-" + name));
       Files.writeString(folder.resolve(separate ? "memory.limit_in_bytes" : "memory.max"), Long.toString(bytes));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -26,8 +25,25 @@ final class MemoryGroup implements AutoCloseable {
 
   /** Returns whether this process may make groups. */
   static boolean isPossible() {
-    Path parent = Files.isDirectory(OF_MEMORY) ? OF_MEMORY : UNIFIED;
+    Path parent = parent();
     return Files.isWritable(parent) && Files.exists(parent.resolve("cgroup.procs"));
+  }
+
+  /**
+   * Returns this process's own group, so that a limit on the build also holds for its nodes. In the unified hierarchy
+   * it is the root, because no other group with processes can limit the memory of its children.
+   */
+  private static Path parent() {
+    if (!Files.isDirectory(OF_MEMORY)) {
+      return UNIFIED;
+    }
+    try {
+      return Files.readAllLines(Path.of("/proc/self/cgroup")).stream().map(line -> line.split(":memory:/", 2))
+          .filter(parts -> parts.length == 2).map(parts -> OF_MEMORY.resolve(parts[1]))
+          .filter(Files::isDirectory).findFirst().orElse(OF_MEMORY); // a container has its own group mounted there
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the beginning of a command that runs the rest of it in this group. */
