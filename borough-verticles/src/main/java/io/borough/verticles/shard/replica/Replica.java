@@ -64,7 +64,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     this.ticker = setup.ticker();
     this.initialExpiry = new InitialExpiry(this, ticker);
     this.clock = new TermClock(setup.clock(), log.applier().clock(), this::appliedClockLagMs, this::nextExpiryMs,
-        () -> clocks.median(peers(), self()));
+        new VoterClocks.OfReplica(clocks, this));
     this.batcher = new CommandBatcher(setup.options(), features, this::clockAllows, this::awaitsTime,
         entry -> log.submit(redacted(entry).dated(clock.dateMs(readyTerm())), this), gathering,
         new EntryOverlap(() -> clocks.roundTripNanos(peers())), ticker);

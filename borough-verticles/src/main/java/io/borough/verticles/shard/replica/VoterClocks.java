@@ -5,6 +5,7 @@ import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.shard.time.TermClock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -19,8 +20,8 @@ import java.util.concurrent.TimeUnit;
  * that a new leader can set its clock at once.
  *
  * <p>A clock is kept as its distance from this node's even clock, which stays right for as long as both run: also that
- * of a voter that has died. Thread: the event loop asks, and any thread may get a {@link #median}. Bound: the peers of
- * the open groups.
+ * of a voter that has died. Thread: the event loop asks, and any thread may read the clocks. Bound: the peers of the
+ * open groups.
  */
 public final class VoterClocks {
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -107,12 +108,21 @@ public final class VoterClocks {
     return fits ? knownMs : saidMs - (sentMs + (gotMs - sentMs) / 2);
   }
 
-  /**
-   * Returns the time of day by the voters' clocks, as {@link #medianOf} says.
-   *
-   * @param self this node's peer id
-   */
-  Long median(Collection<String> voters, String self) {
+  /** The clocks of a replica's voters, whoever they are at the time of a question. */
+  record OfReplica(VoterClocks clocks, Replica replica) implements TermClock.Voters {
+    @Override
+    public Long medianMs() {
+      Collection<String> voters = replica.peers();
+      return medianOf(clocks.known(voters, replica.self()), voters.size());
+    }
+
+    @Override
+    public long latestMs() {
+      return clocks.known(replica.peers(), replica.self()).stream().max(Long::compare).orElse(0L);
+    }
+  }
+
+  private List<Long> known(Collection<String> voters, String self) {
     List<Long> known = new ArrayList<>(voters.size());
     for (String voter : voters) {
       Long distance = distances.get(voter);
@@ -122,7 +132,7 @@ public final class VoterClocks {
         known.add(node.nanos() / MS + distance);
       }
     }
-    return medianOf(known, voters.size());
+    return known;
   }
 
   /**

@@ -34,9 +34,13 @@ import java.util.function.LongSupplier;
  * <p>Any thread.
  */
 public final class TermClock {
-  /** Tells the median of the voters' clocks, or null while no majority agrees. */
+  /** Tells what this node knows of the voters' clocks. */
   public interface Voters {
+    /** Returns the median, or null while no majority agrees. */
     Long medianMs();
+
+    /** Returns the time by the clock that is furthest ahead, or 0 when none is known. */
+    long latestMs();
   }
 
   /** How long a leader without a time waits for the voters to agree, and takes no value with a time to live. */
@@ -148,13 +152,14 @@ public final class TermClock {
   }
 
   /**
-   * Returns whether the voters have not told the time of day in a term, and this node's clock contradicts the lag that
-   * the log says. The time by which timers run may then jump ahead, so that none may be set. After
-   * {@link #PATIENCE_NANOS} the log is believed.
+   * Returns whether the voters have not told the time of day in a term, and a clock contradicts the lag that the log
+   * says: this node's, or a later one, since this node's may have missed the same outage as the log's. The time by
+   * which timers run may then jump ahead, so that none may be set. After {@link #PATIENCE_NANOS} the log is believed.
    */
   public synchronized boolean doubtsLag(long leaderTerm) {
     long timersMs = LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong());
-    return blind && node.nanos() - begunNanos < PATIENCE_NANOS && Math.abs(node.wallMs() - timersMs) >= DOUBT_MS
+    return blind && node.nanos() - begunNanos < PATIENCE_NANOS
+        && (Math.abs(node.wallMs() - timersMs) >= DOUBT_MS || voters.latestMs() - timersMs >= DOUBT_MS)
         && voters.medianMs() == null;
   }
 

@@ -10,7 +10,7 @@ import java.util.Random;
  * A log, and the machines that take turns in leading it: their clocks are the real ones, and time passes as the test
  * says. An entry reaches at once every machine that is up.
  */
-final class SimulatedLog {
+final class SimulatedLog implements TermClock.Voters {
   /** An entry's time, and the clock's lag that it says or null. */
   private record Entry(long timeMs, Long lagMs) {}
 
@@ -49,7 +49,7 @@ final class SimulatedLog {
       heard = new ReplicaClock(this);
       heard.heard(storeMs, false);
       lastOnOpening = applied;
-      clock = new TermClock(this, heard, () -> lagMs, () -> nextExpiryMs, SimulatedLog.this::median);
+      clock = new TermClock(this, heard, () -> lagMs, () -> nextExpiryMs, SimulatedLog.this);
       catchUp();
     }
 
@@ -114,7 +114,13 @@ final class SimulatedLog {
     return joined;
   }
 
-  private Long median() {
+  @Override
+  public long latestMs() {
+    return voters.stream().filter(Machine::isUp).mapToLong(Machine::wallMs).max().orElse(0);
+  }
+
+  @Override
+  public Long medianMs() {
     return VoterClocks.medianOf(voters.stream().filter(Machine::isUp).map(Machine::wallMs).toList(), voters.size());
   }
 
