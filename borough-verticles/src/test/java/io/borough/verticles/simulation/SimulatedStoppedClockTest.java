@@ -16,6 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,9 +24,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NodeTest
 class SimulatedStoppedClockTest {
   private static final Duration DELAY = Duration.ofHours(1);
+  private static final Duration OUTAGE = Duration.ofMinutes(10);
 
   @RegisterExtension
   final Scenario scenario = new Scenario();
+
+  private SimulatedCluster cluster;
+  private SimulatedNode stopped;
 
   private static final class Alarm extends PartitionActor {
     @Override
@@ -35,18 +40,18 @@ class SimulatedStoppedClockTest {
     }
   }
 
-  @Test
-  void aLeaderThatKnowsALaterClockDoesNotShortenADelayByTheOutage() {
-    SimulatedCluster cluster = scenario.cluster()
+  @BeforeEach
+  void leadWithAStoppedClockWhileOneNodeIsDown() {
+    cluster = scenario.cluster()
         .onStart(node -> node.borough().deployActor("a", Alarm::new, new DeploymentOptions())).start(3);
-    SimulatedNode stopped = cluster.leaderOf("a");
+    stopped = cluster.leaderOf("a");
     SimulatedNode other = cluster.nodes().stream().filter(node -> node != stopped).findFirst().orElseThrow();
     stopped.crash();
     scenario.until(Duration.ofSeconds(30), () -> cluster.leaderOf("a") != null);
     cluster.await(cluster.leaderOf("a").call(node -> node.partition("a").put(Buffer.buffer("k"), Buffer.buffer("v"))));
     Instant lastWrite = scenario.now();
     cluster.running().forEach(SimulatedNode::crash);
-    cluster.runFor(Duration.ofMinutes(10));
+    cluster.runFor(OUTAGE);
 
     stopped.skew(Duration.between(scenario.now(), lastWrite).toMillis());
     cluster.await(Future.all(stopped.start(), other.start()));
@@ -55,23 +60,36 @@ class SimulatedStoppedClockTest {
     if (cluster.leaderOf("a") != stopped) {
       cluster.elect(cluster.shardOf("a"), stopped);
     }
-    scenario.until(Duration.ofSeconds(30), () -> logClockMs(stopped) != 0);
-    stopped.skew(logClockMs(stopped) - scenario.now().toEpochMilli());
+    scenario.until(Duration.ofSeconds(30), () -> replica().mayPropose() && replica().clockMs() != 0);
+  }
 
+  @Test
+  void aLeaderThatKnowsALaterClockDoesNotShortenADelayByTheOutage() {
+    checkDelayUnderTheStoppedClock();
+  }
+
+  @Test
+  void aLeaderThatLosesTheMedianBeforeItHasRecordedTheLagDoesNotShortenADelay() {
+    stopped.skew(0);
+    assertThat(replica().clockLagMs()).as("the lag that the leader sees for a moment")
+        .isBetween(OUTAGE.toMillis(), OUTAGE.plusMinutes(1).toMillis());
+    checkDelayUnderTheStoppedClock();
+  }
+
+  private void checkDelayUnderTheStoppedClock() {
+    stopped.skew(replica().clockMs() - scenario.now().toEpochMilli());
     Instant sent = scenario.now();
     Future<Payload> set = stopped.call(node -> node.request("a", Payload.of("set")));
     cluster.runFor(Duration.ofMillis(500));
     stopped.skew(0);
     cluster.await(set);
 
-    List<Timer> timers = cluster.await(other.call(node -> node.partition("a").timers(null, 1)));
+    List<Timer> timers = cluster.await(stopped.call(node -> node.partition("a").timers(null, 1)));
     assertThat(timers.get(0).due()).isAfter(sent.plus(DELAY).minusSeconds(1));
   }
 
-  /** Returns the clock of the partition's log, or 0 unless the node leads it. */
-  private long logClockMs(SimulatedNode node) {
-    return node.shards().replicas().all().stream()
-        .filter(replica -> replica.shard().equals(scenario.cluster().shardOf("a")) && replica.mayPropose())
-        .mapToLong(Replica::clockMs).findFirst().orElse(0);
+  private Replica replica() {
+    return stopped.shards().replicas().all().stream().filter(replica -> replica.shard().equals(cluster.shardOf("a")))
+        .findFirst().orElseThrow();
   }
 }

@@ -68,6 +68,7 @@ public final class TermClock {
   private Reading reading; // null while the clock is not set
   private boolean blind; // whether nobody has told the time of day since the term began
   private Long blindNanos; // when the leader last found that; null if it has not in this term
+  private Long knownLagMs; // by the last median of this term; null before the first
   private boolean alone; // whether writes have gone on without the voters' clocks in this term
 
   /**
@@ -98,6 +99,7 @@ public final class TermClock {
       begunNanos = nanos;
       blind = true;
       blindNanos = null;
+      knownLagMs = null;
       alone = false;
       withheldMs = 0;
       reading = replica.isCurrent() ? replica.reading() : null;
@@ -192,8 +194,9 @@ public final class TermClock {
   }
 
   /**
-   * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null when either is not
-   * known; {@link LogEntry#UNKNOWN_LAG_MS} when the voters have not told it in this term.
+   * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null while it is not set;
+   * {@link LogEntry#UNKNOWN_LAG_MS} when the voters have not told the median in this term. When they cease to agree,
+   * the clock runs evenly and so keeps its last lag, which the log may have yet to record.
    */
   public synchronized Long lagMs(long leaderTerm) {
     long nowMs = nowMs(leaderTerm);
@@ -202,9 +205,12 @@ public final class TermClock {
     if (blind) {
       blindNanos = node.nanos();
     }
-    if (nowMs == 0 || median == null) {
-      return nowMs != 0 && blind ? LogEntry.UNKNOWN_LAG_MS : null;
+    if (nowMs == 0) {
+      return null;
     }
-    return median - nowMs;
+    if (median != null) {
+      knownLagMs = median - nowMs;
+    }
+    return blind ? Long.valueOf(LogEntry.UNKNOWN_LAG_MS) : knownLagMs;
   }
 }
