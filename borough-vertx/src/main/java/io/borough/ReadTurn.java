@@ -32,7 +32,7 @@ public interface ReadTurn extends Call {
 
   /**
    * Returns when the actor was called, by the time that the partition's timers run by: the median of its nodes' clocks.
-   * An actor that is made before a new leader knows that time has the leader's own clock, until its next turn. Like a
+   * An actor that is made before a new leader knows that time has the leader's estimate, until its next turn. Like a
    * wall clock, the time may step back.
    *
    * @return the same instant throughout the call

@@ -11,19 +11,24 @@ import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
 import io.borough.verticles.shard.replica.FullDisks;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.write.DelayCheck;
 import io.borough.verticles.shard.write.RemovalCheck;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.slf4j.Logger;
 
 /**
  * Passes each write to its shard's group, or fails it when this node may not take it.
@@ -31,6 +36,9 @@ import java.util.function.LongFunction;
  * <p>Thread: the event loop.
  */
 final class WriteHandler {
+  private static final Logger LOG = EscapingLogger.of(WriteHandler.class);
+
+  private final LogLimiter refusedDelays = new LogLimiter(1, Duration.ofMinutes(1));
   private final RaftConfig config;
   private final Replicas replicas;
   private final DiskSpaceGuard space;
@@ -62,12 +70,25 @@ final class WriteHandler {
       message.fail(ErrorCode.NOT_LEADER.failure("shard " + shard + " is being handed over"));
       return;
     }
+    if (replica.mayMistimeDelay(message.message().turn()) && DelayCheck.beginsDelay(message.message())) {
+      refuseDelay(message, shard);
+      return;
+    }
     metrics.wrote();
     String partition = replica.batcher().add(message);
     if (partition != null && !shard.isSystem()) {
       metrics.busy().count(partition, Work.WRITE);
     }
     noteWritten(replica);
+  }
+
+  private void refuseDelay(Inbound<WriteRequest> message, ShardId shard) {
+    String why = "the leader of shard " + shard + " begins no delay until it knows the time of a majority; "
+        + "if that lasts, start the shard's other nodes or correct the clocks";
+    if (refusedDelays.allows()) {
+      LOG.info("{}", why);
+    }
+    message.fail(ErrorCode.UNAVAILABLE.failure(why));
   }
 
   /** Returns the group of a shard that this node leads and serves, or fails the message and returns null. */
@@ -145,15 +166,8 @@ final class WriteHandler {
     if (refusal != null) {
       message.fail(refusal);
     } else {
-      replica.batcher().begin(message, () -> nowMs(replica), () -> replica.store().revision());
+      replica.batcher().begin(message, replica::turnMs, () -> replica.store().revision());
     }
-  }
-
-  /** Any thread. */
-  private long nowMs(Replica replica) {
-    long clockMs = replica.clockMs(); // 0 while a new leader does not know the time of a majority
-    return clockMs == 0 ? Math.max(replica.appliedMs(), config.clock().wallMs())
-        : LogEntry.timersMs(clockMs, replica.appliedClockLagMs());
   }
 
   /** Ends a turn that has written nothing. */

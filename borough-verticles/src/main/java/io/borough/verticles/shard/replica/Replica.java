@@ -48,6 +48,7 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   private final Ticker ticker;
   private final InitialExpiry initialExpiry;
   private long timelyTerm = NO_TERM; // in which the last check found that writes need not await the time
+  private long lastMistimedTurn;
   private long timelyNanos; // when that check was
   private boolean retiring;
   private boolean writable; // whether timers and tasks may write while this replica leads
@@ -84,6 +85,29 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
     long term = readyTerm();
     return clock.isSet(term) && !ClockLagProposer.isUnrecorded(this)
         && (level < FeatureLevel.TIMERS || !clock.doubtsLag(term));
+  }
+
+  /** See {@link TermClock#turnMs}. Any thread. */
+  public long turnMs() {
+    return clock.turnMs(readyTerm());
+  }
+
+  /**
+   * Returns whether a delay could be wrong, because the log's time may jump, or the turn may have seen a wrong one.
+   *
+   * @param turn the number of the turn that writes; 0 or less for another write
+   */
+  public boolean mayMistimeDelay(long turn) {
+    long term = readyTerm();
+    if (clock.takeWrongGuess(term)) {
+      lastMistimedTurn = batcher.lastTurn();
+    }
+    return turn > 0 && turn <= lastMistimedTurn || clock.mayMissOutage(term);
+  }
+
+  @Override
+  public long timersMs() {
+    return Math.min(LedShard.super.timersMs(), clock.earliestMs(readyTerm()));
   }
 
   /**

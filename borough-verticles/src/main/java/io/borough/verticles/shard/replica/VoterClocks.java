@@ -117,8 +117,13 @@ public final class VoterClocks {
     }
 
     @Override
-    public long latestMs() {
-      return clocks.known(replica.peers(), replica.self()).stream().max(Long::compare).orElse(0L);
+    public List<Long> knownMs() {
+      return clocks.known(replica.peers(), replica.self());
+    }
+
+    @Override
+    public int count() {
+      return replica.peers().size();
     }
   }
 
@@ -136,15 +141,16 @@ public final class VoterClocks {
   }
 
   /**
-   * Returns the median of clocks, or null when less than a majority is known. Of an even number, the two in the middle
-   * must agree: when one of two clocks is wrong, nobody knows which.
+   * Returns the median of clocks, or null when less than a majority is known. The clocks that could be the median of
+   * all must agree: when one of two clocks is wrong, or two of three known ones among five, nobody knows which.
    */
   public static Long medianOf(Collection<Long> known, int voters) {
     if (known.isEmpty() || known.size() <= voters / 2) {
       return null;
     }
     List<Long> sorted = known.stream().sorted().toList();
-    long lower = sorted.get((known.size() - 1) / 2);
-    return sorted.get(known.size() / 2) - lower > MAX_DIFFERENCE_MS ? null : lower;
+    int upper = Math.max(known.size() / 2, (voters - 1) / 2);
+    long differenceMs = sorted.get(upper) - sorted.get(known.size() - 1 - upper);
+    return differenceMs > MAX_DIFFERENCE_MS ? null : sorted.get((known.size() - 1) / 2);
   }
 }

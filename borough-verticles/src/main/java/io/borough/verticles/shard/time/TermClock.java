@@ -4,6 +4,8 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.verticles.shard.time.ReplicaClock.Reading;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -29,6 +31,8 @@ import java.util.function.LongSupplier;
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives
  *       longer by the time for which all replicas were down. A leader that has not obtained the time of day in its term
  *       says in the log that the lag is unknown, and gives its entries {@linkplain #dateMs dates} of their own.
+ *   <li>If a majority's clocks are only seconds apart, the true time is between them. The log then says the lag behind
+ *       the latest, from which delays begin, and timers run by the {@linkplain #earliestMs earliest}.
  * </ol>
  *
  * <p>Any thread.
@@ -39,8 +43,11 @@ public final class TermClock {
     /** Returns the median, or null while no majority agrees. */
     Long medianMs();
 
-    /** Returns the time by the clock that is furthest ahead, or 0 when none is known. */
-    long latestMs();
+    /** Returns the time by each clock that is known. */
+    List<Long> knownMs();
+
+    /** Returns the number of voters. */
+    int count();
   }
 
   /** How long a leader without a time waits for the voters to agree, and takes no value with a time to live. */
@@ -53,6 +60,7 @@ public final class TermClock {
   static final long START_ERROR_MS = ClockLagProposer.MAX_UNRECORDED_MS + 1_000;
 
   private static final long DOUBT_MS = 500; // half of what a delay may be off by; the median may need the other half
+  private static final long MAX_SPREAD_MS = 60_000; // by so much a delay may be longer, so that it need not be refused
   private static final long ADJUST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NodeClock node;
@@ -69,6 +77,7 @@ public final class TermClock {
   private boolean blind; // whether nobody has told the time of day since the term began
   private Long blindNanos; // when the leader last found that; null if it has not in this term
   private Long knownLagMs; // by the last median of this term; null before the first
+  private LongSummaryStatistics guesses = new LongSummaryStatistics(); // of turnMs, as distances from the even clock
   private boolean alone; // whether writes have gone on without the voters' clocks in this term
 
   /**
@@ -156,13 +165,87 @@ public final class TermClock {
   /**
    * Returns whether the voters have not told the time of day in a term, and a clock contradicts the lag that the log
    * says: this node's, or a later one, since this node's may have missed the same outage as the log's. The time by
-   * which timers run may then jump ahead, so that none may be set. After {@link #PATIENCE_NANOS} the log is believed.
+   * which timers run may then jump ahead, so that none may be set. The doubt ends after {@link #PATIENCE_NANOS}.
    */
   public synchronized boolean doubtsLag(long leaderTerm) {
     long timersMs = LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong());
     return blind && node.nanos() - begunNanos < PATIENCE_NANOS
-        && (Math.abs(node.wallMs() - timersMs) >= DOUBT_MS || voters.latestMs() - timersMs >= DOUBT_MS)
+        && (Math.abs(node.wallMs() - timersMs) >= DOUBT_MS || isVoterAheadOf(timersMs)) && voters.medianMs() == null;
+  }
+
+  /**
+   * Returns whether a clock that is still unknown may move the time of timers ahead, which would shorten a delay. That
+   * has no time limit. Any majority has a correct clock, so the time holds if a majority has no later one. When all
+   * clocks are known and yet give no median, no majority is correct, and there is nothing to wait for.
+   */
+  public synchronized boolean mayMissOutage(long leaderTerm) {
+    return mayBeBehind(LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong()));
+  }
+
+  private boolean mayBeBehind(long timersMs) {
+    if (!blind) {
+      return false;
+    }
+    int known = voters.knownMs().size();
+    return known < voters.count() && (known <= voters.count() / 2 || isVoterAheadOf(timersMs))
         && voters.medianMs() == null;
+  }
+
+  private boolean isVoterAheadOf(long timersMs) {
+    return voters.knownMs().stream().anyMatch(clockMs -> clockMs - timersMs >= DOUBT_MS);
+  }
+
+  /**
+   * Returns the time that a turn sees: that of timers, as it will be once the lag is recorded. Until the leader knows
+   * the lag it guesses. If the log's clock {@linkplain #mayMissOutage may have missed an outage}, it takes the earliest
+   * known one, because a workflow's time never goes back from a guess that was ahead.
+   */
+  public synchronized long turnMs(long leaderTerm) {
+    long nowMs = nowMs(leaderTerm);
+    long timersMs = nowMs == 0 ? leastMs : comingTimersMs(nowMs);
+    if (knownLagMs != null) {
+      return timersMs;
+    }
+    long clockMs = nowMs == 0 || mayBeBehind(timersMs) ? voters.knownMs().stream().reduce(node.wallMs(), Math::min) : 0;
+    long guessMs = Math.max(timersMs, Objects.requireNonNullElse(voters.medianMs(), clockMs));
+    guesses.accept(guessMs - TimeUnit.NANOSECONDS.toMillis(node.nanos()));
+    return guessMs;
+  }
+
+  /** Returns whether a guess of {@link #turnMs} has proved wrong. It reports each guess once. */
+  public synchronized boolean takeWrongGuess(long leaderTerm) {
+    if (guesses.getCount() == 0 || lagMs(leaderTerm) == null) {
+      return false;
+    }
+    long rightMs = comingTimersMs(nowMs(leaderTerm)) - TimeUnit.NANOSECONDS.toMillis(node.nanos());
+    boolean wrong = rightMs - guesses.getMin() >= DOUBT_MS || guesses.getMax() - rightMs >= DOUBT_MS;
+    if (wrong || knownLagMs != null) {
+      guesses = new LongSummaryStatistics();
+    }
+    return wrong;
+  }
+
+  private long comingTimersMs(long nowMs) {
+    long saidMs = LogEntry.timersMs(0, lagMs.getAsLong());
+    boolean unrecorded = knownLagMs != null && knownLagMs - saidMs >= ClockLagProposer.MAX_UNRECORDED_MS;
+    return nowMs + (unrecorded ? knownLagMs : saidMs);
+  }
+
+  /** Returns the time up to which timers may run without a median, or {@link Long#MAX_VALUE} if there was one. */
+  public synchronized long earliestMs(long leaderTerm) {
+    long nowMs = nowMs(leaderTerm);
+    if (!blind) {
+      return Long.MAX_VALUE;
+    }
+    LongSummaryStatistics clocks = closeClocks();
+    return clocks == null ? nowMs : Math.max(nowMs, clocks.getMin());
+  }
+
+  /** Returns the clocks of a majority if they are close, and the leader has waited in vain for the others; or null. */
+  private LongSummaryStatistics closeClocks() {
+    LongSummaryStatistics clocks = voters.knownMs().stream().mapToLong(Long::longValue).summaryStatistics();
+    return node.nanos() - begunNanos >= PATIENCE_NANOS && clocks.getCount() > voters.count() / 2
+        && clocks.getCount() < voters.count() && clocks.getMax() - clocks.getMin() <= MAX_SPREAD_MS ? clocks : null;
   }
 
   /**
@@ -194,9 +277,9 @@ public final class TermClock {
   }
 
   /**
-   * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null while it is not set;
-   * {@link LogEntry#UNKNOWN_LAG_MS} when the voters have not told the median in this term. When they cease to agree,
-   * the clock runs evenly and so keeps its last lag, which the log may have yet to record.
+   * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null while it is not set.
+   * When they cease to agree, the clock runs evenly and so keeps its last lag, which the log may have yet to record.
+   * Before the term's first median it is the lag behind the latest of close clocks, or {@link LogEntry#UNKNOWN_LAG_MS}.
    */
   public synchronized Long lagMs(long leaderTerm) {
     long nowMs = nowMs(leaderTerm);
@@ -211,6 +294,10 @@ public final class TermClock {
     if (median != null) {
       knownLagMs = median - nowMs;
     }
-    return blind ? Long.valueOf(LogEntry.UNKNOWN_LAG_MS) : knownLagMs;
+    if (!blind) {
+      return knownLagMs;
+    }
+    LongSummaryStatistics clocks = closeClocks();
+    return clocks == null ? LogEntry.UNKNOWN_LAG_MS : clocks.getMax() - nowMs;
   }
 }

@@ -212,6 +212,11 @@ public final class CommandBatcher {
     gates.revokeLeases();
   }
 
+  /** Returns the highest number of a turn that may have begun. */
+  public long lastTurn() {
+    return gates.lastTurn();
+  }
+
   /** Refuses to begin turns that take messages for some time; 0 ends the pause. */
   public void pauseMessages(long forMs) {
     gates.pauseMessages(forMs);

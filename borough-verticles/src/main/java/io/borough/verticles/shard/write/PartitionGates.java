@@ -105,6 +105,10 @@ final class PartitionGates {
     this.ticker = ticker;
   }
 
+  long lastTurn() {
+    return turns;
+  }
+
   /** Returns the number of writes that are held back. */
   int held() {
     return held;

@@ -34,6 +34,13 @@ class VoterClocksTest {
   }
 
   @Test
+  void twoWrongClocksOfFiveDoNotOutvoteTheThirdThatIsKnown() {
+    assertThat(VoterClocks.medianOf(List.of(1_000L, 1_000L, NOON), 5)).isNull();
+    assertThat(VoterClocks.medianOf(List.of(NOON - 10, NOON, NOON + 10), 5)).isEqualTo(NOON);
+    assertThat(VoterClocks.medianOf(List.of(1_000L, NOON, NOON + 10), 4)).as("one of four").isEqualTo(NOON);
+  }
+
+  @Test
   void aSlowAnswerChangesAKnownClockOnlyIfItContradictsIt() {
     assertThat(VoterClocks.distanceOf(null, NOON + 890, 0, 900)).isEqualTo(NOON + 440);
     assertThat(VoterClocks.distanceOf(NOON, NOON + 890, 0, 900)).isEqualTo(NOON);

@@ -115,13 +115,18 @@ final class SimulatedLog implements TermClock.Voters {
   }
 
   @Override
-  public long latestMs() {
-    return voters.stream().filter(Machine::isUp).mapToLong(Machine::wallMs).max().orElse(0);
+  public List<Long> knownMs() {
+    return voters.stream().filter(Machine::isUp).map(Machine::wallMs).toList();
+  }
+
+  @Override
+  public int count() {
+    return voters.size();
   }
 
   @Override
   public Long medianMs() {
-    return VoterClocks.medianOf(voters.stream().filter(Machine::isUp).map(Machine::wallMs).toList(), voters.size());
+    return VoterClocks.medianOf(knownMs(), count());
   }
 
   /** Returns the machine that leads, or null. */
