@@ -97,8 +97,10 @@ public final class WriteSearch {
         shard.advance(query.sinceMs());
         hasBegun = true;
       }
+      // Until it is trimmed, a half of a split also removes what expires in its copy of the other half.
       shard.advance(query.untilMs(), entry -> shard.store()
-          .apply(entry.term(), entry.index(), entry.commands(), matches)
+          .apply(entry.term(), entry.index(), entry.commands(), matches).stream()
+          .filter(write -> write.command() != null || shard.arc().contains(write.partition()))
           .forEach(write -> count(write, shard.timeMs(), counts)));
       timeMs = Math.max(timeMs, shard.timeMs());
     } catch (UncheckedIOException e) {

@@ -71,8 +71,8 @@ public final class ScriptedLog implements AutoCloseable {
     return this;
   }
 
-  /** Splits a shard at a point, trims both halves, and completes their purges. */
-  void split(long timeMs, int parent, long point) throws IOException {
+  /** Splits a shard at a point. Each half applies some entries, is trimmed, and completes its purge. */
+  void split(long timeMs, int parent, long point, byte[]... untrimmed) throws IOException {
     Arc whole = choose(parent).store.arc();
     ShardId child = ShardId.of(shards.size() + 1);
     long epoch = whole.epoch() + 1;
@@ -82,11 +82,12 @@ public final class ScriptedLog implements AutoCloseable {
     Path seed = folder.resolve("seed-" + child);
     store.snapshot(seed);
     shards.add(new Shard(child, StoreSeed.make(child, folder.resolve("store-" + child), seed), new ArrayList<>()));
-    trim(timeMs, new Arc(whole.first(), point - 1, epoch + 1, List.of(), List.of()));
-    choose(child.number()).trim(timeMs, new Arc(point, whole.last(), epoch + 1, List.of(), List.of()));
+    trim(timeMs, new Arc(whole.first(), point - 1, epoch + 1, List.of(), List.of()), untrimmed);
+    choose(child.number()).trim(timeMs, new Arc(point, whole.last(), epoch + 1, List.of(), List.of()), untrimmed);
   }
 
-  private void trim(long timeMs, Arc arc) {
+  private void trim(long timeMs, Arc arc, byte[]... untrimmed) {
+    Stream.of(untrimmed).forEach(this::append);
     append(LogEntry.trim(LEVEL, timeMs, arc, 1_000));
     long purge = -store.index();
     append(LogEntry.erasure(LEVEL, timeMs, ErasureStep.SWEEP));

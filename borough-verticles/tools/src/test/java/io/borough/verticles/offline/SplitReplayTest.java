@@ -166,6 +166,18 @@ class SplitReplayTest {
         .map(quarter -> 4 * NAMES.stream().filter(name -> PartitionHash.of(name) >>> 62 == quarter).count()).toList());
   }
 
+  @Test
+  void aSearchCountsAnExpiryOnceThatBothUntrimmedHalvesApply() throws IOException {
+    Mutation brief = new Mutation.PutExpiring(Buffer.buffer("brief"), Buffer.buffer(), 500);
+    NAMES.forEach(name -> log.write(1_000, Command.of(name, brief)));
+    log.backup(1_000);
+    log.split(2_000, 1, MIDDLE, LogEntry.expire(ScriptedLog.LEVEL, 2_000, 99));
+    log.moment(3_000);
+
+    assertThat(Run.of("history", "p*", "--names", "-o", "json", "--from=" + folder.resolve("target")).out().lines())
+        .hasSameSizeAs(NAMES).allMatch(line -> line.endsWith("\"writes\":1}"));
+  }
+
   /** Otherwise an erasure in the new cluster would leave its partition's bytes in the other half's files. */
   @Test
   void theRestoredHalvesPurgeEachOthersBytesAgain() throws IOException {
