@@ -111,7 +111,17 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
         && (LogEntry.of(entry).timeMs() == 0 || replica.appliedClockLagMs() == LogEntry.UNKNOWN_LAG_MS
             || EntryDate.of(entry, EntryDate.NONE) != EntryDate.NONE)) {
       host.logs.noteMisdatedEntry();
+    } else if (proposer instanceof Replica replica && isDatedByLaterClock(entry, replica)) {
+      host.logs.noteMisdatedEntry();
     }
+  }
+
+  /** Returns whether a leader without a median dates by the later of two clocks, and runs timers by the earlier. */
+  private static boolean isDatedByLaterClock(byte[] entry, Replica replica) {
+    long lagMs = LogEntry.timersMs(0, replica.appliedClockLagMs());
+    return lagMs > 1_000 && !replica.shard().isSystem()
+        && LogEntry.of(entry).timeMs() + lagMs - replica.timersMs() > 1_000
+        && replica.clockLagMs() != null && Math.abs(replica.clockLagMs() - lagMs) < 1_000;
   }
 
   /** Returns why this replica cannot act as the leader, or null. */

@@ -107,7 +107,7 @@ public final class SimulatedLogs {
 
   /**
    * Returns whether, between two times of the world, a leader has logged an entry while it had no time of day from its
-   * voters and its own clock was wrong. Nothing can date such an entry rightly.
+   * voters and went by a wrong clock. Nothing can date such an entry rightly.
    */
   public boolean hasMisdatedEntry(long fromMs, long toMs) {
     Long nextMs = misdatedMs.ceiling(fromMs);
