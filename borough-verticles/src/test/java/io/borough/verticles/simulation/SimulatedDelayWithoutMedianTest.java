@@ -7,7 +7,9 @@ import io.borough.Payload;
 import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
@@ -67,11 +69,21 @@ class SimulatedDelayWithoutMedianTest {
     }
   }
 
+  @Test
+  void theCallerHearsTheRefusalWhereverItsDeadlineFallsBetweenTwoAttempts() {
+    restartTwoOf(3, OUTAGE.negated());
+    checkRefused(request("timer"));
+    for (int timeoutMs = 1_000; timeoutMs < 1_200; timeoutMs += 2) {
+      RequestOptions options = new RequestOptions().setTimeoutMs(timeoutMs);
+      checkRefused(cluster.node(1).call(node -> node.request("a", Payload.of("timer"), options)));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"timer", "message", "sleep"})
   void aDelayIsRefusedUntilTheThirdClockIsKnown(String order) {
     restartTwoOf(3, OUTAGE.negated());
-    checkRefused(order);
+    checkRefused(request(order));
 
     Instant known = scenario.now();
     cluster.await(cluster.node(2).start());
@@ -96,7 +108,7 @@ class SimulatedDelayWithoutMedianTest {
     losesClocks = true;
     restartTwoOf(3, OUTAGE.negated());
     cluster.running().forEach(node -> node.skew(-2 * OUTAGE.toMillis()));
-    checkRefused("timer");
+    checkRefused(request("timer"));
   }
 
   @Test
@@ -192,11 +204,10 @@ class SimulatedDelayWithoutMedianTest {
     return cluster.node(1).call(node -> node.request("a", Payload.of(order)));
   }
 
-  private void checkRefused(String order) {
-    Future<Payload> refused = request(order);
+  private void checkRefused(Future<Payload> refused) {
     scenario.until(LIMIT, refused::isComplete);
-    assertThat(refused.cause()).isInstanceOf(BoroughException.class); // it may only say that the deadline has passed
-    assertThat(cluster.world().trace().lines()).anyMatch(line -> line.contains("or correct the clocks"));
+    assertThat(refused.cause()).hasMessageContaining("start the shard's other nodes or correct the clocks")
+        .isInstanceOfSatisfying(BoroughException.class, why -> assertThat(why.code()).isEqualTo(ErrorCode.UNAVAILABLE));
   }
 
   private void checkRingsOnceAfterTheDelay(Instant begin) {

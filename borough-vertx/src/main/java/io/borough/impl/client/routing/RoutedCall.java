@@ -33,8 +33,11 @@ import java.util.random.RandomGenerator;
  * <p>Thread: the caller's context, except where a method says otherwise.
  */
 final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
-  /** A refused write is not sent anew with less time, because its outcome would become unknown. */
-  private static final long LEAST_ANEW_MS = 50;
+  /**
+   * The time that an attempt needs. With less, a shard may refuse the attempt as late, or the attempt may time out and
+   * make a known outcome unknown.
+   */
+  private static final long LEAST_MS = 50;
 
   private final Shared shared;
   private final Context context;
@@ -45,6 +48,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final LeaderHint fence;
   private final ClientSessions.Write write; // null unless the call is a write with an id
   private final long deadlineNanos;
+  private final long quietMs; // no retry is planned for this end of the call's time
   private final Promise<RoutedReply<R>> promise;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
@@ -79,6 +83,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     this.fence = fence;
     this.write = write;
     this.deadlineNanos = shared.messenger().ticker().nanos() + timeoutMs * 1_000_000;
+    this.quietMs = Math.min(LEAST_MS, timeoutMs / 10);
     this.promise = CallerContext.promise(context);
   }
 
@@ -102,7 +107,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       return; // an earlier attempt got its reply while this one waited
     }
     long remainingMs = remainingMs();
-    if (remainingMs <= (write != null && last != null && isMoved(last) ? LEAST_ANEW_MS : 0)) {
+    if (remainingMs <= (write != null && last != null && isMoved(last) ? LEAST_MS : 0)) {
       end(kind.atDeadline(last));
       return;
     }
@@ -304,17 +309,29 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       end(RetryScheduler.stopped());
       return;
     }
-    last = last != null && failure.code() == ErrorCode.TIMEOUT ? last : failure; // a time-out keeps the earlier cause
+    last = last != null && lackedTime(failure) ? last : failure;
     int others = waitsForActors() ? shared.waiting().forActors() : shared.waiting().size(shard);
     RandomGenerator random = shared.messenger().ticker().environment().random();
     int failures = isMoved(failure) ? movedCount : attempts;
-    long waitMs = Math.min(RetryPolicy.waitMs(failures, failure.code(), others, random), remainingMs());
+    long backoffMs = RetryPolicy.waitMs(failures, failure.code(), others, random);
+    long remainingMs = remainingMs();
+    long waitMs = backoffMs < remainingMs - quietMs ? backoffMs : remainingMs;
     if (waitMs <= 0 || waitsForActors() && !shared.retries().mayWaitForActors()) {
       end(kind.atDeadline(last));
       return;
     }
     awaited = shard;
     shared.retries().retryLater(shard, this, waitMs);
+  }
+
+  /** Returns whether an attempt may have failed only for lack of time, so that an earlier failure says more. */
+  private boolean lackedTime(BoroughException failure) {
+    return switch (failure.code()) {
+      case TIMEOUT -> true;
+      case UNAVAILABLE, NO_QUORUM, READ_TIMEOUT -> // when it was sent shortly before the time in which shards refuse
+          remainingMs() <= LEAST_MS && asked != null && deadlineNanos - asked.nanos <= 2 * LEAST_MS * 1_000_000;
+      default -> false;
+    };
   }
 
   @Override
