@@ -54,6 +54,7 @@ class RollingRestartTest {
   private static final long DEADLINE_MS = PatientCalls.TIMEOUT_MS;
   private static final String LOG_TRANSFERS = Stream.of("shard.monitor.StepDownOnStop", "placement.PlacementVerticle")
       .map(name -> "-Dorg.slf4j.simpleLogger.log.io.borough.verticles." + name + "=debug").collect(joining(" "));
+  private static final String LOG_SUSPICIONS = "-Dorg.slf4j.simpleLogger.log.com.hazelcast.internal.cluster=warn";
   private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final List<Body> BODIES = List.of(new Body("application/json", "{\"n\":1}"),
       new Body("application/json", "5"), new Body("text/plain", "text"), new Body("application/octet-stream", "bytes"),
@@ -94,8 +95,8 @@ class RollingRestartTest {
   static void start() {
     cluster = new ForkedCluster(folder, "--handler", Writer.class.getName(), "--actor",
         "counter*=" + Counter.class.getName()).withElectionTimeoutMs(ELECTION_MS);
-    cluster.start(Stream.generate(() -> cluster.make().given(Map.of("JAVA_TOOL_OPTIONS", LOG_TRANSFERS))).limit(3)
-        .toList());
+    Map<String, String> logs = Map.of("JAVA_TOOL_OPTIONS", LOG_TRANSFERS + " " + LOG_SUSPICIONS);
+    cluster.start(Stream.generate(() -> cluster.make().given(logs)).limit(3).toList());
   }
 
   @BeforeEach
