@@ -224,7 +224,7 @@ class RequestDispatcherVerticleTest {
   void aNodeWithoutThePartitionsActorsRefusesAndNamesThem() {
     client.membership().setPatterns(List.of("ord*"), List.of(), List.of()); // as if another node had them
     Awaitility.await().until(() -> client.membership().turnsOf("orders") != null);
-    Future<Payload> request = Awaitility.await().until(() -> ask(Payload.of("hello"), 100), // sent until its deadline
+    Future<Payload> request = Awaitility.await().until(() -> ask(Payload.of("hello"), 1_000), // until its deadline
         asked -> failureCode(asked) != ErrorCode.TIMEOUT); // which may pass during an attempt
     assertThat(failureCode(request)).isEqualTo(ErrorCode.NO_HANDLER);
     assertThat(request.cause()).hasMessageContaining("\"ord*\"");

@@ -48,7 +48,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final LeaderHint fence;
   private final ClientSessions.Write write; // null unless the call is a write with an id
   private final long deadlineNanos;
-  private final long quietMs; // no retry is planned for this end of the call's time
+  private final long quietMs; // the last part of the call's time, in which it is not retried
   private final Promise<RoutedReply<R>> promise;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
@@ -313,9 +313,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     int others = waitsForActors() ? shared.waiting().forActors() : shared.waiting().size(shard);
     RandomGenerator random = shared.messenger().ticker().environment().random();
     int failures = isMoved(failure) ? movedCount : attempts;
-    long backoffMs = RetryPolicy.waitMs(failures, failure.code(), others, random);
-    long remainingMs = remainingMs();
-    long waitMs = backoffMs < remainingMs - quietMs ? backoffMs : remainingMs;
+    long waitMs = Math.min(RetryPolicy.waitMs(failures, failure.code(), others, random), remainingMs());
     if (waitMs <= 0 || waitsForActors() && !shared.retries().mayWaitForActors()) {
       end(kind.atDeadline(last));
       return;
@@ -344,9 +342,19 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       return;
     }
     try {
-      context.runOnContext(now -> attempt());
+      context.runOnContext(now -> resume());
     } catch (RejectedExecutionException e) { // the caller's context takes no more tasks
       end(last);
+    }
+  }
+
+  /** Makes the next attempt, or waits for the deadline if the attempt would have too little time. */
+  private void resume() {
+    long remainingMs = remainingMs();
+    if (remainingMs > 0 && remainingMs <= quietMs && !promise.future().isComplete()) {
+      shared.retries().retryLater(awaited, this, remainingMs);
+    } else {
+      attempt();
     }
   }
 

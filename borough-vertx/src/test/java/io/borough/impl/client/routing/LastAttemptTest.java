@@ -7,11 +7,14 @@ import io.borough.Partition;
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.AloneNode;
 import io.borough.impl.message.Service;
+import io.borough.impl.topology.ShardId;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +61,19 @@ class LastAttemptTest {
   void aLateAttemptThatMayHaveWrittenLeavesTheOutcomeUnknown() {
     refuseTwice(90, ErrorCode.LEADERSHIP_LOST);
     assertThat(failure(partition.put(KEY, KEY)).code()).isEqualTo(ErrorCode.LEADERSHIP_LOST);
+  }
+
+  @Test
+  void aCallThatIsWokenWithTooLittleTimeIsNotSentAgain() {
+    refuseTwice(30, ErrorCode.TIMEOUT);
+    RequestRouter router = node.client.router();
+    Future<Long> write = partition.put(KEY, KEY);
+    Awaitility.await().until(() -> attempts.get() > 0 && router.waiting() == 1);
+    router.waiting.wake(ShardId.of(1));
+    Awaitility.await().until(() -> router.waiting() == 1 || write.isComplete());
+    ticker.advanceMs(30);
+    assertThat(failure(write)).hasMessageContaining("the first refusal");
+    assertThat(attempts).hasValue(1);
   }
 
   /** Refuses the first attempt when so much time is left, and the second one in the call's last millisecond. */
