@@ -172,6 +172,16 @@ class SimulatedDelayWithoutMedianTest {
     checkRingsOnceAfterTheDelay(sent);
   }
 
+  @ParameterizedTest
+  @CsvSource({"timer, 5", "sleep, -5"})
+  void aClusterOfTwoKeepsADelayWhenItsCloseClocksComeToAgree(String order, int skewSeconds) {
+    restartTwoOf(2, Duration.ofSeconds(skewSeconds));
+    Instant sent = scenario.now();
+    cluster.await(request(order));
+    cluster.node(0).skew(0);
+    checkRingsOnceAfterTheDelay(sent);
+  }
+
   private void restartTwoOf(int nodes, Duration skewOfFirst) {
     cluster = scenario.cluster().onStart(node -> {
       node.messenger().loseReplies(reply -> losesClocks && !rung.isEmpty()

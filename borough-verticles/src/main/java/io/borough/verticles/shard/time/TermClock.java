@@ -241,11 +241,11 @@ public final class TermClock {
     return clocks == null ? nowMs : Math.max(nowMs, clocks.getMin());
   }
 
-  /** Returns the clocks of a majority if they are close, and the leader has waited in vain for the others; or null. */
+  /** Returns the clocks of a majority if they are close, and the leader has waited in vain for a median; or null. */
   private LongSummaryStatistics closeClocks() {
     LongSummaryStatistics clocks = voters.knownMs().stream().mapToLong(Long::longValue).summaryStatistics();
     return node.nanos() - begunNanos >= PATIENCE_NANOS && clocks.getCount() > voters.count() / 2
-        && clocks.getCount() < voters.count() && clocks.getMax() - clocks.getMin() <= MAX_SPREAD_MS ? clocks : null;
+        && clocks.getMax() - clocks.getMin() <= MAX_SPREAD_MS ? clocks : null;
   }
 
   /**
