@@ -199,6 +199,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <runOrder>reversealphabetical</runOrder> <!-- at the end, ArchitectureTest would leave a core idle -->
           <systemPropertyVariables>
             <borough.home>${borough.home}</borough.home>
           </systemPropertyVariables>
