@@ -48,7 +48,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final LeaderHint fence;
   private final ClientSessions.Write write; // null unless the call is a write with an id
   private final long deadlineNanos;
-  private final long quietMs; // the last part of the call's time, in which it is not retried
+  private final long quietMs; // the last part of the call's time, in which no failure is retried
   private final Promise<RoutedReply<R>> promise;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
@@ -327,7 +327,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     return switch (failure.code()) {
       case TIMEOUT -> true;
       case UNAVAILABLE, NO_QUORUM, READ_TIMEOUT -> // when it was sent shortly before the time in which shards refuse
-          remainingMs() <= LEAST_MS && asked != null && deadlineNanos - asked.nanos <= 2 * LEAST_MS * 1_000_000;
+          remainingMs() <= LEAST_MS && asked != null && deadlineNanos - asked.nanos <= 2 * quietMs * 1_000_000
+              && (isMoved(last) || !RetryPolicy.isLeadership(last.code()));
       default -> false;
     };
   }

@@ -30,6 +30,7 @@ class LastAttemptTest {
   private final AloneNode node = new AloneNode(new BoroughOptions(), ticker);
   private final Partition partition = node.client.cluster().partition("orders", DEADLINE_MS);
   private final AtomicInteger attempts = new AtomicInteger();
+  private ErrorCode first = ErrorCode.UNAVAILABLE;
 
   @AfterEach
   void stop() {
@@ -58,6 +59,13 @@ class LastAttemptTest {
   }
 
   @Test
+  void theLeadersLateRefusalSaysMoreThanThatOfAFollower() {
+    first = ErrorCode.NOT_LEADER;
+    refuseTwice(90, ErrorCode.NO_QUORUM);
+    assertThat(failure(partition.put(KEY, KEY)).code()).isEqualTo(ErrorCode.NO_QUORUM);
+  }
+
+  @Test
   void aLateAttemptThatMayHaveWrittenLeavesTheOutcomeUnknown() {
     refuseTwice(90, ErrorCode.LEADERSHIP_LOST);
     assertThat(failure(partition.put(KEY, KEY)).code()).isEqualTo(ErrorCode.LEADERSHIP_LOST);
@@ -81,7 +89,7 @@ class LastAttemptTest {
     node.serve(Service.RAFT, inbound -> {
       if (attempts.incrementAndGet() == 1) {
         ticker.advanceMs(DEADLINE_MS - leftMs);
-        inbound.fail(ErrorCode.UNAVAILABLE.failure("the first refusal"));
+        inbound.fail(first.failure("the first refusal"));
       } else {
         ticker.advanceNanos(leftMs * 1_000_000 - 1);
         inbound.fail(second.failure("the second refusal"));
