@@ -49,11 +49,7 @@ class GrowthTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 9})
   void theWritesOfAnEntryDoNotGrowWithItsCallers(int nodes) {
-    cluster = scenario.cluster();
-    cluster.world().makeEven();
-    cluster.options(options -> options.setShards(1))
-        .onStart(node -> node.borough().deployActor("writer-*", Writer::new, new ActorOptions().setInstances(1)))
-        .start(nodes);
+    start(nodes, 1);
     round();
     StoreCounts counts = new StoreCounts(cluster.leaderOf("writer-0").stores(), cluster.shardOf("writer-0"));
     long writesBefore = counts.writes();
@@ -100,6 +96,7 @@ class GrowthTest {
     cluster.options(options -> options.setShards(shards))
         .onStart(node -> node.borough().deployActor("writer-*", Writer::new, new ActorOptions().setInstances(1)))
         .start(nodes);
+    cluster.runFor(Duration.ofSeconds(1)); // new leaders may hold writes until they have recorded their clocks' lag
   }
 
   private void round() {
