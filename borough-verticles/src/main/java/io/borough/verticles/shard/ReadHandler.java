@@ -2,6 +2,8 @@ package io.borough.verticles.shard;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.RaftMessages.ClockLagReply;
+import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
 import io.borough.impl.message.RaftMessages.LeadershipClaim;
@@ -11,6 +13,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.ShardRead;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
@@ -19,6 +22,7 @@ import io.borough.verticles.shard.read.ReadIndexBarrier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
+import io.borough.verticles.shard.time.ClockLagProposer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -74,7 +78,7 @@ final class ReadHandler {
   /** Takes the reads that have passed the barrier. */
   private void serve(List<Inbound<?>> reads) {
     metrics.readAfterRound(reads.size());
-    reads.removeIf(this::isConfirmation);
+    reads.removeIf(read -> isConfirmation(read) || isForClockLag(read));
     reads.forEach(this::count);
     if (!reads.isEmpty()) {
       messenger.forward(Service.STORAGE, reads);
@@ -99,6 +103,20 @@ final class ReadHandler {
       replica.refuse(read);
     } else if (replica != null) {
       read.reply(new ReadsConfirmed(replica.batcher().directWrites(confirm.partitions())));
+    }
+    return true;
+  }
+
+  /** Returns whether a read asked for the lag of the log's clock, and was answered. */
+  private boolean isForClockLag(Inbound<?> read) {
+    if (!(read.message() instanceof ClockLagRequest request)) {
+      return false;
+    }
+    Replica replica = replicas.led(read, request.shard());
+    if (replica != null && !replica.clockAllows(Feature.EXPORTS.level())) {
+      read.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
+    } else if (replica != null) {
+      read.reply(new ClockLagReply(ClockLagProposer.safeLagMs(replica)));
     }
     return true;
   }

@@ -24,6 +24,7 @@ import io.borough.impl.message.PurgeMessages.PurgeRequest;
 import io.borough.impl.message.PurgeMessages.WantEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
+import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
@@ -235,6 +236,7 @@ public final class ShardService implements MetricSource {
         .on(FeedHeadRequest.class, reads::read)
         .on(FeedSnapshotOpen.class, reads::read)
         .on(RecentWritesRequest.class, reads::read)
+        .on(ClockLagRequest.class, reads::read)
         .on(ConfirmReads.class, reads::read)
         .on(TimersRequest.class, reads::read)
         .on(PartitionsRequest.class, reads::read)

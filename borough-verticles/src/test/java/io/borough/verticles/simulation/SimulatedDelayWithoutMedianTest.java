@@ -9,15 +9,19 @@ import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
+import io.borough.info.ExportInfo;
 import io.borough.options.RequestOptions;
+import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -70,7 +74,7 @@ class SimulatedDelayWithoutMedianTest {
   }
 
   @Test
-  void theCallerHearsTheRefusalWhereverItsDeadlineFallsBetweenTwoAttempts() {
+  void theCallerGetsTheRefusalWhereverItsDeadlineFallsBetweenTwoAttempts() {
     restartTwoOf(3, OUTAGE.negated());
     checkRefused(request("timer"));
     for (int timeoutMs = 1_000; timeoutMs < 1_200; timeoutMs += 2) {
@@ -182,6 +186,43 @@ class SimulatedDelayWithoutMedianTest {
     checkRingsOnceAfterTheDelay(sent);
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 50", "3, -20", "2, 20"})
+  void closeClocksOnlyLengthenTheLifeOfAnImportedEntry(int nodes, int skewSeconds) {
+    restartTwoOf(nodes, Duration.ofSeconds(skewSeconds));
+    checkImportWhileTheClockIsCorrected(Duration.ofSeconds(Math.max(0, -skewSeconds)));
+  }
+
+  @Test
+  void anImportWaitsForTheClockOfARestartedLeaderWhoseLogHasALag() {
+    restartTwoOf(3, Duration.ofDays(1));
+    cluster.node(0).skew(0);
+    cluster.runFor(Duration.ofSeconds(20)); // the leader records the outage as its lag
+    cluster.running().forEach(SimulatedNode::crash);
+    startTwo(Duration.ofDays(1));
+    checkImportWhileTheClockIsCorrected(Duration.ofSeconds(1));
+  }
+
+  private void checkImportWhileTheClockIsCorrected(Duration mostLate) {
+    Instant expires = scenario.now().plus(DELAY).truncatedTo(ChronoUnit.SECONDS);
+    Buffer export = Buffer.buffer("""
+        {"type":"header","format":"borough-export","version":1,"partition":"a","omittedMessages":0,"omittedTasks":0}
+        {"type":"entry","key":"key","value":"value","expires":"%s"}
+        {"type":"end","count":1}
+        """.formatted(expires));
+    SimulatedNode caller = cluster.node(0);
+    Future<ExportInfo> imported =
+        caller.call(node -> node.partition("a").importFrom(new ListStream<>(List.of(export), null)));
+    cluster.runFor(Duration.ofSeconds(1));
+    caller.skew(0);
+    cluster.await(imported);
+
+    cluster.runFor(Duration.between(scenario.now(), expires.minusSeconds(1)));
+    assertThat(cluster.<Buffer>await(caller.call(node -> node.partition("a").get(Buffer.buffer("key"))))).isNotNull();
+    cluster.runFor(mostLate.plusSeconds(2));
+    assertThat(cluster.<Buffer>await(caller.call(node -> node.partition("a").get(Buffer.buffer("key"))))).isNull();
+  }
+
   private void restartTwoOf(int nodes, Duration skewOfFirst) {
     cluster = scenario.cluster().onStart(node -> {
       node.messenger().loseReplies(reply -> losesClocks && !rung.isEmpty()
@@ -193,11 +234,14 @@ class SimulatedDelayWithoutMedianTest {
     cluster.runFor(Duration.ofSeconds(2));
     cluster.nodes().forEach(SimulatedNode::crash);
     cluster.runFor(OUTAGE);
+    startTwo(skewOfFirst);
+    cluster.runFor(Duration.ofSeconds(30));
+  }
 
+  private void startTwo(Duration skewOfFirst) {
     cluster.node(0).skew(skewOfFirst.toMillis());
     cluster.await(Future.all(cluster.node(0).start(), cluster.node(1).start()));
     scenario.until(LIMIT, () -> cluster.leaderOf("a") != null);
-    cluster.runFor(Duration.ofSeconds(30));
   }
 
   /** Returns the leader, which has never seen the two clocks agree. */

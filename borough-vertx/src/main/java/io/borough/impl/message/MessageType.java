@@ -82,6 +82,8 @@ import io.borough.impl.message.PurgeMessages.PurgeState;
 import io.borough.impl.message.PurgeMessages.WantEntry;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
+import io.borough.impl.message.RaftMessages.ClockLagReply;
+import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.CloseGroup;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ConfirmTerms;
@@ -321,6 +323,8 @@ public enum MessageType {
   MOMENT_MADE(225, MomentMade.class, null, Sender.NODE),
   BEGIN_MOMENT(226, BeginMoment.class, Service.RING, Sender.SELF),
   END_MOMENT(227, EndMoment.class, Service.RING, Sender.SELF),
+  CLOCK_LAG_REQUEST(242, ClockLagRequest.class, Service.RAFT, Sender.CLUSTER),
+  CLOCK_LAG_REPLY(243, ClockLagReply.class, null, Sender.CLUSTER),
   EXPORT_OPEN(170, ExportOpen.class, Service.RAFT, Sender.CLUSTER),
 
   ERASURES_REQUEST(171, ErasuresRequest.class, Service.ERASURE, Sender.CLUSTER),

@@ -153,6 +153,12 @@ public sealed interface RaftMessages extends RecordMessage {
    */
   record ReadsConfirmed(List<Long> directWrites) implements RaftMessages {}
 
+  /** Asks a leader for the lag by which an import converts expiries; answered with {@link ClockLagReply}. */
+  record ClockLagRequest(ShardId shard) implements RaftMessages, ShardRead {}
+
+  /** The lag to subtract from a time of day, to get a time of the log's clock. */
+  record ClockLagReply(long lagMs) implements RaftMessages {}
+
   /** The revision of an applied write. */
   record WriteReply(long revision) implements RaftMessages {
     @Override

@@ -9,6 +9,8 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandView;
 import io.borough.impl.message.ExportItem;
+import io.borough.impl.message.RaftMessages.ClockLagReply;
+import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.Service;
@@ -63,7 +65,9 @@ class ExportCallsTest {
     AtomicBoolean refused = new AtomicBoolean();
     try (AloneNode node = new AloneNode(new BoroughOptions().setRequestTimeoutMs(60_000))) {
       node.serve(Service.RAFT, request -> {
-        if (!(request.message() instanceof WriteRequest write)) {
+        if (request.message() instanceof ClockLagRequest) {
+          request.reply(new ClockLagReply(3_600_000));
+        } else if (!(request.message() instanceof WriteRequest write)) {
           request.reply(new ScanPage(1,
               List.of(new ExportItem.Summary(3_600_000, 0, 0).toItem(), ExportItem.ENTRY.item(KEY, KEY, 1_000)), true));
         } else if (CommandView.checked(write.command()).mutations() > 0 && !refused.getAndSet(true)) {

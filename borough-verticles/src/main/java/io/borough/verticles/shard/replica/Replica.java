@@ -81,7 +81,8 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
         .without(store.appliedTerm() >= role().term() ? store::isSettled : id -> false);
   }
 
-  private boolean clockAllows(int level) {
+  /** Returns whether this leader knows the time well enough for commands of a feature level. */
+  public boolean clockAllows(int level) {
     long term = readyTerm();
     return clock.isSet(term) && !ClockLagProposer.isUnrecorded(this)
         && (level < FeatureLevel.TIMERS || !clock.doubtsLag(term));

@@ -54,6 +54,16 @@ public final class ClockLagProposer {
     return lagMs != null && lagMs != saidMs && lagMs >= LogEntry.timersMs(0, saidMs) + MAX_UNRECORDED_MS;
   }
 
+  /**
+   * Returns the lag by which an import converts expiries. It is the logged one, by which an export converts them back,
+   * unless that may be too large, as that of a leader without a median is. Then it is the lag by which timers run.
+   */
+  public static long safeLagMs(LedShard shard) {
+    long saidMs = LogEntry.timersMs(0, shard.appliedClockLagMs());
+    long leastMs = shard.timersMs() - shard.clockMs();
+    return saidMs - leastMs < FALL_MS ? saidMs : leastMs;
+  }
+
   /** Proposes the lag of a shard's clock, if this node leads the shard and the log says another one. */
   public void poll(LedShard shard) {
     int level = features.level();

@@ -84,6 +84,23 @@ class RollingUpgradeTest {
     }
   }
 
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void anImportKeepsAnExpiryWhenItsLeaderIsOfTheNewestRelease() throws URISyntaxException {
+    Instant expires = Instant.parse("2100-01-01T00:00:00Z");
+    Buffer export = Buffer.buffer("""
+        {"type":"header","format":"borough-export","version":1,"partition":"p","omittedMessages":0,"omittedTasks":0}
+        {"type":"entry","key":"key","value":"value","expires":"%s"}
+        {"type":"end","count":1}
+        """.formatted(expires));
+    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
+      cluster.start(List.of(cluster.make().running(withTestClasses(PreviousBuild.RELEASE))));
+      Partition partition = cluster.client(new BoroughOptions()).partition("p");
+      await(partition.importFrom(new ListStream<>(List.of(export), null)));
+      assertThat(await(partition.getEntry(Buffer.buffer("key"))).expiresAt()).isEqualTo(expires);
+    }
+  }
+
   /** As long as one node reads no newer formats, every node can go back to the previous release. Then none can. */
   @ParameterizedTest
   @EnumSource(names = {"LEVEL_10", "LEVEL_8"})

@@ -25,6 +25,8 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.ClockLagReply;
+import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -235,6 +237,12 @@ public final class PartitionCalls {
       Feature.EXPORTS.require(featureLevel()); // an earlier version does not know the message
       return new ExportOpen(shard, name, pageEntries, true);
     });
+  }
+
+  /** Sends a {@link ClockLagRequest}. Fails with {@code FORMAT_TOO_NEW} if the leader is of an earlier version. */
+  public Future<Long> safeClockLagMs() {
+    return this.<ClockLagReply>call((shard, busId) -> new ClockLagRequest(shard), RetryPolicy.READ)
+        .map(ClockLagReply::lagMs);
   }
 
   /** Sends one atomic write. Completes with its revision. */

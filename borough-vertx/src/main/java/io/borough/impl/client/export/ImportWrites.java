@@ -72,12 +72,15 @@ final class ImportWrites {
   /** Asks whether the partition is empty, and for the lag of its shard's clock, which converts all times alike. */
   static Future<ImportWrites> open(PartitionCalls partition, Context context) {
     ScanPages pages = partition.exportPages(1);
-    return pages.next(null).map(page -> {
+    return pages.next(null).compose(page -> {
       if (!page.last()) {
         pages.close();
       }
       ExportItem.Summary summary = ExportItem.Summary.of(page.entries().get(0));
-      return new ImportWrites(partition, context, summary.clockLagMs(), page.last() && summary.tasks() == 0);
+      return partition.safeClockLagMs()
+          .recover(cause -> Failures.of(cause).code() == ErrorCode.FORMAT_TOO_NEW
+              ? Future.succeededFuture(summary.clockLagMs()) : Future.failedFuture(cause))
+          .map(lagMs -> new ImportWrites(partition, context, lagMs, page.last() && summary.tasks() == 0));
     });
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a caller hears when a node refuses its first attempt, and the second attempt meets the deadline. */
+/** What a caller gets when a node refuses its first attempt, and the second attempt meets the deadline. */
 @UnitTest
 class LastAttemptTest {
   private static final Buffer KEY = Buffer.buffer("key");
