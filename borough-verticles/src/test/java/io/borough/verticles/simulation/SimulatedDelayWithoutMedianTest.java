@@ -190,7 +190,7 @@ class SimulatedDelayWithoutMedianTest {
   @CsvSource({"3, 50", "3, -20", "2, 20"})
   void closeClocksOnlyLengthenTheLifeOfAnImportedEntry(int nodes, int skewSeconds) {
     restartTwoOf(nodes, Duration.ofSeconds(skewSeconds));
-    checkImportWhileTheClockIsCorrected(Duration.ofSeconds(Math.max(0, -skewSeconds)));
+    checkImportBefore(() -> cluster.node(0).skew(0), Duration.ofSeconds(Math.max(0, -skewSeconds)));
   }
 
   @Test
@@ -200,10 +200,10 @@ class SimulatedDelayWithoutMedianTest {
     cluster.runFor(Duration.ofSeconds(20)); // the leader records the outage as its lag
     cluster.running().forEach(SimulatedNode::crash);
     startTwo(Duration.ofDays(1));
-    checkImportWhileTheClockIsCorrected(Duration.ofSeconds(1));
+    checkImportBefore(cluster.node(2)::start, Duration.ofSeconds(1));
   }
 
-  private void checkImportWhileTheClockIsCorrected(Duration mostLate) {
+  private void checkImportBefore(Runnable bringMedian, Duration mostLate) {
     Instant expires = scenario.now().plus(DELAY).truncatedTo(ChronoUnit.SECONDS);
     Buffer export = Buffer.buffer("""
         {"type":"header","format":"borough-export","version":1,"partition":"a","omittedMessages":0,"omittedTasks":0}
@@ -214,7 +214,7 @@ class SimulatedDelayWithoutMedianTest {
     Future<ExportInfo> imported =
         caller.call(node -> node.partition("a").importFrom(new ListStream<>(List.of(export), null)));
     cluster.runFor(Duration.ofSeconds(1));
-    caller.skew(0);
+    bringMedian.run();
     cluster.await(imported);
 
     cluster.runFor(Duration.between(scenario.now(), expires.minusSeconds(1)));
