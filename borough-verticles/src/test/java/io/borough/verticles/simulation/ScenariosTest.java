@@ -190,6 +190,7 @@ class ScenariosTest {
   @ValueSource(longs = {200, 1_800})
   void aRestartDoesNotShortenATimeToLive(long lateMs) {
     Simulation.run(cluster -> {
+      cluster.options(options -> options.setRequestTimeoutMs(10_000)); // each entry before the delete is late too
       SimulatedNode late = cluster.start(3).leaderOf("a");
       cluster.runFor(Duration.ofSeconds(1));
       cluster.logs().slowApply(late.nodeId(), Duration.ofMillis(lateMs));
