@@ -32,7 +32,7 @@
             <sourceDirectory>${maven.multiModuleProjectDirectory}</sourceDirectory>
           </sourceDirectories>
           <!-- Maven searches every folder that could match, also an excluded one, such as docs/node_modules. -->
-          <includes>borough-*/**/src/*/java/**/*.java,examples/**/src/*/java/**/*.java</includes>
+          <includes>.ci/src/**/*.java,borough-*/**/src/*/java/**/*.java,examples/**/src/*/java/**/*.java</includes>
           <excludes>**/target/**,**/node_modules/**,examples/peers/**</excludes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>

@@ -1,0 +1,5 @@
+/**
+ * The command {@code .ci/test}, which compiles what has changed and runs single tests without Maven. It needs only the
+ * JDK, and runs on one thread. Start reading at {@link io.borough.ci.TestCommand}.
+ */
+package io.borough.ci;
