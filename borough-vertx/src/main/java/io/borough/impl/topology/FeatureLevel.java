@@ -61,8 +61,11 @@ public interface FeatureLevel {
   /** What the table of feature levels in {@code docs/reference/formats.md} lists for level 12. */
   int LEVEL_12 = 12;
 
+  /** What the table of feature levels in {@code docs/reference/formats.md} lists for level 13. */
+  int LEVEL_13 = 13;
+
   /** The highest level that this version reads. */
-  int NEWEST = LEVEL_12;
+  int NEWEST = LEVEL_13;
 
   /** Returns the highest level that every node of the cluster can read. */
   int level();
