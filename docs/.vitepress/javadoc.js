@@ -13,7 +13,7 @@ const run = (program, ...words) => execFileSync(program, words, { cwd: ROOT, std
 
 // Maven finds the modules' test-jars in the build only after test-compile, even if that phase compiles nothing.
 run('mvn', '-B', '-q', '-Pquick', '-pl', MODULES.join(), '-am', '-Dmaven.test.skip', `-Dmdep.outputFile=${LIBRARIES}`,
-  'test-compile', 'dependency:build-classpath');
+  '-Dmaven.compiler.useIncrementalCompilation=false', 'test-compile', 'dependency:build-classpath');
 
 const sources = MODULES.map(module => join(ROOT, module, 'src/main/java'));
 const packages = sources.flatMap(folder => readdirSync(folder, { recursive: true }))
