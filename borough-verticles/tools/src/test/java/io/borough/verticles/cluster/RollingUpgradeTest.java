@@ -69,24 +69,34 @@ class RollingUpgradeTest {
   @TempDir
   private Path backups;
 
-  /** The restore replays the log that the upgrade has backed up, and gives the released client a pause to see. */
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theNewestReleaseServesBesideThisBuild() throws IOException, URISyntaxException {
-    nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild.RELEASE);
+    upgradeAndRestore(PreviousBuild.RELEASE);
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theReleaseOfLevel11ServesBesideThisBuild() throws IOException, URISyntaxException {
+    upgradeAndRestore(PreviousBuild.LEVEL_11);
+  }
+
+  /** The restore replays the log that the upgrade has backed up, and gives the released client a pause to see. */
+  private void upgradeAndRestore(PreviousBuild build) throws IOException, URISyntaxException {
+    nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(build);
     try (ForkedCluster restored = new ForkedCluster(folder.resolve("restored")).onSockets()) {
       ForkedNode node = restored.make();
       Run restore = Run.of("restore", "--from=" + backups, "--data=" + node.data(), "--copies=1");
       assertThat(restore.exitCode()).as(restore.err()).isZero();
       awaitNewestLevel(restored.start(List.of(node)).nodes());
-      assertThat(outputOf(PreviousBuild.RELEASE, ReleasedOperator.class, node.address()))
+      assertThat(outputOf(build, ReleasedOperator.class, node.address()))
           .contains("resting true", "child 4");
     }
   }
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void anImportKeepsAnExpiryWhenItsLeaderIsOfTheNewestRelease() throws URISyntaxException {
+  void anImportKeepsAnExpiryWhenItsLeaderIsOfLevel11() throws URISyntaxException {
     Instant expires = Instant.parse("2100-01-01T00:00:00Z");
     Buffer export = Buffer.buffer("""
         {"type":"header","format":"borough-export","version":1,"partition":"p","omittedMessages":0,"omittedTasks":0}
@@ -94,7 +104,7 @@ class RollingUpgradeTest {
         {"type":"end","count":1}
         """.formatted(expires));
     try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
-      cluster.start(List.of(cluster.make().running(withTestClasses(PreviousBuild.RELEASE))));
+      cluster.start(List.of(cluster.make().running(withTestClasses(PreviousBuild.LEVEL_11))));
       Partition partition = cluster.client(new BoroughOptions()).partition("p");
       await(partition.importFrom(new ListStream<>(List.of(export), null)));
       assertThat(await(partition.getEntry(Buffer.buffer("key"))).expiresAt()).isEqualTo(expires);
@@ -108,7 +118,7 @@ class RollingUpgradeTest {
   void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild build) throws URISyntaxException {
     String classPath = withTestClasses(build);
     boolean hasMessages = build != PreviousBuild.LEVEL_8;
-    boolean hasLog = build == PreviousBuild.RELEASE;
+    boolean hasLog = build == PreviousBuild.RELEASE || build == PreviousBuild.LEVEL_11;
     Class<?> main = build == PreviousBuild.LEVEL_10 ? Errands.ReleasedNode.class : Errands.Node.class;
     UnaryOperator<ForkedNode> previous = node -> node.running(classPath).withMain(hasMessages ? main : null);
     String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
@@ -138,7 +148,9 @@ class RollingUpgradeTest {
           assertErrandsAreUnsupported(cluster, client, nodes.get(0));
           assertFeedsAreUnsupported(client);
         }
-        assertThat(Futures.failureCode(client.admin().pauseTasks("errand"))).isEqualTo(ErrorCode.UNSUPPORTED);
+        if (level < FeatureLevel.LEVEL_12) {
+          assertThat(Futures.failureCode(client.admin().pauseTasks("errand"))).isEqualTo(ErrorCode.UNSUPPORTED);
+        }
         Instant logged = hasLog ? calls.backUpLog() : null;
         step.accept(0, THIS_BUILD);
         awaitNewestLevel(nodes);
@@ -232,9 +244,9 @@ class RollingUpgradeTest {
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void totalsNeedTheNewLevelAndAReleasedClientReadsTheirViewButDoesNotKeepIt() throws IOException, URISyntaxException {
+  void totalsNeedLevel12AndAReleasedClientReadsTheirViewButDoesNotKeepIt() throws IOException, URISyntaxException {
     try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
-      ForkedNode node = cluster.make().running(PreviousBuild.RELEASE.classPath());
+      ForkedNode node = cluster.make().running(PreviousBuild.LEVEL_11.classPath());
       cluster.start(List.of(node));
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       View view = client.view("sums", 1, "sums/*",
@@ -246,7 +258,7 @@ class RollingUpgradeTest {
       Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions() // the client learns of the level later
           .until(() -> await(view.totals(List.of())).sum("bytes") == 4);
 
-      assertThat(outputOf(PreviousBuild.RELEASE, ReleasedViewClient.class, node.address(), "sums"))
+      assertThat(outputOf(PreviousBuild.LEVEL_11, ReleasedViewClient.class, node.address(), "sums"))
           .contains("1 rows in 1 views");
       assertThat(await(view.info()).version()).isOne();
     }

@@ -16,8 +16,11 @@ import java.util.stream.Stream;
  * of a distribution that is built already. Thread: the test's.
  */
 public enum PreviousBuild {
-  /** The newest release, which has feature level 11. */
-  RELEASE("6c434568", "borough.previousBuild"),
+  /** The newest release, which has feature level 12. */
+  RELEASE("ac397c99", "borough.previousBuild"),
+
+  /** The release of feature level 11, which has no workflows, totals of views or operators' limits of tasks. */
+  LEVEL_11("6c434568", "borough.buildOfLevel11"),
 
   /** The release of feature level 10, which has no splits, migrations, timers by cron or backups of the log. */
   LEVEL_10("911ddea8", "borough.buildOfLevel10"),
