@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  *
  * <p>The backups and exports that the program leaves beside its data folder become {@code files.zip}.
  *
- * <p>{@code table-commands.txt} and {@code cluster/Program.java} are two further parts. A part that the folder has
- * recorded is left as it is.
+ * <p>{@code table-commands.txt}, {@code cluster/Program.java} and each {@code programs/NAME/Program.java} are further
+ * parts. A part that the folder has recorded is left as it is, so a program can be added to an earlier release.
  */
 public final class RecordRelease {
   /** Without the variable, the JVM's timed waits return at once. */
@@ -51,6 +51,11 @@ public final class RecordRelease {
       }
       if (release.cluster().has("Program.java") && !release.cluster().has("data.txt")) {
         recordCluster(release.cluster(), work.resolve("cluster"));
+      }
+      for (Release program : release.programs()) {
+        if (!program.has("results.txt")) {
+          recordResults(program, work.resolve("programs").resolve(program.toString()));
+        }
       }
     } finally {
       try (Stream<Path> paths = Files.walk(work)) {
@@ -110,6 +115,13 @@ public final class RecordRelease {
     try (ReleasedProgram program = new ReleasedProgram(cluster.file("program.jar"))) {
       program.start(cluster.unpack(work));
       program.read("read").write(cluster.file("data.txt"));
+    }
+  }
+
+  private static void recordResults(Release small, Path work) throws Exception {
+    Zips.pack(ReleasedProgram.compile(small, work.resolve("classes")), small.file("program.jar"));
+    try (ReleasedProgram program = new ReleasedProgram(small.file("program.jar"))) {
+      program.run(work.resolve("run")).write(small.file("results.txt"));
     }
   }
 

@@ -62,6 +62,16 @@ record Release(Path folder) {
     return new Release(file("cluster"));
   }
 
+  /** Returns the records of the small programs that hold the release's behaviour, in the order of their names. */
+  List<Release> programs() throws IOException {
+    if (!has("programs")) {
+      return List.of();
+    }
+    try (Stream<Path> folders = Files.list(file("programs"))) {
+      return folders.sorted().map(Release::new).toList();
+    }
+  }
+
   boolean has(String name) {
     return Files.exists(file(name));
   }

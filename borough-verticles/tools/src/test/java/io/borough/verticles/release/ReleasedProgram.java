@@ -37,6 +37,9 @@ import javax.tools.ToolProvider;
  *   <li>{@code values(report)} uses the part of the API that needs no node.
  * </ul>
  *
+ * <p>A small program of the folder {@code programs} has only {@code run(String folder, report)}. It starts and stops
+ * its own nodes within that empty folder.
+ *
  * <p>A report is a {@code BiConsumer<String, String>} of a subject and a fact.
  */
 final class ReleasedProgram implements AutoCloseable {
@@ -92,6 +95,12 @@ final class ReleasedProgram implements AutoCloseable {
   Facts values() throws ReflectiveOperationException {
     Facts facts = new Facts();
     call("values", (BiConsumer<String, String>) facts::add);
+    return facts;
+  }
+
+  Facts run(Path folder) throws IOException, ReflectiveOperationException {
+    Facts facts = new Facts();
+    call("run", Files.createDirectories(folder).toString(), (BiConsumer<String, String>) facts::add);
     return facts;
   }
 
