@@ -7,5 +7,15 @@ public enum SchemaCheck {
   /** The deployment serves at once, and the node logs the differences. The cluster remembers it as accepted. */
   WARN,
   /** The node compares and remembers nothing, and creates no actor to read its declarations. */
-  OFF
+  OFF,
+  /**
+   * As {@link #REFUSE}, and also refuses what the check only suspects, such as a stored field that goes when one of
+   * another name comes.
+   */
+  STRICT;
+
+  /** {@return whether an unsafe change is refused} */
+  public boolean refuses() {
+    return this == REFUSE || this == STRICT;
+  }
 }

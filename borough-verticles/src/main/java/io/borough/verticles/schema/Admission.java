@@ -93,7 +93,7 @@ final class Admission {
 
   /** Returns whether {@link #admit} waits until the node has joined. */
   boolean asksCluster(Candidate candidate) {
-    return options.getSchemaCheck() == SchemaCheck.REFUSE && (!upgraded || joined.isComplete())
+    return options.getSchemaCheck().refuses() && (!upgraded || joined.isComplete())
         && !candidate.parts().stream().allMatch(part -> accepted.list().has(part.digest()));
   }
 
@@ -198,7 +198,8 @@ final class Admission {
       Map<String, SchemaStore.History> histories) {
     List<String> subjects = changed(candidate, served, histories).stream()
         .filter(subject -> !histories.get(subject).list().digests().isEmpty()).toList();
-    return new Review(host, context, store, candidate, served, () -> !closed).objections(subjects);
+    return new Review(host, context, store, candidate, served, () -> !closed)
+        .objections(subjects, options.getSchemaCheck() == SchemaCheck.STRICT);
   }
 
   /** Returns the subjects of the parts that neither this node nor its cluster has served. */

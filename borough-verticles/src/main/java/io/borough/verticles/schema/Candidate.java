@@ -1,8 +1,10 @@
 package io.borough.verticles.schema;
 
+import io.borough.ActorCalls.DeclaredState;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.stream.Digests;
+import io.borough.verticles.handler.Deployment.Actors;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The code that is accepted or refused as a whole: everything that a node starts with, or one later deployment.
@@ -17,8 +21,10 @@ import java.util.Map;
  * @param actors by their patterns
  * @param outline null when the candidate is not all that its node starts with
  * @param parts the stored forms of both
+ * @param state what the actors declare, by their patterns
  */
-record Candidate(Map<String, ActorSchema> actors, Outline outline, List<Part> parts) {
+record Candidate(Map<String, ActorSchema> actors, Outline outline, List<Part> parts,
+    Map<String, List<DeclaredState>> state) {
   /** The subject of outlines, which is no valid pattern. */
   static final String OUTLINE = "";
 
@@ -40,7 +46,13 @@ record Candidate(Map<String, ActorSchema> actors, Outline outline, List<Part> pa
     if (outline != null) {
       parts.add(Part.of(OUTLINE, outline.toJson()));
     }
-    return new Candidate(actors, outline, parts);
+    return new Candidate(actors, outline, parts, Map.of());
+  }
+
+  /** Adds the codecs with which the check reads stored entries. */
+  Candidate withStateOf(Set<Actors> deployments) {
+    return new Candidate(actors, outline, parts, deployments.stream().filter(each -> each.schema() != null)
+        .collect(Collectors.toMap(Actors::pattern, Actors::state, (first, same) -> first)));
   }
 
   static String digestOf(String subject, JsonObject json) {

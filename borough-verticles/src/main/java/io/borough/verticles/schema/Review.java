@@ -2,6 +2,8 @@ package io.borough.verticles.schema;
 
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.Difference;
+import io.borough.impl.schema.Hazard;
+import io.borough.impl.schema.Hazards;
 import io.borough.impl.schema.SchemaComparison;
 import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.topology.NamePattern;
@@ -44,6 +46,7 @@ final class Review {
   private final Set<String> patterns = new HashSet<>(); // the present and the previous ones
   private final Set<String> objections = new LinkedHashSet<>();
   private final List<Suspect> suspects = new ArrayList<>();
+  private final List<Hazard> hazards = new ArrayList<>();
 
   /**
    * A difference that does harm while certain work is pending.
@@ -70,11 +73,20 @@ final class Review {
   }
 
   /** Returns a line with its remedy for each harmful difference of some parts, and logs the other differences. */
-  Future<List<String>> objections(List<String> subjects) {
+  Future<List<String>> objections(List<String> subjects, boolean refusesGuesses) {
     return SchemaStore.inOrder(subjects, subject -> subject.equals(Candidate.OUTLINE)
             ? store.read(subject, Outline::of).compose(this::compareOutline) : compare(subject, subject, subject))
         .compose(compared -> countPending())
-        .compose(counted -> withWaysBack(subjects));
+        .compose(counted -> searchForHazards(refusesGuesses))
+        .compose(searched -> withWaysBack(subjects));
+  }
+
+  /** Reads data only for a candidate that nothing else refuses. A longer pattern may run on other nodes alone. */
+  private Future<?> searchForHazards(boolean refusesGuesses) {
+    host.liveNodes().all().forEach(node -> patterns.addAll(node.turns()));
+    return hazards.isEmpty() || !objections.isEmpty() ? Future.succeededFuture()
+        : new HazardSearch(host, store, candidate, patterns, hazards).objections(refusesGuesses)
+            .map(objections::addAll);
   }
 
   /**
@@ -113,7 +125,15 @@ final class Review {
                 found.forEach(each -> weigh(moved + each, each, from, last(earlier), now));
               }
               return null;
-            })));
+            })).compose(weighed -> addHazards(partitions, earlier, now, to)));
+  }
+
+  private Future<Void> addHazards(String partitions, List<ActorSchema> earlier, ActorSchema now, String to) {
+    return context.executeBlocking(() -> {
+      Hazards.leftToMigration(partitions, last(earlier), now).forEach(each ->
+          LOG.warn("The migration of {} must convert {}: {}", partitions, each.place(), each.problem()));
+      return Hazards.of(partitions, earlier, now, candidate.state().getOrDefault(to, List.of()));
+    }, false).map(hazards::addAll).mapEmpty();
   }
 
   private void weigh(String text, Difference difference, String from, ActorSchema last, ActorSchema now) {
@@ -123,6 +143,7 @@ final class Review {
           row -> row.pattern().equals(difference.pattern()) && difference.name().equals(row.name())
               && row.kind() != PendingWork.Kind.TASK && row.kind() != PendingWork.Kind.TASK_RESULT,
           isReplaced(difference.name(), last, now) && runsElsewhere(List.of(from))));
+      case MERGES -> { } // the search for hazards decides
       default -> objections.add(text);
     }
   }
@@ -186,9 +207,11 @@ final class Review {
         case STRANDS_PENDING -> suspects.add(new Suspect(each.toString(),
             row -> row.kind() == PendingWork.Kind.TASK && each.name().equals(row.name()),
             isReplaced(each.name(), before.taskTypes(), now.taskTypes()) && runsElsewhere(before.patterns())));
+        case MERGES -> { } // the search for hazards decides
         default -> objections.add(each.toString());
       }
     }
+    hazards.addAll(Hazards.of(null, typed, now.taskTypes(), List.of()));
   }
 
   private Future<Void> compareAdded(String pattern, Outline before) {

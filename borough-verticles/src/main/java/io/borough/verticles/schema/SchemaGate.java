@@ -104,7 +104,7 @@ public final class SchemaGate {
     }
     Run now = run;
     Future<Void> check = described.compose(schema -> schema == null ? Future.<Void>succeededFuture()
-            : now.admit(Candidate.of(Map.of(actors.pattern(), schema), null), false))
+            : now.admit(Candidate.of(Map.of(actors.pattern(), schema), null).withStateOf(Set.of(actors)), false))
         .map(admitted -> {
           registry.release(actors);
           return null;
@@ -148,7 +148,7 @@ public final class SchemaGate {
     Run next = new Run(host);
     run = next;
     registry.setOtherCode((actors, call) -> OtherCode.takes(next.remembered, actors, call));
-    if (options.getSchemaCheck() == SchemaCheck.REFUSE) {
+    if (options.getSchemaCheck().refuses()) {
       registry.setOldForms(next::oldForms);
       host.views().checkSourcesBy(next::sourceForms);
     }
@@ -166,7 +166,7 @@ public final class SchemaGate {
       Map<String, ActorSchema> schemas = new TreeMap<>();
       taken.forEach((actors, schema) -> schemas.put(actors.pattern(), schema.result()));
       schemas.values().removeIf(Objects::isNull);
-      Candidate candidate = Candidate.of(schemas, outline);
+      Candidate candidate = Candidate.of(schemas, outline).withStateOf(taken.keySet());
       boolean asks = admission.asksCluster(candidate);
       next.verdict = next.admit(candidate, true).andThen(admitted -> {
         if (admitted.succeeded()) {
@@ -202,7 +202,7 @@ public final class SchemaGate {
 
     private Run(SchemaHost host) {
       this.host = host;
-      this.remembered = new RememberedSchemas(host);
+      this.remembered = new RememberedSchemas(host, options.getSchemaCheck() == SchemaCheck.STRICT);
     }
 
     /** Notes that the node is UP in its ring, and completes when the code that it has started with serves. */

@@ -64,6 +64,12 @@ final class SchemaStore {
     return history(subject, Consistency.LINEARIZABLE).compose(history -> read(history.list().digests(), reader));
   }
 
+  /** Reads a pattern's most recent schema, or none. */
+  Future<List<ActorSchema>> latest(String pattern) {
+    return history(pattern, Consistency.LINEARIZABLE).map(history -> history.list().digests())
+        .compose(all -> read(all.subList(Math.max(0, all.size() - 1), all.size()), SchemaJson::readActor));
+  }
+
   /** Reads a pattern's first schema if it met existing partitions, and else none. Returns null if that is not known. */
   Future<List<ActorSchema>> metData(String pattern) {
     return partition.get(metKey(pattern)).compose(stored -> stored == null ? Future.succeededFuture()

@@ -13,6 +13,7 @@ import io.borough.impl.schema.Shape.Fields;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
+import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -60,6 +61,12 @@ public final class CallFit {
   static boolean takes(ActorSchema schema, String method, JsonNode arguments) {
     return schema.methods().getOrDefault(method, List.of()).stream().anyMatch(each ->
         each.arguments().size() == arguments.size() && new CallFit(schema).fitsEach(each.arguments(), arguments));
+  }
+
+  /** Returns whether bytes are JSON that a reader certainly fails on. */
+  static boolean refuses(Form reader, Buffer json) {
+    JsonNode value = StoredJson.parse(json);
+    return !value.isMissingNode() && !new CallFit(reader.schema()).fits(reader.shape(), value, value);
   }
 
   private boolean fitsEach(List<Shape> shapes, JsonNode array) {

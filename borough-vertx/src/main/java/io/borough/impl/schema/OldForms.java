@@ -7,6 +7,7 @@ import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
 import io.borough.error.Failures;
 import io.borough.impl.schema.WaivedChanges.Rewrite;
+import io.borough.impl.spi.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Objects;
@@ -18,11 +19,12 @@ import java.util.function.Function;
  */
 public final class OldForms {
   /** Of code that no change concerns. */
-  public static final OldForms NONE = new OldForms(List.of(), ActorSchema.EMPTY, List.of());
+  public static final OldForms NONE = new OldForms(List.of(), ActorSchema.EMPTY, List.of(), false);
 
   private final ActorSchema now;
   private final WaivedChanges changes;
   private final List<DeclaredState> changed;
+  private final boolean refusesGuesses;
 
   /**
    * Compares schemas, which does not belong on an event loop.
@@ -30,9 +32,10 @@ public final class OldForms {
    * @param history in the order of their deployments
    * @param state the declarations of the deployment's schema
    */
-  public OldForms(List<ActorSchema> history, ActorSchema now, List<DeclaredState> state) {
+  public OldForms(List<ActorSchema> history, ActorSchema now, List<DeclaredState> state, boolean refusesGuesses) {
     this.now = now;
-    this.changes = new WaivedChanges(history, now);
+    this.refusesGuesses = refusesGuesses;
+    this.changes = new WaivedChanges(history, now, state);
     this.changed = state.stream().filter(each -> changes.concerns(WaivedChanges.keyOf(each))).toList();
   }
 
@@ -47,9 +50,31 @@ public final class OldForms {
     return changed;
   }
 
-  /** Returns the changes that no bytes show, for a partition whose migrations began at a version. */
+  /** Returns the changes that no decoding shows, for a partition whose migrations began at a version. */
   public List<Rewrite> rewrites(int origin) {
     return changes.rewrites(origin);
+  }
+
+  /** Returns whether a loss fails a migration or a view. Otherwise this method warns of it. */
+  public boolean refuses(Loss loss, String place) {
+    return refuses(isEvident(loss), place + ": " + loss + ". " + loss.remedy() + ".");
+  }
+
+  /** Returns whether a rewrite that was left out fails a migration. Otherwise this method warns of it. */
+  public boolean refuses(Rewrite missed) {
+    return refuses(missed.isEvident(), missed.problem() + ". Convert or delete it in migrateState.");
+  }
+
+  private boolean refuses(boolean isEvident, String warning) {
+    if (isEvident || refusesGuesses) {
+      return true;
+    }
+    ValueWarnings.report(warning);
+    return false;
+  }
+
+  private boolean isEvident(Loss loss) {
+    return loss.isEvident() || changes.wasAlias(loss.name());
   }
 
   /** Returns why an entry of a {@link #changed} value or table cannot be served, with the remedy; or null. */
@@ -63,6 +88,7 @@ public final class OldForms {
       state.values().decode(entry.value().copy());
       problem = lossesOf(state, entry.value()).stream()
           .filter(loss -> !readsItself(state.values(), entry.value(), jsonOf(state, entry.value()), loss))
+          .filter(loss -> refuses(loss, state.toString()))
           .map(loss -> loss + ". " + loss.remedy() + ". Or convert it in migrateState").findFirst().orElse(null);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       problem = "it cannot be decoded: " + Failures.messageOf(e) + ". Convert it in migrateState";
@@ -101,7 +127,7 @@ public final class OldForms {
 
   /**
    * Returns a loss of an entry that changes a function's result, or null. The function misreads the entry if it ignores
-   * the lost value, and heeds that value under the name of its heirs.
+   * the lost value, and heeds that value under the name of its heirs. A guess that would only be logged is not tried.
    *
    * @param result of the function for the entry's value
    */
@@ -109,9 +135,13 @@ public final class OldForms {
     for (DeclaredState state : changed) {
       if (rangeOf(state).contains(entry.key())) {
         for (Loss loss : lossesOf(state, entry.value())) {
+          if (!ValueWarnings.isWatched() && !refuses(loss, state + ", which a view may misread")) {
+            continue;
+          }
           R without = tryOn(jsonOf(state, entry.value()).change(loss, false), function);
           R moved = tryOn(jsonOf(state, entry.value()).change(loss, true), function);
-          if (Objects.equals(result, without) && moved != null && !moved.equals(result)) {
+          if (Objects.equals(result, without) && moved != null && !moved.equals(result)
+              && refuses(loss, state + ", which a view misreads")) {
             return loss;
           }
         }

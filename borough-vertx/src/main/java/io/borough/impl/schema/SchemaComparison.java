@@ -44,6 +44,7 @@ public final class SchemaComparison {
   /** Compares the schemas of two whole applications, also where partitions pass from one pattern to another. */
   public static List<Difference> ofApp(AppSchema before, AppSchema now) {
     List<Difference> found = new ArrayList<>();
+    List<Hazard> hazards = new ArrayList<>(Hazards.of(null, List.of(before.taskTypes()), now.taskTypes(), List.of()));
     Set<String> patterns = new TreeSet<>(before.actors().keySet());
     patterns.addAll(now.actors().keySet());
     List<String> added = patterns.stream().filter(each -> serving(before, each) == null).toList();
@@ -52,6 +53,7 @@ public final class SchemaComparison {
       ActorSchema successor = serving(now, pattern);
       if (was != null && successor != null) {
         found.addAll(ofActor(pattern, List.of(was), successor));
+        hazards.addAll(Hazards.of(pattern, List.of(was), successor, List.of()));
       } else if (was != null && added.isEmpty()) {
         found.add(new Difference(Kind.STRANDS_PENDING, pattern, null, "the pattern",
             "it is gone, so its timers and messages would never run", "Keep it" + OR_DRAIN));
@@ -64,6 +66,9 @@ public final class SchemaComparison {
     before.tasks().stream().filter(task -> !now.tasks().contains(task))
         .forEach(task -> found.add(taskGone(task, before.taskTypes())));
     found.addAll(ofTasks(List.of(before.taskTypes()), now.taskTypes(), now.tasks()));
+    if (found.stream().allMatch(each -> each.kind() == Kind.WARNING)) { // or the hazards would repeat a difference
+      hazards.forEach(each -> found.add(each.withoutData()));
+    }
     return found;
   }
 
@@ -125,7 +130,8 @@ public final class SchemaComparison {
     } else if (!migrates(now)) {
       if (history.stream().noneMatch(this::migrates)) {
         compareState();
-      } else if (ofActor(pattern, List.of(was), now).stream().anyMatch(each -> each.kind() == Kind.MISREADS_STATE)) {
+      } else if (ofActor(pattern, List.of(was), now).stream()
+          .anyMatch(each -> each.name() == null && each.kind() != Kind.WARNING)) {
         add(Kind.WARNING, null, "the migration", "it is gone, so partitions of version " + was.version()
             + " would be misread", "Keep it until \"borough migrate\" counts none");
       }
@@ -185,6 +191,7 @@ public final class SchemaComparison {
             add(Kind.WARNING, null, at, each.problem(), each.remedy() + ". Or raise ActorOptions.setVersion");
           }
         }
+        case MERGED -> add(Kind.MERGES, null, at, each.problem(), each.remedy() + OR_MIGRATE);
         default -> add(Kind.MISREADS_STATE, null, at, each.problem(), each.remedy() + OR_MIGRATE);
       }
     }
@@ -225,6 +232,8 @@ public final class SchemaComparison {
     for (Finding each : findings(place + "/" + overload, written, read)) {
       Kind kind = switch (each.effect()) {
         case RENAMED, MISREAD -> Kind.MISREADS_CALLS;
+        // Each call of an older node has both of two merged fields, while it need not have a key or an alias.
+        case MERGED -> each.path().endsWith("[key]") || each.lostField() != null ? Kind.MERGES : Kind.MISREADS_CALLS;
         case UNREADABLE -> unreadable;
         default -> Kind.WARNING;
       };
@@ -238,7 +247,7 @@ public final class SchemaComparison {
   private List<Finding> findings(String place, Shape written, Shape read) {
     boolean mostRecent = isMostRecent(place);
     return ShapeComparison.of(was, written, now, read).stream().filter(each -> each.effect() != Effect.CONFIRMED)
-        .filter(each -> mostRecent || each.effect() == Effect.MISREAD || each.effect() == Effect.UNREADABLE
+        .filter(each -> mostRecent || each.isHarmful() && each.effect() != Effect.RENAMED
             || each.effect() == Effect.RENAMED
                 && judged.removed().contains(place + each.path() + "." + each.lostField()))
         .toList();

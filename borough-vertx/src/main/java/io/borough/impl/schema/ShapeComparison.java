@@ -25,6 +25,8 @@ final class ShapeComparison {
     RENAMED,
     /** Old data is read as something else, without a failure. */
     MISREAD,
+    /** An alias misreads old data that has certain names, and no other. */
+    MERGED,
     /** Old data may fail to be read. */
     UNREADABLE,
     /** Old data is read, and older code drops or refuses a part of new data. */
@@ -48,14 +50,14 @@ final class ShapeComparison {
       String remedy) {
     /** Returns whether old data is misread, or not read. */
     boolean isHarmful() {
-      return effect == Effect.RENAMED || effect == Effect.MISREAD || effect == Effect.UNREADABLE;
+      return List.of(Effect.RENAMED, Effect.MISREAD, Effect.MERGED, Effect.UNREADABLE).contains(effect);
     }
   }
 
   private static final Map<String, String> PRIMITIVES = Map.of("Byte", "byte", "Short", "short", "Integer", "int",
       "Long", "long", "Float", "float", "Double", "double", "Boolean", "boolean", "Character", "char");
 
-  // In each list a type reads the values of those before it.
+  // In each list a type reads the values of those before it. FloatKeys finds the rows that a Double then misses.
   private static final List<List<String>> WIDER_KEYS =
       List.of(List.of("byte", "short", "int", "long"), List.of("float", "double"));
   private static final List<List<String>> WIDER_JSON = List.of(
@@ -108,7 +110,7 @@ final class ShapeComparison {
       compare(written, after.cases().get(Cases.UNMARKED), path);
     } else if (was instanceof MapOf before && now instanceof MapOf after) {
       compare(before.keys(), after.keys(), path + "[key]");
-      merged(before.keys(), after.keys()).forEach(name -> add(Effect.MISREAD, path + "[key]", "the constant " + name
+      merged(before.keys(), after.keys()).forEach(name -> add(Effect.MERGED, path + "[key]", "the constant " + name
           + " is read as another one, so a map that has both loses a value", "Keep both constants"));
       compare(before.values(), after.values(), path + "[]");
     } else if (was instanceof Container before && now instanceof Container after
@@ -199,7 +201,7 @@ final class ShapeComparison {
         compare(shape, now.fields().get(reader), path + "." + name);
         if (!name.equals(reader) && was.fields().keySet().stream()
             .anyMatch(other -> !other.equals(name) && reader.equals(readerOf(now, other)))) {
-          add(Effect.MISREAD, path, "the field " + name + " is read as " + reader + ", and so is another stored field,"
+          add(Effect.MERGED, path, "the field " + name + " is read as " + reader + ", and so is another stored field,"
               + " so one value is lost", "Keep both fields");
         } else if (!name.equals(readerOf(was, reader))) {
           add(Effect.REDUCED, path, "the field " + name + " is now written as " + reader + ", so older code reads it as"
@@ -225,8 +227,9 @@ final class ShapeComparison {
                 + " has it by " + annotation("JsonIgnoreProperties", alias) + " on the class"));
       } else if (reader != null && readerOf(now, alias) != null && !reader.equals(readerOf(now, alias))
           && name.equals(readerOf(was, alias))) {
-        add(Effect.MISREAD, path, true, "what the field " + name + " has stored as " + alias + " would be read by the"
-            + " field " + readerOf(now, alias), "Give that field another stored name");
+        findings.add(new Finding(Effect.MERGED, path, alias, Set.of(), true, "what the field " + name + " has stored"
+            + " as " + alias + " would be read by the field " + readerOf(now, alias),
+            "Give that field another stored name"));
       }
     });
     for (String name : added) {

@@ -41,12 +41,19 @@ final class StoredJson {
   }
 
   /** Bytes that are no JSON lose nothing: their reader fails. */
-  private static JsonNode parse(Buffer bytes) {
+  static JsonNode parse(Buffer bytes) {
     try {
       return JsonMappers.current().readTree(bytes.getBytes());
     } catch (IOException e) {
       return MissingNode.getInstance();
     }
+  }
+
+  /** Returns one argument of a call's body, or no bytes if the call has another number of them. */
+  static Buffer argumentOf(Buffer body, int index, int count) {
+    JsonNode json = parse(body);
+    return json.isObject() && count == 1 ? body
+        : Buffer.buffer(json.isArray() && json.size() == count ? json.get(index).toString() : "");
   }
 
   /** Returns the names that the reader merges, and the fields that it misses after known renamings. */
@@ -117,7 +124,7 @@ final class StoredJson {
   }
 
   /** Returns whether a reader that misses a value gets the same one. */
-  private static boolean isDefault(JsonNode value) {
+  static boolean isDefault(JsonNode value) {
     return value.isContainerNode() ? value.isEmpty() : value.isNumber() ? value.doubleValue() == 0
         : value.isNull() || value.isBoolean() && !value.booleanValue();
   }

@@ -1,6 +1,7 @@
 package io.borough.impl.schema;
 
 import io.borough.ActorCalls.DeclaredState;
+import io.borough.Entry;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.ShapeComparison.Effect;
 import io.borough.impl.schema.ShapeComparison.Finding;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The unsafe changes of state that {@link SchemaComparison} lets pass, because a migration may convert them. Values and
@@ -22,16 +24,19 @@ public final class WaivedChanges {
   private final ActorSchema now;
   private final Set<String> concerned = new HashSet<>();
   private final Set<Renaming> renamings = new LinkedHashSet<>();
+  private final Set<String> formerAliases = new HashSet<>();
   private final NavigableMap<Integer, List<Rewrite>> rewrites = new TreeMap<>();
 
   /**
-   * A change that no bytes show, such as two components of a key that have changed places.
+   * A change that no decoding shows, such as two components of a key that have changed places.
    *
    * @param key of the value, or the prefix of the table
    * @param heirs the new values or tables that would begin empty, if this one is gone
    * @param problem with its place
+   * @param isEvident false if the change is only a guess
+   * @param harms tests an entry that no migration has touched; null if the change harms each one
    */
-  public record Rewrite(String key, List<String> heirs, String problem) {
+  public record Rewrite(String key, List<String> heirs, String problem, boolean isEvident, Predicate<Entry> harms) {
     /** Returns whether migrations that have written or walked some values and tables may have made this change. */
     public boolean isAmong(Set<String> touched) {
       return touched.contains(key) || !heirs.isEmpty() && touched.containsAll(heirs);
@@ -39,16 +44,16 @@ public final class WaivedChanges {
   }
 
   /** Finds the changes, in schemas that are in the order of their deployments. */
-  WaivedChanges(List<ActorSchema> history, ActorSchema now) {
+  WaivedChanges(List<ActorSchema> history, ActorSchema now, List<DeclaredState> state) {
     this.history = history;
     this.now = now;
     for (int i = 0; i < history.size(); i++) {
       ActorSchema other = history.get(i);
       if (other.version() > now.version()) {
         addNewer(other);
-      } else if (isMigrated(other, now)) {
+      } else if (isMigrated(history, other, now)) {
         addOlder(other, history.subList(i + 1, history.size()));
-        rewrites.put(other.version(), rewritesOf(other)); // the most recent schema of a version counts
+        rewrites.put(other.version(), rewritesOf(other, state)); // the most recent schema of a version counts
       }
     }
   }
@@ -62,6 +67,11 @@ public final class WaivedChanges {
     return concerned.contains(key);
   }
 
+  /** Returns whether earlier code has said itself that a name is that of a renamed field. */
+  boolean wasAlias(String name) {
+    return formerAliases.contains(name);
+  }
+
   Set<Renaming> renamings() {
     return renamings;
   }
@@ -71,7 +81,8 @@ public final class WaivedChanges {
     return rewrites.tailMap(origin).values().stream().findFirst().orElse(List.of());
   }
 
-  private boolean isMigrated(ActorSchema was, ActorSchema to) {
+  /** Returns whether a partition passes a migration between two schemas. */
+  static boolean isMigrated(List<ActorSchema> history, ActorSchema was, ActorSchema to) {
     return to.migrates() && was.version() < to.version() || history.stream()
         .anyMatch(each -> each.migrates() && was.version() < each.version() && each.version() <= to.version());
   }
@@ -82,6 +93,9 @@ public final class WaivedChanges {
           concerned.add(key);
           if (!each.heirs().isEmpty()) {
             renamings.add(new Renaming(each.lostField(), each.heirs()));
+            if (each.effect() == Effect.UNREADABLE) {
+              formerAliases.add(each.lostField());
+            }
           }
         }));
   }
@@ -91,7 +105,7 @@ public final class WaivedChanges {
     return was.version() <= next.version() && next.version() <= now.version() && findings(key, was, next).stream()
         .anyMatch(each -> each.path().equals(change.path())
             && (change.lostField() == null ? each.equals(change) : change.lostField().equals(each.lostField()))
-            && (!each.isHarmful() || !isMigrated(was, next)));
+            && (!each.isHarmful() || !isMigrated(history, was, next)));
   }
 
   /** The view of an older node also meets the partitions that newer nodes have migrated. */
@@ -102,25 +116,29 @@ public final class WaivedChanges {
     })));
   }
 
-  private List<Rewrite> rewritesOf(ActorSchema was) {
+  private List<Rewrite> rewritesOf(ActorSchema was, List<DeclaredState> state) {
     List<Rewrite> found = new ArrayList<>();
     for (String key : stateOf(was).keySet()) {
       keyFindings(key, was, now).stream().filter(Finding::hidden)
           .forEach(each -> found.add(rewriteOf(key, "the key of " + describe(key), each)));
-      valueFindings(key, was, now).stream().filter(Finding::hidden)
+      valueFindings(key, was, now).stream().filter(each -> each.hidden() && each.effect() != Effect.MERGED)
           .forEach(each -> found.add(rewriteOf(key, describe(key), each)));
       List<String> heirs = stateOf(now).containsKey(key) ? List.of() : heirsOf(key, was);
       if (!heirs.isEmpty()) {
         found.add(new Rewrite(key, heirs, describe(key) + ": it is gone, and "
-            + String.join(" and ", heirs.stream().map(WaivedChanges::describe).toList())
-            + " would begin empty"));
+            + String.join(" and ", heirs.stream().map(WaivedChanges::describe).toList()) + " would begin empty",
+            heirs.stream().anyMatch(heir -> Renaming.areAlike(nameOf(key), nameOf(heir))), null));
       }
     }
+    ActorSchema accepted = history.stream().filter(each -> was.version() <= each.version()
+        && !isMigrated(history, was, each)).reduce(was, (earlier, later) -> later);
+    Hazards.ofState(was, accepted, now, state).forEach(each -> found.add(new Rewrite(each.name(), List.of(),
+        each.place() + ": " + each.problem(), each.evidence() != Hazard.Evidence.NONE, each::harms)));
     return found;
   }
 
   private static Rewrite rewriteOf(String key, String place, Finding change) {
-    return new Rewrite(key, List.of(), place + change.path() + ": " + change.problem());
+    return new Rewrite(key, List.of(), place + change.path() + ": " + change.problem(), true, null);
   }
 
   /** Returns the declarations that came when one went, and have a similar name or could read its entries. */

@@ -57,6 +57,11 @@ public final class ValueWarnings {
     return () -> WATCHERS.remove(watcher);
   }
 
+  /** Returns whether a test in the strict mode is running. */
+  public static boolean isWatched() {
+    return !WATCHERS.isEmpty();
+  }
+
   /** Passes a warning to the watchers, and to the log unless the log has had it. */
   public static void report(String difference) {
     String warning = "A value is not read as it was written: " + difference;

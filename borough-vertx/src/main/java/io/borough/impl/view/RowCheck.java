@@ -12,7 +12,6 @@ import io.borough.impl.schema.RowShapes;
 import io.borough.impl.spi.RowTypes;
 import io.borough.impl.spi.RowTypes.Typed;
 import io.borough.info.ViewInfo;
-import io.borough.options.SchemaCheck;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -63,7 +62,7 @@ final class RowCheck {
    */
   Future<ViewInfo.Failure> run(ViewHead head, boolean alsoTexts) {
     if (head == null || head.isBuilding() || head.version() != declared.version()
-        || !head.scope().equals(declared.scope()) || host.options().getSchemaCheck() != SchemaCheck.REFUSE) {
+        || !head.scope().equals(declared.scope()) || !host.options().getSchemaCheck().refuses()) {
       return Future.succeededFuture();
     }
     List<ViewPage.Row> rows = new ArrayList<>();

@@ -43,7 +43,7 @@ class OldFormsTest {
       return new ActorSchema(version, version > 0, schema.values(), Map.of(), Map.of(), schema.types());
     }).toList();
     return new OldForms(history, history.get(types.length - 1),
-        ActorCalls.stateOf(new Declaring().value("v", Codec.of(types[types.length - 1]))));
+        ActorCalls.stateOf(new Declaring().value("v", Codec.of(types[types.length - 1]))), true);
   }
 
   private static Entry entry(String json) {
@@ -129,8 +129,8 @@ class OldFormsTest {
     ActorSchema was = new Declaring().table("t", Long.class, Price.class).schema();
     Function<Class<?>, List<WaivedChanges.Rewrite>> rewrites = keys -> {
       ActorSchema now = new Declaring().table("t", keys, Price.class).schema();
-      return new WaivedChanges(List.of(was), new ActorSchema(1, true, Map.of(), now.tables(), Map.of(), now.types()))
-          .rewrites(0);
+      return new WaivedChanges(List.of(was), new ActorSchema(1, true, Map.of(), now.tables(), Map.of(), now.types()),
+          List.of()).rewrites(0);
     };
 
     assertThat(Codec.ordered(Integer.class).encode(7)).isEqualTo(Codec.ordered(Long.class).encode(7L));

@@ -166,7 +166,7 @@ class StoredShapesTest {
     passes(old, new Spelled(new Counts<>(null, List.of(Map.of(Respelled.RESERVED, 3L, Respelled.PAID, 4L)))));
     assertThat(refused(new Taxed(5, 1), new Gross(6))).contains("one value is lost");
     assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Aliased.class)),
-        Declaring.valueOf(Reused.class))).extracting(Difference::kind).contains(Kind.MISREADS_STATE);
+        Declaring.valueOf(Reused.class))).extracting(Difference::kind).contains(Kind.MERGES);
 
     ActorSchema remembered = SchemaJson.readActor(SchemaJson.write(Declaring.valueOf(Joined.class)));
     assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Old.class), remembered),

@@ -93,8 +93,9 @@ public final class MigrationCheck implements DecodedEntries {
       checked = checked.compose(before -> hasLeftRows ? Future.succeededFuture() : inspect(state));
     }
     for (Rewrite each : rewrites.stream().filter(each -> !each.isAmong(touched)).toList()) {
-      checked = checked.compose(before -> list(rangeOf(each.key()), 1))
-          .compose(entries -> entries.isEmpty() ? Future.succeededFuture()
+      checked = checked.compose(before -> list(rangeOf(each.key()), each.harms() == null ? 1 : PAGE_ROWS))
+          .map(entries -> each.harms() == null ? !entries.isEmpty() : entries.stream().anyMatch(each.harms()))
+          .compose(harms -> !harms || !forms.refuses(each) ? Future.succeededFuture()
               : unconverted(each.problem() + ". Convert or delete it in migrateState"));
     }
     return checked.mapEmpty();
@@ -118,9 +119,10 @@ public final class MigrationCheck implements DecodedEntries {
   }
 
   /** An entry that is not replaced may have been copied, to any key. */
-  private static void requireReplaced(Buffer key, Loss loss, Map<Buffer, Buffer> puts) {
-    if (puts.containsKey(key) ? loss.lastsIn(puts.get(key), true)
-        : puts.values().stream().anyMatch(value -> loss.lastsIn(value, false))) {
+  private void requireReplaced(Buffer key, Loss loss, Map<Buffer, Buffer> puts) {
+    boolean lasts = puts.containsKey(key) ? loss.lastsIn(puts.get(key), true)
+        : puts.values().stream().anyMatch(value -> loss.lastsIn(value, false));
+    if (lasts && forms.refuses(loss, "an entry that a migration has read")) {
       throw ErrorCode.TURN_FAILED.failure("it has misread the entry " + key + ": " + loss + ". " + loss.remedy()
           + ". Or read the entry in its previous type.");
     }

@@ -1,0 +1,223 @@
+package io.borough.junit5;
+
+import static io.borough.junit5.Orders.read;
+import static io.borough.junit5.Orders.store;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import io.borough.Borough;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.Turn;
+import io.borough.ViewFunction;
+import io.borough.ViewRow;
+import io.borough.codec.Codec;
+import io.borough.junit5.Orders.Price;
+import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Stored bytes decide on the changes that harm only some data. A guess refuses nothing, and is a strict finding. */
+@NodeTest
+@BoroughTest(perTest = true, strict = true, lenient = "*", callSeconds = 60, timeoutSeconds = 180)
+class StoredBytesTest {
+  private static final Buffer PRICE = Buffer.buffer("{\"cents\":500}");
+
+  private Borough borough;
+  private BoroughCluster cluster;
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setShards(1);
+  }
+
+  @BeforeEach
+  void take(Borough client, BoroughCluster nodes) {
+    borough = client;
+    cluster = nodes;
+  }
+
+  /** Returns code with the state of {@link Orders}, and without a migration. */
+  private static Function<Borough, Future<?>> storing(int version, Class<?> type, Codec<?> keys) {
+    return node -> node.deployActor("order/*", () -> new PartitionActor() {
+      {
+        declareValue("order", type, null);
+        declareTable("rows", keys, type);
+      }
+
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return Future.succeededFuture();
+      }
+    }, new ActorOptions().setVersion(version));
+  }
+
+  private void assertRefused(Function<Borough, Future<?>> code, String... texts) {
+    assertThatThrownBy(() -> cluster.roll(code)).hasMessageContaining("does not fit").hasMessageContainingAll(texts);
+  }
+
+  @Test
+  void aFloatKeyBecomesADoubleOnlyIfEveryRowIsStillFound() {
+    cluster.roll(Orders.of(0, Price.class, Float.class));
+    for (int i = 0; i < 40; i++) { // more than one page of the search
+      borough.partition("order/" + i).put(Orders.rowKey(Float.class, 0.5f), PRICE).await();
+    }
+    borough.partition("order/tea").put(Orders.rowKey(Float.class, 19.99f), PRICE).await();
+
+    assertRefused(Orders.of(0, Price.class, Double.class), "the key of the table rows", "order/tea");
+
+    cluster.roll(Orders.of(1, Price.class, Double.class));
+    assertThatThrownBy(() -> read(borough, "order/tea")).hasMessageContaining("a Float has become a Double");
+    read(borough, "order/1");
+  }
+
+  @Test
+  void aKeyOfJsonMustKeepItsBytes() {
+    record Seat(int row) {}
+
+    record Wider(long row) {}
+
+    record Placed(long row, String hall) {}
+
+    cluster.roll(storing(0, Price.class, Codec.of(Seat.class)));
+    borough.partition("order/1").put(Buffer.buffer(":rows/{\"row\":7}"), PRICE).await();
+
+    assertRefused(storing(1, Price.class, Codec.of(Placed.class)), "the key of the table rows", "order/1");
+    cluster.roll(storing(0, Price.class, Codec.of(Wider.class)));
+  }
+
+  @Test
+  void aFieldThatMovesIntoANestedRecordNeedsAMigrationThatMovesIt() {
+    record Street(String street) {}
+
+    record Flat(String city, Street address) {}
+
+    record Address(String street, String city) {}
+
+    record Nested(Address address) {}
+
+    Function<Borough, Future<?>> flat = storing(0, Flat.class, Codec.int64());
+    Function<Borough, Future<?>> nested = storing(1, Nested.class, Codec.int64());
+    cluster.roll(flat);
+    store(borough, "order/1", "{\"city\":\"Oslo\",\"address\":{\"street\":\"Storgata\"}}");
+    store(borough, "order/2", "{\"city\":\"Rome\",\"address\":null}");
+
+    assertRefused(nested, "the field city is gone", "address.city", "in partition order/");
+    assertThatThrownBy(() -> BoroughSchema.of(nested).assertCompatibleWith(BoroughSchema.of(flat)))
+        .hasMessageContaining("address.city");
+
+    cluster.roll(Orders.of(1, Nested.class).migrating((actor, step) -> step.turn().partition().equals("order/2")
+        ? Future.succeededFuture(true) : step.takeValue("order", Flat.class,
+            old -> actor.order.set(new Nested(new Address(old.address().street(), old.city()))))));
+    assertThat(read(borough, "order/1")).contains("city=Oslo");
+    assertThatThrownBy(() -> read(borough, "order/2")).hasMessageContaining("address.city");
+  }
+
+  record Both(long cents, long priceCents) {}
+
+  record Renamed(long priceCents) {}
+
+  interface Till<P> {
+    Future<Void> pay(P price);
+  }
+
+  interface FirstTill extends Till<Price> {}
+
+  interface SecondTill extends Till<Both> {}
+
+  interface ThirdTill extends Till<Renamed> {}
+
+  abstract static class TillActor<P> extends ServiceActor implements Till<P> {
+    @Override
+    public Future<Void> pay(P price) {
+      turn().sendAfter(Duration.ofDays(30), turn().partition(), payment());
+      return Future.succeededFuture();
+    }
+  }
+
+  static final class First extends TillActor<Price> implements FirstTill {}
+
+  static final class Second extends TillActor<Both> implements SecondTill {}
+
+  static final class Third extends TillActor<Renamed> implements ThirdTill {}
+
+  private static Payload payment() {
+    Payload call = Payload.of(new JsonObject(PRICE));
+    call.headers().set(ServiceActor.METHOD, "pay");
+    return call;
+  }
+
+  @Test
+  void aRenamingInTwoReleasesIsRefusedWhileATimerOrAMessageHasTheFirstForm() {
+    Function<Borough, Future<?>> third =
+        node -> node.deployService("till/*", ThirdTill.class, Third::new, new ActorOptions());
+    cluster.roll(node -> node.deployService("till/*", FirstTill.class, First::new, new ActorOptions()));
+    borough.partition("till/1").setTimer("due", Instant.now().plus(Duration.ofDays(30)), payment()).await();
+    cluster.roll(node -> node.deployService("till/*", SecondTill.class, Second::new, new ActorOptions()));
+
+    assertRefused(third, "argument 1 of the method pay", "priceCents", "the timer due in partition till/1");
+
+    cluster.node(0).restart();
+    borough.partition("till/1").cancelTimer("due").await();
+    borough.service(SecondTill.class, "till/2").pay(new Both(1, 1)).await();
+    assertRefused(third, "a message in partition till/2");
+  }
+
+  @Test
+  void aMigrationMayDropAFieldOrAValueAndAddAnUnrelatedOne() {
+    record Cart(String user, String coupon) {}
+
+    record Local(String user, String locale) {}
+
+    cluster.roll(Orders.of(0, Cart.class));
+    store(borough, "order/kept", "{\"user\":\"ada\",\"coupon\":\"X\"}");
+    store(borough, "order/rewritten", "{\"user\":\"bob\",\"coupon\":\"X\"}");
+    cluster.roll(Orders.of(1, Local.class).migrating((actor, step) -> {
+      if (step.turn().partition().equals("order/rewritten")) {
+        actor.order.update(cart -> new Local(cart.user(), null));
+      }
+      return Future.succeededFuture(true);
+    }));
+
+    assertThat(read(borough, "order/kept")).isEqualTo("Local[user=ada, locale=null]");
+    assertThat(read(borough, "order/rewritten")).isEqualTo("Local[user=bob, locale=null]");
+    cluster.node(0).borough().view("locales", 1, "order/*", ViewFunction.ofValue("order", Local.class,
+        (order, cart) -> List.of(ViewRow.of(cart.user(), "" + cart.locale())))).awaitCurrent(Duration.ofMinutes(1))
+        .await();
+    cluster.roll(Orders.of(2, Local.class).named("draft"));
+    assertThat(read(borough, "order/kept")).isEqualTo("null");
+    assertThat(String.join("\n", cluster.takeFindings())).contains("coupon", "a view", "draft would begin empty");
+  }
+
+  enum State { HELD, RESERVED }
+
+  enum Merged { @JsonAlias("RESERVED") HELD }
+
+  @Test
+  void anAliasMayMergeNamesThatNoEntryHasBothOf() {
+    record Counts(Map<State, Long> all, long cents, long priceCents) {}
+
+    record MergedCounts(Map<Merged, Long> all, @JsonAlias("cents") long priceCents) {}
+
+    cluster.roll(Orders.of(0, Counts.class));
+    store(borough, "order/1", "{\"all\":{\"RESERVED\":4},\"cents\":5,\"priceCents\":5}");
+    assertRefused(Orders.of(0, MergedCounts.class), "the field cents is read as priceCents", "order/1");
+
+    cluster.node(0).restart();
+    store(borough, "order/1", "{\"all\":{\"RESERVED\":4},\"cents\":5}");
+    cluster.roll(Orders.of(0, MergedCounts.class));
+
+    assertThat(read(borough, "order/1")).isEqualTo("MergedCounts[all={HELD=4}, priceCents=5]");
+  }
+}
