@@ -2,7 +2,8 @@ package io.borough;
 
 /**
  * Names a call of a method with a plain result, as in {@code billing -> billing.charge(cents)}. The method is only
- * noted here, and runs later, so the checked exceptions that it declares need no handling.
+ * noted here, and runs later, so the checked exceptions that it declares need no handling. A function that tests,
+ * changes or stores the result, or that handles the method's failure, is refused with {@code INVALID_ARGUMENT}.
  *
  * @param <T> the interface of tasks or of a service
  * @param <R> the method's result

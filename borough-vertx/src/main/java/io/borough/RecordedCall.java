@@ -4,26 +4,23 @@ import io.borough.ActorCalls.TurnWrites;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
-import io.vertx.core.Future;
-import java.lang.reflect.Array;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * A call of a service's method that is made later: as a message, a timer, a task or a task's callback.
  *
  * @param returned what the function that has made the call got in place of a result
+ * @param ignoresResult whether the function passes on a value of its own where the placeholder belongs
  */
-record RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned) {
+record RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned,
+    boolean ignoresResult) {
   /**
    * Returns the request of the one call that a function makes for a turn.
    *
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it makes none or several, when the method
-   *     is {@link Shared}, or when an argument has no JSON form
+   *     is {@link Shared}, when the function uses its result, or when an argument has no JSON form
    */
   static <S> Payload of(Turn turn, Class<S> service, Consumer<S> call) {
     return refusing(turn instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
@@ -48,37 +45,7 @@ record RecordedCall(ServiceInterface service, Method called, Object[] arguments,
 
   /** Returns the one call that a function makes. Throws as {@link #of} does. */
   static <S> RecordedCall record(Class<S> service, Consumer<S> call) {
-    return record(service, call, RecordedCall::noResult);
-  }
-
-  /** Returns the one call that a function makes, which gets a placeholder for the method's result. */
-  static <S> RecordedCall record(Class<S> service, Consumer<S> call, Function<Method, Object> placeholder) {
-    return recordAny(service, call, method -> {
-      if (method.isAnnotationPresent(Shared.class)) {
-        throw refused(method.getName() + " is marked @Shared, but a message, a timer or a workflow's step runs a turn:"
-            + " call a method without that mark");
-      }
-      return placeholder.apply(method);
-    });
-  }
-
-  /** Records as {@link #record(Class, Consumer, Function)} does, also a {@link Shared} method. */
-  static <S> RecordedCall recordAny(Class<S> service, Consumer<S> call, Function<Method, Object> placeholder) {
-    ServiceInterface served = ServiceInterface.of(service);
-    if (call == null) {
-      throw refused("the call of " + service.getSimpleName() + " is null");
-    }
-    List<RecordedCall> calls = new ArrayList<>(1);
-    call.accept(service.cast(served.recorder((method, arguments) -> {
-      Object returned = placeholder.apply(method);
-      calls.add(new RecordedCall(served, method, arguments == null ? new Object[0] : arguments, returned));
-      return returned;
-    })));
-    if (calls.size() != 1) {
-      throw refused("the function must call one method of " + service.getSimpleName() + ", and has called "
-          + calls.size());
-    }
-    return calls.get(0);
+    return new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).record(call);
   }
 
   ActorCalls.ServedMethod method() {
@@ -100,16 +67,6 @@ record RecordedCall(ServiceInterface service, Method called, Object[] arguments,
     Payload request = of(turn, service, call);
     request.headers().set(Timer.CALLS_METHOD, "true");
     return request;
-  }
-
-  static Object noResult(Method method) {
-    Class<?> type = method.getReturnType();
-    if (type == Future.class) {
-      // Unlike Future.failedFuture, this one does not return itself from map, so RecordedTask sees a change.
-      return Future.future(promise ->
-          promise.fail(refused(method.getName() + " is called after this turn, and has no result in it")));
-    }
-    return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
   }
 
   static RuntimeException refused(String why) {

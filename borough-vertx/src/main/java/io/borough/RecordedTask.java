@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.ActorCalls.TurnWrites;
+import io.borough.CallRecorder.Use;
 import io.borough.codec.JsonText;
 import io.borough.impl.spi.TypedTasks;
 import io.borough.impl.spi.TypedTasks.Callback;
@@ -42,7 +43,7 @@ final class RecordedTask<R> implements StartedTask<R> {
     if (!(turn instanceof TypedTasks starter && turn instanceof TurnWrites writes)) {
       throw Unimplemented.failure(turn, "callTask");
     }
-    Start start = RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call, RecordedCall::noResult,
+    Start start = RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call,
         recorded -> requireKind(recorded, blocking))));
     return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
   }
@@ -54,16 +55,21 @@ final class RecordedTask<R> implements StartedTask<R> {
     }
   }
 
-  /** A call, with the type of its result. */
+  /** A call, with the type of its result as {@link #outcomeOf} gives it. */
   record Start(Type result, Payload request) {
     static Start of(RecordedCall recorded) {
-      return new Start(boxed(recorded.method().result()), recorded.request(0));
+      return new Start(outcomeOf(recorded), recorded.request(0));
     }
+  }
+
+  /** Returns the type that a callback may take, or null if the call's function has returned a value of its own. */
+  static Type outcomeOf(RecordedCall recorded) {
+    return recorded.ignoresResult() ? null : boxed(recorded.method().result());
   }
 
   /** Records a call whose result a callback may take. */
   static <T, R> Start record(TurnWrites writes, Class<T> tasks, Function<T, Future<R>> call) {
-    return RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call, RecordedCall::noResult)));
+    return RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call)));
   }
 
   @Override
@@ -92,21 +98,27 @@ final class RecordedTask<R> implements StartedTask<R> {
 
   /** Records a callback whose first argument is the task's outcome. */
   static <S, O> Callback taking(Type outcome, Class<S> service, BiConsumer<S, O> call) {
+    if (outcome == null) {
+      throw RecordedCall.refused("a callback takes the call's result, so the call's function must return it as it is"
+          + CallRecorder.ADVICE);
+    }
     @SuppressWarnings("unchecked") // the type is that of O
     O standIn = (O) STAND_INS.get(outcome);
     String rule = "a callback's function runs before the task, and must only pass the " + outcome.getTypeName()
         + " on, as the first argument of a method that takes that type: ";
     RecordedCall recorded;
     try {
-      recorded = RecordedCall.record(service, call == null ? null : each -> call.accept(each, standIn));
+      recorded = new CallRecorder<>(service, call, outcome == Void.class ? Use.DISCARDS : Use.TAKES_OUTCOME)
+          .record(each -> call.accept(each, standIn));
     } catch (NullPointerException e) {
-      throw RecordedCall.refused(rule + "that for " + service.getSimpleName() + " has met null: " + e.getMessage());
+      throw RecordedCall.refused(rule + "that for " + service.getSimpleName() + " has met null: " + e.getMessage()
+          + CallRecorder.ADVICE);
     }
     if (recorded.arguments().length == 0 || !Objects.equals(recorded.arguments()[0], standIn)
         || !boxed(recorded.method().arguments().get(0)).equals(outcome)) {
-      throw RecordedCall.refused(rule + recorded.name() + " does not get it so");
+      throw RecordedCall.refused(rule + recorded.name() + " does not get it so" + CallRecorder.ADVICE);
     }
-    return callback(recorded, true);
+    return callback(recorded, !recorded.ignoresResult());
   }
 
   /** Returns what a function gets for the result of a method that returns no future. */

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.CallRecorder.Use;
 import io.borough.ServiceInterface.Sender;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
@@ -16,42 +17,65 @@ import java.util.function.Function;
  */
 final class ResultCalls {
   /** What {@link ServiceCall#plainVoid} returns. It differs by identity from the future of a null result. */
-  static final Future<Void> VOID = Future.future(promise -> promise.complete());
+  private static final Future<Void> VOID = Future.future(promise -> promise.complete());
+
+  /** Implements {@link ServiceCall#plain}. The application's function stays visible, since its class is checked. */
+  record Plain<S, R>(BlockingCall<S, R> call) implements Function<S, Future<R>> {
+    @Override
+    public Future<R> apply(S service) {
+      return Future.succeededFuture(unchecked(call, service));
+    }
+  }
+
+  /** Implements {@link ServiceCall#plainVoid}. */
+  record PlainVoid<S>(BlockingRun<S> call) implements Function<S, Future<Void>> {
+    @Override
+    public Future<Void> apply(S service) {
+      return unchecked(same -> {
+        call.run(same);
+        return VOID;
+      }, service);
+    }
+  }
 
   private ResultCalls() {}
 
   /**
    * Returns the one call that a function makes for a question or a task.
    *
-   * @param noResult gives the placeholder of a method that returns a future
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} as {@link RecordedCall#of} does, and when the
    *     function returns something else than the method's future, or a succeeded future of its plain result
    */
-  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Function<Method, Object> noResult) {
-    return record(service, call, noResult, any -> { });
+  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call) {
+    return record(service, call, any -> { });
   }
 
   /** Records as {@link #record(Class, Function, Function)} does, and lets a check refuse the called method first. */
-  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Function<Method, Object> noResult,
-      Consumer<RecordedCall> check) {
-    Recording<S, Future<R>> recording = new Recording<>(service, call, noResult);
-    RecordedCall recorded = RecordedCall.record(service, call == null ? null : recording, recording::placeholder);
+  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Consumer<RecordedCall> check) {
+    Recording<S, Future<R>> recording = new Recording<>(call);
+    RecordedCall recorded = new CallRecorder<>(service, unwrapped(call), Use.RETURNS).record(recording);
     check.accept(recorded);
     Future<R> returned = recording.returned;
     if (returnsFuture(recorded.called())) {
       if (returned != recorded.returned()) {
-        throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is");
+        throw RecordedCall.refused("the function must return the future of " + recorded.name() + " as it is"
+            + CallRecorder.ADVICE);
       }
     } else if (returned == null || !returned.succeeded() || !Objects.equals(returned.result(), recorded.returned())
         || returned == VOID && recorded.method().result() != Void.class) {
       throw RecordedCall.refused("the function must return the result of " + recorded.name()
-          + " as it is. Only a void method takes runBlockingTask or ServiceCall.plainVoid");
+          + " as it is. Only a void method takes runBlockingTask or ServiceCall.plainVoid" + CallRecorder.ADVICE);
     }
     return recorded;
   }
 
+  /** Returns the application's own function, which has one of three interfaces. */
+  private static Object unwrapped(Function<?, ?> call) {
+    return call instanceof Plain<?, ?> plain ? plain.call : call instanceof PlainVoid<?> run ? run.call : call;
+  }
+
   /** Runs a function that records a call. The recorded method does not run, and so throws none of its exceptions. */
-  static <S, R> R unchecked(BlockingCall<S, R> call, S recorder) {
+  private static <S, R> R unchecked(BlockingCall<S, R> call, S recorder) {
     try {
       return call.call(recorder);
     } catch (RuntimeException e) {
@@ -66,14 +90,16 @@ final class ResultCalls {
   static <S, R> Future<R> call(Sender sender, Class<S> service, String partition, RequestOptions options,
       Function<S, R> call) {
     try {
-      Recording<S, R> recording = new Recording<>(service, call, RecordedCall::noResult);
-      RecordedCall recorded = RecordedCall.recordAny(service, call == null ? null : recording, recording::placeholder);
+      Recording<S, R> recording = new Recording<>(call);
+      RecordedCall recorded = new CallRecorder<>(service, call, Use.RETURNS).forRequest().record(recording);
       if (returnsFuture(recorded.called())) {
         throw RecordedCall.refused(recorded.name() + " returns a Future: call it on the object of service(...)");
       } else if (!Objects.equals(recording.returned, recorded.returned())) {
-        throw changed(recorded.name());
+        throw RecordedCall.refused("the function runs before " + recorded.name()
+            + " does, and must return its result as it is" + CallRecorder.ADVICE);
       }
-      return (Future<R>) recorded.service().send(sender, partition, options, recorded.called(), recorded.arguments());
+      Future<?> result = recorded.service().send(sender, partition, options, recorded.called(), recorded.arguments());
+      return recorded.ignoresResult() ? result.map(recording.returned) : (Future<R>) result;
     } catch (RuntimeException e) { // also whatever the function throws
       return Future.failedFuture(e);
     }
@@ -83,7 +109,7 @@ final class ResultCalls {
   static <S> Future<Void> run(Sender sender, Class<S> service, String partition, RequestOptions options,
       Consumer<S> call) {
     try {
-      RecordedCall recorded = RecordedCall.recordAny(service, call, RecordedCall::noResult);
+      RecordedCall recorded = new CallRecorder<>(service, call, Use.DISCARDS).forRequest().record(call);
       return recorded.service().send(sender, partition, options, recorded.called(), recorded.arguments()).mapEmpty();
     } catch (RuntimeException e) { // also whatever the function throws
       return Future.failedFuture(e);
@@ -94,39 +120,18 @@ final class ResultCalls {
     return method.getReturnType() == Future.class;
   }
 
-  private static RuntimeException changed(String method) {
-    return RecordedCall.refused("the function runs before " + method + " does, and must return its result as it is");
-  }
-
-  /** Runs a function with stand-ins, and keeps what it has returned. */
+  /** Runs a function, and keeps what it has returned. */
   private static final class Recording<S, T> implements Consumer<S> {
-    private final Class<S> service;
     private final Function<S, T> call;
-    private final Function<Method, Object> noResult;
-    private Method plain; // the called method, if it returns no future
     private T returned;
 
-    Recording(Class<S> service, Function<S, T> call, Function<Method, Object> noResult) {
-      this.service = service;
+    Recording(Function<S, T> call) {
       this.call = call;
-      this.noResult = noResult;
-    }
-
-    Object placeholder(Method method) {
-      if (returnsFuture(method)) {
-        return noResult.apply(method);
-      }
-      plain = method;
-      return RecordedTask.standIn(service, method);
     }
 
     @Override
     public void accept(S recorder) {
-      try {
-        returned = call.apply(recorder);
-      } catch (NullPointerException e) { // after the call, the function has used the null that stands for its result
-        throw plain == null ? e : changed(service.getSimpleName() + "." + plain.getName());
-      }
+      returned = call.apply(recorder);
     }
   }
 }

@@ -21,10 +21,6 @@ import java.util.function.Function;
  * @param <R> the method's result
  */
 public final class ServiceCall<R> {
-  /** Shared by all descriptions, because a failure's stack trace costs far more than the rest of one. */
-  private static final Future<Void> NO_RESULT =
-      Future.future(promise -> promise.fail("a call that is only described has no result"));
-
   private final RecordedCall recorded;
   private final String method;
   private final Type result;
@@ -48,7 +44,7 @@ public final class ServiceCall<R> {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the call breaks those rules
    */
   public static <S, R> ServiceCall<R> of(Class<S> service, Function<S, Future<R>> call) {
-    return new ServiceCall<>(ResultCalls.record(service, call, method -> NO_RESULT));
+    return new ServiceCall<>(ResultCalls.record(service, call));
   }
 
   /**
@@ -65,7 +61,7 @@ public final class ServiceCall<R> {
    * @return a function that returns the result as a succeeded future; null for null
    */
   public static <S, R> Function<S, Future<R>> plain(BlockingCall<S, R> call) {
-    return call == null ? null : service -> Future.succeededFuture(ResultCalls.unchecked(call, service));
+    return call == null ? null : new ResultCalls.Plain<>(call);
   }
 
   /**
@@ -76,10 +72,7 @@ public final class ServiceCall<R> {
    * @return a function that returns a succeeded future; null for null
    */
   public static <S> Function<S, Future<Void>> plainVoid(BlockingRun<S> call) {
-    return call == null ? null : service -> ResultCalls.unchecked(same -> {
-      call.run(same);
-      return ResultCalls.VOID;
-    }, service);
+    return call == null ? null : new ResultCalls.PlainVoid<>(call);
   }
 
   /**
@@ -97,6 +90,11 @@ public final class ServiceCall<R> {
   /** {@return the method's {@link MethodName stored name}} */
   public String method() {
     return method;
+  }
+
+  /** {@return whether the method returns a future} */
+  public boolean returnsFuture() {
+    return ResultCalls.returnsFuture(recorded.called());
   }
 
   /**
@@ -127,7 +125,7 @@ public final class ServiceCall<R> {
    */
   public StartedTask<R> startTask(Turn turn, String key) {
     TypedTasks.Started started = tasksOf(turn).startTyped(key, recorded.service().type(), request());
-    return new RecordedTask<>((TurnWrites) turn, started, result);
+    return new RecordedTask<>((TurnWrites) turn, started, RecordedTask.outcomeOf(recorded));
   }
 
   /**
@@ -139,7 +137,7 @@ public final class ServiceCall<R> {
    */
   public Question<R> ask(Turn turn, String partition) {
     TypedTasks.Started asked = tasksOf(turn).askTyped(partition, request());
-    return new RecordedQuestion<>((TurnWrites) turn, asked, result);
+    return new RecordedQuestion<>((TurnWrites) turn, asked, RecordedTask.outcomeOf(recorded));
   }
 
   /**
@@ -202,6 +200,9 @@ public final class ServiceCall<R> {
    */
   @SuppressWarnings("unchecked") // the function has returned the method's own future or result
   public R readResult(Buffer json) {
+    if (recorded.ignoresResult()) {
+      return (R) recorded.returned(); // equals the value of its own that the function has returned
+    }
     JsonText text = JsonText.of(json);
     return (R) JsonValues.fromValue(text.size() == 0 && text.tree() == null ? null : text, result);
   }

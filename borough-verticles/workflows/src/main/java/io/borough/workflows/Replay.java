@@ -10,6 +10,7 @@ import io.borough.BlockingCall;
 import io.borough.BlockingRun;
 import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
 import io.borough.workflows.StepRow.Kind;
 import io.borough.workflows.StepRow.State;
 import io.vertx.core.Future;
@@ -227,30 +228,37 @@ final class Replay<I, R> implements Flow {
 
   @Override
   public <S, T> UndoableStep<S, T> task(String name, Class<S> tasks, Function<S, Future<T>> function) {
-    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, function == null ? null : target -> {
-      Future<T> returned = function.apply(target);
-      if (returned != null && returned.succeeded()) { // the future of a method that is only described has failed
-        throw new IllegalArgumentException("the function must return the future of its task's method as it is."
-            + " A method without one takes callBlockingTask or runBlockingTask");
-      }
-      return returned;
-    }));
+    ServiceCall<T> call = record(name, tasks, function);
+    if (!call.returnsFuture()) {
+      throw new IllegalArgumentException("the function must return the future of its task's method as it is."
+          + " A method without one takes callBlockingTask or runBlockingTask");
+    }
+    return call(name, Kind.TASK, tasks, null, call);
   }
 
   @Override
   public <S, T> UndoableStep<S, T> callBlockingTask(String name, Class<S> tasks, BlockingCall<S, T> function) {
-    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, ServiceCall.plain(function)));
+    return call(name, Kind.TASK, tasks, null, record(name, tasks, ServiceCall.plain(function)));
   }
 
   @Override
   public <S> UndoableStep<S, Void> runBlockingTask(String name, Class<S> tasks, BlockingRun<S> function) {
-    return call(name, Kind.TASK, tasks, null, ServiceCall.of(tasks, ServiceCall.plainVoid(function)));
+    return call(name, Kind.TASK, tasks, null, record(name, tasks, ServiceCall.plainVoid(function)));
   }
 
   @Override
   public <S, T> UndoableStep<S, T> call(String name, Class<S> service, String partition,
       Function<S, Future<T>> function) {
-    return call(name, Kind.CALL, service, partition, ServiceCall.of(service, function));
+    return call(name, Kind.CALL, service, partition, record(name, service, function));
+  }
+
+  /** The method must not catch the refusal of a function, and take it for the failure of the step. */
+  private <S, T> ServiceCall<T> record(String name, Class<S> type, Function<S, Future<T>> function) {
+    try {
+      return ServiceCall.of(type, function);
+    } catch (RejectedException e) {
+      throw halt(FAULTY_CODE, null, "the function of the step " + name + " is refused: " + describe(e));
+    }
   }
 
   /** Every replay describes the call, because its function may await a step or change a variable of the method. */

@@ -7,8 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Reports values that are not read as they were written. A warning names classes and fields, and never has their
- * content.
+ * Reports values that are not read as they were written, and functions that may use a placeholder for a value. A
+ * warning names classes and fields, and never has their content.
  *
  * <p>Thread: any.
  */
@@ -62,11 +62,15 @@ public final class ValueWarnings {
     return !WATCHERS.isEmpty();
   }
 
-  /** Passes a warning to the watchers, and to the log unless the log has had it. */
+  /** Warns of a value that is not read as it was written. */
   public static void report(String difference) {
-    String warning = "A value is not read as it was written: " + difference;
+    warn("A value is not read as it was written: " + difference);
+  }
+
+  /** Passes a warning to the watchers, and to the log unless the log has had it. */
+  public static void warn(String warning) {
     WATCHERS.forEach(watcher -> watcher.accept(warning));
-    if (log != null && LOGGED.size() < MAX_LOGGED && LOGGED.add(difference)) {
+    if (log != null && LOGGED.size() < MAX_LOGGED && LOGGED.add(warning)) {
       log.accept(warning);
     }
   }

@@ -1,0 +1,144 @@
+package io.borough.impl.spi;
+
+import io.borough.impl.recording.CallPath;
+import io.borough.impl.recording.CallPath.Captured;
+import io.borough.impl.recording.CallPath.Frame;
+import io.borough.impl.recording.CallPath.Role;
+import io.borough.impl.recording.Verdict;
+import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Checks the functions of one class that record calls, and remembers the verdicts. A function with only one way to its
+ * call is looked at once. For any other, each call walks the top of the stack to learn the way.
+ *
+ * <p>Thread: any.
+ */
+public final class FunctionCheck {
+  private static final int MAX_PATHS = 1_024;
+  private static final String RECORDER = "io.borough.CallRecorder";
+  /** These classes pass a call and its result on unchanged. */
+  private static final Set<String> ADAPTERS = Set.of(FunctionCheck.class.getName(), RECORDER,
+      "io.borough.ServiceInterface", "io.borough.ResultCalls", "io.borough.RecordedTask",
+      "java.lang.invoke.MethodHandle");
+  private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+  private static final ClassValue<FunctionCheck> OF_CLASS = new ClassValue<>() {
+    @Override
+    protected FunctionCheck computeValue(Class<?> type) {
+      return new FunctionCheck(type);
+    }
+  };
+
+  /** What a function does with its placeholder, as {@link Verdict} describes it. */
+  public record Finding(String fault, String doubt, boolean ignoresResult) {}
+
+  private final List<Field> captures; // null unless the class is that of a lambda
+  private final Map<CallPath, Finding> ofPaths = new ConcurrentHashMap<>();
+  private volatile Finding ofAllPaths;
+
+  private FunctionCheck(Class<?> type) {
+    captures = !type.isHidden() ? null : Stream.of(type.getDeclaredFields()) // arg$1, arg$2, and so on
+        .filter(field -> !Modifier.isStatic(field.getModifiers()))
+        .sorted(Comparator.comparing((Field field) -> field.getName().length()).thenComparing(Field::getName)).toList();
+  }
+
+  /**
+   * Checks the function that is calling a recorder on this thread.
+   *
+   * @param function the application's own object, of any functional interface
+   * @param returns whether it must return the call's result
+   * @param takesOutcome whether its last parameter is a placeholder
+   */
+  public static Finding ofCall(Object function, Class<?> service, Method called, boolean returns,
+      boolean takesOutcome) {
+    FunctionCheck check = OF_CLASS.get(function.getClass());
+    Finding known = check.ofAllPaths;
+    if (known != null) {
+      return known;
+    }
+    List<Frame> frames = STACK.walk(FunctionCheck::framesOfFunction);
+    Role role = takesOutcome ? Role.TAKES_OUTCOME : returns ? Role.RETURNS : Role.DISCARDS;
+    return frames == null ? new Finding(null, "makes the call on another thread", false)
+        : check.judge(new CallPath(service, called, role, frames, check.capturedBy(function)));
+  }
+
+  /** Checks a callback's function that has thrown before its call. Returns null unless the stack trace shows it. */
+  public static Finding ofCallback(Object function, Class<?> service, RuntimeException thrown) {
+    List<StackTraceElement> frames = Stream.of(thrown.getStackTrace())
+        .takeWhile(frame -> !ADAPTERS.contains(frame.getClassName())).toList();
+    if (frames.isEmpty() || frames.size() == thrown.getStackTrace().length) {
+      return null;
+    }
+    StackTraceElement own = frames.get(frames.size() - 1);
+    try {
+      Class<?> type = Class.forName(own.getClassName(), false, function.getClass().getClassLoader());
+      FunctionCheck check = OF_CLASS.get(function.getClass());
+      return check.judge(new CallPath(service, null, Role.TAKES_OUTCOME,
+          List.of(new Frame(type, own.getMethodName(), null, -1, own.getLineNumber())),
+          check.capturedBy(function)));
+    } catch (ClassNotFoundException e) {
+      return null;
+    }
+  }
+
+  /** {@return whether the function on this thread is within a default method of the interface} */
+  public static boolean isInDefaultMethod(Class<?> service) {
+    List<Frame> frames = STACK.walk(FunctionCheck::framesOfFunction);
+    return frames != null && frames.stream().anyMatch(frame -> frame.type().isAssignableFrom(service));
+  }
+
+  private Finding judge(CallPath path) {
+    Finding finding = ofPaths.get(path);
+    if (finding == null) {
+      Verdict verdict = path.judge();
+      finding = new Finding(verdict.fault(), verdict.doubt(), verdict.ignoresResult());
+      if (verdict.holdsForClass()) {
+        ofAllPaths = finding;
+      } else if (ofPaths.size() >= MAX_PATHS) {
+        ofPaths.clear();
+      }
+      ofPaths.put(path, finding);
+    }
+    return finding;
+  }
+
+  /** Returns null if no recorder has called a function on this thread. */
+  private static List<Frame> framesOfFunction(Stream<StackFrame> stack) {
+    List<Frame> frames = new ArrayList<>();
+    for (Iterator<StackFrame> all = stack.iterator(); all.hasNext();) {
+      StackFrame frame = all.next();
+      Class<?> type = frame.getDeclaringClass();
+      if (type.getName().equals(RECORDER) && frame.getMethodName().equals("record")) {
+        return frames;
+      } else if (!ADAPTERS.contains(type.getNestHost().getName()) && !Proxy.class.isAssignableFrom(type)) {
+        frames.add(0, new Frame(type, frame.getMethodName(), frame.getDescriptor(), frame.getByteCodeIndex(),
+            frame.getLineNumber()));
+      }
+    }
+    return null;
+  }
+
+  private List<Captured> capturedBy(Object function) {
+    return captures == null ? null
+        : captures.stream().map(field -> new Captured(field.getType(), flag(field, function))).toList();
+  }
+
+  private static Boolean flag(Field field, Object function) {
+    try {
+      return field.getType() == boolean.class && field.trySetAccessible() ? field.getBoolean(function) : null;
+    } catch (IllegalAccessException e) {
+      return null;
+    }
+  }
+}
