@@ -53,6 +53,22 @@ public abstract sealed class BoroughException extends VertxException
     this.call = cut(call);
   }
 
+  /**
+   * Returns the {@code BoroughException} or {@link RetryLater} that a future or a reflective call has wrapped. Borough
+   * judges the failures of an application's code by what this method returns.
+   *
+   * <p>The wrappers are {@code CompletionException}, {@code ExecutionException}, {@code InvocationTargetException},
+   * {@code UndeclaredThrowableException}, and those of Guava's futures and of {@code StructuredTaskScope}. So is {@code
+   * new RuntimeException(e)} or {@code new IllegalStateException(e)} around an {@code ExecutionException}, which is
+   * checked. Any other exception is a failure of its own, whatever its cause.
+   *
+   * @param failure may be null
+   * @return the wrapped failure if it is of one of the two classes, and otherwise the argument
+   */
+  public static Throwable unwrap(Throwable failure) {
+    return FailureWrappers.unwrap(failure);
+  }
+
   private static boolean isMistakeOfCaller(ErrorCode code) {
     return switch (code) {
       case INVALID_ARGUMENT, INVALID_OPTION, NOT_STARTED, PROVIDER_MISSING -> true;

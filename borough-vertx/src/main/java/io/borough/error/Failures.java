@@ -16,7 +16,7 @@ public final class Failures {
    * Returns a failure as a {@link BoroughException}.
    *
    * <ul>
-   *   <li>A {@link BoroughException} stays as it is.
+   *   <li>A {@link BoroughException} stays as it is, and loses its {@link BoroughException#unwrap wrappers}.
    *   <li>A {@link ReplyException} with the number of {@link ErrorCode#HANDLER_REFUSED} is the {@link HandlerException}
    *       that its message describes.
    *   <li>Any other {@link ReplyException} from a recipient has the code of its number; without a handler at the
@@ -34,7 +34,7 @@ public final class Failures {
     if (cause == null) {
       return ErrorCode.INTERNAL.failure("a failure without a cause");
     }
-    if (cause instanceof BoroughException failure) {
+    if (BoroughException.unwrap(cause) instanceof BoroughException failure) {
       return failure;
     }
     if (cause instanceof ReplyException reply) {

@@ -21,8 +21,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /** Handlers for the router of an application. Needs vertx-web. */
@@ -165,7 +163,7 @@ public final class BoroughWeb {
 
   private static void answer(RoutingContext routing) {
     HttpServerResponse response = routing.response();
-    if (!(unwrapped(routing.failure()) instanceof BoroughException failure)) {
+    if (!(BoroughException.unwrap(routing.failure()) instanceof BoroughException failure)) {
       routing.next();
       return;
     }
@@ -180,10 +178,5 @@ public final class BoroughWeb {
       return;
     }
     ErrorResponse.send(response, failure);
-  }
-
-  private static Throwable unwrapped(Throwable failure) {
-    return failure instanceof CompletionException || failure instanceof ExecutionException
-        ? unwrapped(failure.getCause()) : failure;
   }
 }

@@ -43,7 +43,8 @@ record Outcome(String result, List<Mutation> writes, Throwable failure) {
   /** Describes a run whose actor has just ended. */
   static Outcome of(ReadView view, AsyncResult<?> ended) {
     TurnView turn = view instanceof TurnView writing ? writing : null;
-    Throwable failure = turn != null && turn.aborted() != null ? turn.aborted() : ended.cause();
+    Throwable failure =
+        turn != null && turn.aborted() != null ? turn.aborted() : BoroughException.unwrap(ended.cause());
     if (Refusals.isAnswer(failure) && failure instanceof HandlerException refusal) {
       return new Outcome("the refusal " + refusal.reason() + " (" + refusal.getMessage() + ")", List.of(), null);
     } else if (failure != null) {

@@ -185,8 +185,9 @@ final class HandlerRunner {
 
   /** Runs on the thread that completes the handler's future. */
   private void completed(OpenRequest request, AsyncResult<Payload> reply) {
+    Throwable failure = BoroughException.unwrap(reply.cause());
     if (reply.failed()) {
-      failureLog.failed(request, reply.cause());
+      failureLog.failed(request, failure);
     }
     if (!requests.end(request)) {
       if (reply.succeeded() && reply.result() != null) {
@@ -194,7 +195,7 @@ final class HandlerRunner {
       }
     } else if (reply.failed()) {
       request.streams().abandon();
-      fail(request, reply.cause());
+      fail(request, failure);
     } else {
       reply(request, reply.result());
     }

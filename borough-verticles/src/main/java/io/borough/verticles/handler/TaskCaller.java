@@ -4,6 +4,7 @@ import io.borough.Invocation.Kind;
 import io.borough.Payload;
 import io.borough.Task;
 import io.borough.TaskResult;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
@@ -141,7 +142,9 @@ public final class TaskCaller {
     } catch (Throwable thrown) { // the codec of the input's type is user code
       result = Future.failedFuture(thrown);
     }
-    result.onComplete(done -> {
+    result.onComplete((reply, failure) -> {
+      AsyncResult<Payload> done =
+          failure == null ? Future.succeededFuture(reply) : Future.failedFuture(BoroughException.unwrap(failure));
       boolean answered = done.succeeded() || Refusals.isAnswer(done.cause());
       if (answered ? ended.tryComplete(encode(due, done)) : ended.tryFail(done.cause())) {
         count(stored, begunNanos, done.cause());
@@ -182,9 +185,12 @@ public final class TaskCaller {
       }
     });
     return served.run(() -> function.apply(task), () -> ended.isComplete() || !leads.getAsBoolean(), unused -> { })
-        .andThen(done -> served.end(done.succeeded() ? null
-            : Refusals.isAnswer(done.cause()) ? (HandlerException) done.cause()
-            : ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(done.cause()), done.cause())));
+        .andThen(done -> served.end(done.succeeded() ? null : reportOf(BoroughException.unwrap(done.cause()))));
+  }
+
+  private static BoroughException reportOf(Throwable failure) {
+    return Refusals.isAnswer(failure) ? (HandlerException) failure
+        : ErrorCode.HANDLER_FAILED.failure(Failures.messageOf(failure), failure);
   }
 
   /** Encodes a result or a refusal. One that cannot be stored ends the task too: the function has had its effect. */

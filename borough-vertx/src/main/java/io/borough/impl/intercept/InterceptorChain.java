@@ -3,6 +3,7 @@ package io.borough.impl.intercept;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.Payload;
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.vertx.core.AsyncResult;
@@ -118,7 +119,8 @@ final class InterceptorChain<C extends Invocation, T> {
         }
         rest = result.future();
       }
-      if (!executor.test(() -> from(index + 1).onComplete(result))) {
+      if (!executor.test(() -> from(index + 1)
+          .onComplete((value, failure) -> result.complete(value, BoroughException.unwrap(failure))))) {
         return Future.failedFuture(ErrorCode.STOPPED.failure("the context of the call has been closed"));
       }
       return result.future().map(value -> value instanceof Payload reply ? reply : null);

@@ -112,7 +112,7 @@ public final class SentRequest extends InterceptedCall {
   private static BoroughException failureOf(Future<Payload> sent, Throwable cause) {
     if (sent != null && sent.failed()) {
       return Failures.received(Failures.of(sent.cause()));
-    } else if (sent == null && cause instanceof HandlerException refusal) {
+    } else if (sent == null && BoroughException.unwrap(cause) instanceof HandlerException refusal) {
       return HandlerException.received(refusal.status(), refusal.reason(), refusal.getMessage(), refusal.body());
     }
     return ErrorCode.INTERNAL.failure((sent == null ? "the request was not sent, because" : "the request has run, but")

@@ -187,7 +187,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   private void sourceFailed(Throwable cause) {
-    sourceFailure = cause instanceof HandlerException answer && !answer.isReceived() ? answer
+    sourceFailure = BoroughException.unwrap(cause) instanceof HandlerException answer && !answer.isReceived() ? answer
         : ErrorCode.STREAM_RESET.failure("the source failed: " + cause.getMessage(), cause);
     sourceEnded();
   }

@@ -237,7 +237,7 @@ final class ActorCall {
         // Within the actor's task, so that the view ends and the reply is encoded before the actor goes on.
         done.onComplete(outcome -> Lanes.runOnMain(context, () -> {
           if (outcome.failed()) {
-            ended.tryFail(outcome.cause());
+            ended.tryFail(BoroughException.unwrap(outcome.cause()));
             return;
           }
           // a turn that blocks its context holds up the timer too
@@ -250,7 +250,7 @@ final class ActorCall {
         }));
       }
     } catch (Throwable thrown) { // user code; the caller must see any failure
-      Lanes.runOnMain(context, () -> ended.tryFail(thrown));
+      Lanes.runOnMain(context, () -> ended.tryFail(BoroughException.unwrap(thrown)));
     }
   }
 

@@ -20,8 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -33,7 +31,6 @@ import org.slf4j.event.Level;
  */
 final class TaskAttempts implements TaskSlots.Taker {
   private static final Logger LOG = EscapingLogger.of(TaskAttempts.class);
-  private static final int MAX_WRAPPERS = 8; // causes may form a cycle
 
   private final LedTerm led;
   private final TaskOptions options;
@@ -169,11 +166,6 @@ final class TaskAttempts implements TaskSlots.Taker {
 
   /** Returns the delay of a {@link RetryLater}, or 0 for another failure. */
   private static long askedPauseMs(Throwable failure) {
-    Throwable cause = failure;
-    for (int i = 0; i < MAX_WRAPPERS && (cause instanceof CompletionException || cause instanceof ExecutionException);
-        i++) {
-      cause = cause.getCause();
-    }
-    return cause instanceof RetryLater later ? later.delay().plusNanos(999_999).toMillis() : 0;
+    return failure instanceof RetryLater later ? later.delay().plusNanos(999_999).toMillis() : 0;
   }
 }
