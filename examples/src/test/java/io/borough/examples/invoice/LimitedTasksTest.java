@@ -18,9 +18,13 @@ import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.borough.workflows.WorkflowState;
 import io.vertx.core.Future;
+import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,7 +49,11 @@ class LimitedTasksTest {
       (flow, address) -> address.isEmpty() ? flow.callBlockingTask("print", Printer.class, Printer::print).await()
           : flow.task("send", Post.class, post -> post.send(address)).await());
 
-  private record Response(int status, long retryAfter) {}
+  private record Response(int statusCode, String... retryAfter) {
+    HttpHeaders headers() {
+      return HttpHeaders.of(Map.of("Retry-After", List.of(retryAfter)), (name, value) -> true);
+    }
+  }
 
   interface Post {
     Future<String> send(String address);
@@ -65,7 +73,7 @@ class LimitedTasksTest {
 
   @Deploy
   static Future<?> deploy(Borough borough) {
-    Payments bank = (key, cents) -> receiptOf(RESPONSES.isEmpty() ? new Response(200, 0) : RESPONSES.remove());
+    Payments bank = (key, cents) -> receiptOf(RESPONSES.isEmpty() ? new Response(200) : RESPONSES.remove());
     // snippet: task-limits
     borough.tasks(Billing.class, task -> cents -> bank.charge(task.id(), cents),
         new TaskOptions().setClusterRate(100, Duration.ofSeconds(1)).setClusterRunning(20));
@@ -89,8 +97,8 @@ class LimitedTasksTest {
 
   private static String receiptOf(Response response) {
     // snippet: task-retry-later
-    if (response.status() == 429) {
-      throw new RetryLater(Duration.ofSeconds(response.retryAfter()), "the bank is busy");
+    if (response.statusCode() == 429 || response.statusCode() == 503) {
+      throw RetryLater.fromHeader(response.headers().firstValue("Retry-After").orElse(null), "the bank is busy");
     }
     // end
     return "receipt";
@@ -108,7 +116,7 @@ class LimitedTasksTest {
     Invoice refused = borough.service(Invoice.class, "invoice/refused");
     Invoice next = borough.service(Invoice.class, "invoice/next");
     clock.advance(Duration.ofSeconds(1));
-    RESPONSES.add(new Response(429, HOUR.toSeconds()));
+    RESPONSES.add(new Response(429, "3600"));
     refused.pay(70);
     clock.advance(Duration.ofSeconds(1));
     next.pay(70);
@@ -123,6 +131,20 @@ class LimitedTasksTest {
     assertThat(refused.status()).isEqualTo("paying");
     clock.advance(Duration.ofMinutes(11));
     assertThat(refused.status()).isEqualTo("paid: receipt");
+  }
+
+  @Test
+  void anUnavailableBankIsAskedAgainWithoutAHeaderAndAtItsDate(Borough borough, TestClock clock) {
+    Invoice invoice = borough.service(Invoice.class, "invoice/unavailable");
+    String date = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC).plus(HOUR));
+    RESPONSES.addAll(List.of(new Response(503), new Response(503, date)));
+    invoice.pay(70);
+
+    clock.advance(Duration.ofMinutes(30), Duration.ofMinutes(10));
+    assertThat(RESPONSES).isEmpty();
+    assertThat(invoice.status()).isEqualTo("paying");
+    clock.advance(HOUR);
+    assertThat(invoice.status()).isEqualTo("paid: receipt");
   }
 
   @Test
