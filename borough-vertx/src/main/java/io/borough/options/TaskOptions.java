@@ -76,8 +76,8 @@ public final class TaskOptions {
 
   /**
    * Sets how many attempts run in the whole cluster at once; by default only {@link #setMaxRunning maxRunning} limits
-   * them, which holds too. Each node gets the share of the ring that it leads, rounded down, but at least one slot.
-   * Attempts that have begun go on after an election, beside those of the new leader, so this limit is no lock.
+   * them, which holds too. The nodes take turns, and an attempt counts until it ends, also after an election. The
+   * attempts of a node that has been silent for ten seconds no longer count, so this limit is no lock.
    *
    * @param count 1 or more
    * @return this
@@ -99,8 +99,8 @@ public final class TaskOptions {
 
   /**
    * Sets how many attempts the whole cluster begins in a period, evenly spread; by default there is no such limit.
-   * Retries count too. Each node gets the share of the ring that it leads, and lends none of it. A node saves up at
-   * most a second of its share, or one attempt if that is more, so the cluster may exceed the rate by as much.
+   * Retries count too. The first attempt begins at once. The cluster saves up at most a second of the rate, or one
+   * attempt if that is more, and may exceed the rate by as much.
    *
    * @param attempts 1 or more
    * @param per a millisecond to a day, rounded up to milliseconds

@@ -36,7 +36,7 @@ public final class TestClock {
    *
    * <p>Work that is due already ends before the jump. Open calls and running tasks get two seconds for that. Those that
    * stay open continue after the jump, and are not awaited. Nor are tasks that a pause, a {@code RetryLater} or the
-   * cluster's rate still keeps from beginning. One jump earns at most a second of that rate, or one attempt on a node.
+   * cluster's rate still keeps from beginning. One jump earns at most a second of that rate, or one attempt.
    *
    * @param duration 0 or more, rounded up to milliseconds; a cluster skips at most a hundred years
    * @throws AssertionError when due work does not end in time; the message names it

@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.node.FailedMain;
 import io.borough.impl.node.LeadershipBroadcaster;
 import io.borough.impl.node.NodeLifecycle;
@@ -79,6 +80,7 @@ import java.util.function.Supplier;
  */
 public final class NodeBootstrap implements NodeLifecycle.Run {
   private static final long SETTINGS_READ_MS = 2_000;
+  private static final long LAST_ATTEMPT_MS = 15_000; // after a restart, its shard may be the last to elect a leader
   private static final long FINISH_MS = 5_000; // for open requests
   private static final long HAND_OVER_MS = 9_000; // up to 4 s of it until other voters have caught up
   private static final int NO_GATEWAY = -1;
@@ -291,7 +293,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     resources.add(caller::close); // closes after the shards, which would store an interruption as a failure
     return new TaskFunctions(tasks::optionsOf, tasks::blocks, caller::call,
         application.registry()::isHeld, tasks::storedNames,
-        client.cluster().taskLimits(SETTINGS_READ_MS)::settingsToFollow);
+        client.cluster().taskLimits(SETTINGS_READ_MS)::settingsToFollow,
+        () -> client.cluster().partition(TaskSettings.PARTITION, LAST_ATTEMPT_MS));
   }
 
   /** Creates a context for a function of the application, on another event loop than the node's own. */

@@ -51,6 +51,7 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.TimersRequest;
 import io.borough.impl.message.TaskMessages.NameLoadsRequest;
+import io.borough.impl.message.TaskMessages.SlotExchange;
 import io.borough.impl.message.TaskMessages.TasksRequest;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.transport.MessageDispatcher;
@@ -203,7 +204,7 @@ public final class ShardService implements MetricSource {
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
-    tasks = new TaskDriver(messenger, routes, functions, scheduler, eventLoop, pollMs, setup);
+    tasks = new TaskDriver(messenger, peers, routes, functions, scheduler, eventLoop, pollMs, setup);
     duties = duties(electionTimeoutMs);
     messenger.gatherWhile(resources.load()::isSaturated);
   }
@@ -251,6 +252,7 @@ public final class ShardService implements MetricSource {
         .on(OutboxesRequest.class, reads::read)
         .on(TasksRequest.class, request -> tasks.list(request, replicas))
         .on(NameLoadsRequest.class, tasks::listNames)
+        .on(SlotExchange.class, tasks::exchange)
         .on(ConfirmTerms.class, reads::confirmTerms)
         .on(DiskFull.class, fullDisks::note)
         .on(OpenGroup.class, replicas::open)

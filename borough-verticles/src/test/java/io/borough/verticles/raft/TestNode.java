@@ -226,7 +226,7 @@ public final class TestNode implements PeerDirectory {
         messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
         new TaskFunctions(name -> null, name -> false,
             (task, leads) -> TaskAttempt.of(Future.failedFuture("no tasks run here")), () -> false,
-            List::of, () -> Future.succeededFuture(TaskSettings.NONE)));
+            List::of, () -> Future.succeededFuture(TaskSettings.NONE), () -> null));
     try {
       storageId = await(vertx.deployVerticle(new StorageVerticle(messenger, stores, new StorageOptions(),
           new ReadBounds(1 << 22, 24))));

@@ -158,6 +158,8 @@ import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.message.TaskMessages.FoundTask;
 import io.borough.impl.message.TaskMessages.NameLoads;
 import io.borough.impl.message.TaskMessages.NameLoadsRequest;
+import io.borough.impl.message.TaskMessages.SlotExchange;
+import io.borough.impl.message.TaskMessages.SlotReport;
 import io.borough.impl.message.TaskMessages.StoredTasks;
 import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.message.TaskMessages.TaskTurnEnded;
@@ -299,6 +301,8 @@ public enum MessageType {
   STORED_TASKS(129, StoredTasks.class, null, Sender.SELF),
   NAME_LOADS_REQUEST(232, NameLoadsRequest.class, Service.RAFT, Sender.CLUSTER),
   NAME_LOADS(233, NameLoads.class, null, Sender.NODE),
+  SLOT_EXCHANGE(238, SlotExchange.class, Service.RAFT, Sender.NODE),
+  SLOT_REPORT(239, SlotReport.class, null, Sender.NODE),
   NOTE_TASK_SETTINGS(234, NoteTaskSettings.class, Service.RING, Sender.CLUSTER),
 
   BACKUP_REQUEST(150, BackupRequest.class, Service.BACKUP, Sender.CLUSTER),

@@ -143,4 +143,36 @@ public sealed interface TaskMessages extends RecordMessage {
 
   /** The names that have a function or tasks on a node. */
   record NameLoads(List<NameLoad> names) implements TaskMessages {}
+
+  /**
+   * What one node has, and wants, of the cluster's limits for a name.
+   *
+   * @param reserved the attempts that may begin when their tasks have been read
+   * @param ticket the place of the node's claim among those of all nodes, or 0 without a claim
+   * @param claimed the most attempts that the node reserves with this ticket
+   * @param begun the attempts since the node's start
+   */
+  record SlotUse(int running, int reserved, long ticket, int claimed, long begun) {
+    /** The use of a node without tasks. */
+    public static final SlotUse NONE = new SlotUse(0, 0, 0, 0, 0);
+
+    /** Returns whether no other node has to wait for this one. */
+    public boolean isIdle() {
+      return running == 0 && reserved == 0 && ticket == 0;
+    }
+  }
+
+  /**
+   * A node's use of a name's limits at one moment.
+   *
+   * @param sequence grows with each report, because a request and a reply may overtake each other
+   * @param microTokens the millionths of tokens that the node knows the rate to have; the largest long without a rate
+   */
+  record SlotReport(long sequence, SlotUse use, long microTokens) implements TaskMessages {
+    /** The report of a node that has no function for the name. */
+    public static final SlotReport NONE = new SlotReport(0, SlotUse.NONE, Long.MAX_VALUE);
+  }
+
+  /** Gives a data node of feature level 13 the sender's report; answered with the receiver's {@link SlotReport}. */
+  record SlotExchange(String name, SlotReport report) implements TaskMessages {}
 }

@@ -13,11 +13,16 @@ import io.borough.impl.message.TaskMessages.ListedTask;
 import io.borough.impl.message.TaskMessages.NameLoad;
 import io.borough.impl.message.TaskMessages.NameLoads;
 import io.borough.impl.message.TaskMessages.NameLoadsRequest;
+import io.borough.impl.message.TaskMessages.SlotExchange;
+import io.borough.impl.message.TaskMessages.SlotReport;
 import io.borough.impl.message.TaskMessages.StoredTasks;
 import io.borough.impl.message.TaskMessages.StoredTasksRequest;
 import io.borough.impl.message.TaskMessages.TasksPage;
 import io.borough.impl.message.TaskMessages.TasksRequest;
+import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -25,6 +30,7 @@ import io.borough.options.TaskOptions;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
@@ -33,6 +39,7 @@ import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -57,10 +64,12 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   private final KnownSettings settings;
   private final TaskMetrics metrics = new TaskMetrics();
   private final Map<String, TaskSlots> slots = new HashMap<>();
+  private final Peers peers;
+  private final LastAttempts lastAttempts;
   private TaskSlots.Share share;
 
-  public TaskDriver(Messenger messenger, RoutingTable routes, TaskFunctions functions, Scheduler scheduler,
-      Executor eventLoop, long pollMs, RaftConfig setup) {
+  public TaskDriver(Messenger messenger, PeerDirectory directory, RoutingTable routes, TaskFunctions functions,
+      Scheduler scheduler, Executor eventLoop, long pollMs, RaftConfig setup) {
     super(messenger, scheduler, pollMs);
     this.messenger = messenger;
     this.routes = routes;
@@ -72,6 +81,8 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
     this.settings = new KnownSettings(functions.settings(), features,
         () -> routes.ring() != null && routes.ring().hasTaskSettings(), messenger.ticker(),
         () -> eventLoop.execute(() -> allWork().forEach(ShardTasks::poll)));
+    this.peers = new Peers(directory);
+    this.lastAttempts = new LastAttempts(functions.partition());
     this.share = new TaskSlots.Share(0, clock.nanos());
   }
 
@@ -97,7 +108,14 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
       LOG.warn("The cluster has feature level {}. This node keeps to its share of the cluster's limits for the tasks"
           + " {}, but nodes of a version before level {} do not", features.level(), name, FeatureLevel.LEVEL_12);
     }
-    return new TaskSlots(options, () -> settings.of(name), share, clock, alarm, metrics);
+    return new TaskSlots(name, options, () -> settings.of(name), share, clock, alarm, metrics, peers, lastAttempts);
+  }
+
+  /** Takes what another node uses of a name's limits, and answers with what this node uses. */
+  public void exchange(Inbound<SlotExchange> inbound) {
+    String name = inbound.message().name();
+    inbound.reply(functions.options().apply(name) == null ? SlotReport.NONE
+        : slotsOf(name).exchange(inbound.from(), inbound.message().report()));
   }
 
   /** Gives the slots the share of the ring that this node leads: when a term ends, and at each poll. */
@@ -168,9 +186,11 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
         load.waiting(), load.lateMs());
   }
 
-  /** Measures the tasks of the shards that this node leads, and its share of the ring. */
+  /** Measures the tasks of the shards that this node leads, and follows its share of the ring and its peers. */
   public void measure() {
     followShare();
+    peers.live = null;
+    slots.values().forEach(TaskSlots::tellPeers);
     metrics.set(allWork().stream().map(each -> each.measure(routes.longestWaitMs()))
         .reduce(TaskMetrics.Gauges.NONE, TaskMetrics.Gauges::plus));
   }
@@ -183,5 +203,49 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
     metrics.registerMetrics(registrar);
+  }
+
+  private final class Peers implements TaskPeers {
+    private final PeerDirectory directory;
+    private Map<BusId, NodeId> live; // null unless it was needed since the last poll
+
+    Peers(PeerDirectory directory) {
+      this.directory = directory;
+    }
+
+    @Override
+    public boolean takeClaims() {
+      return features.level() >= FeatureLevel.LEVEL_13;
+    }
+
+    @Override
+    public BusId self() {
+      return messenger.busId();
+    }
+
+    @Override
+    public Map<BusId, NodeId> live() {
+      if (live == null) {
+        live = new LinkedHashMap<>();
+        for (RingNode node : routes.ring().nodes()) {
+          BusId busId = directory.busIdOf(node.peerId());
+          if (busId != null && !busId.equals(self())) {
+            live.put(busId, node.nodeId());
+          }
+        }
+      }
+      return live;
+    }
+
+    @Override
+    public Future<SlotReport> exchange(BusId peer, SlotExchange request, long timeoutMs) {
+      return Future.future(later -> messenger.<SlotReport>request(peer, request, timeoutMs)
+          .onComplete(reply -> eventLoop.execute(() -> later.handle(reply))));
+    }
+
+    @Override
+    public long nanos() {
+      return messenger.ticker().nanos();
+    }
   }
 }

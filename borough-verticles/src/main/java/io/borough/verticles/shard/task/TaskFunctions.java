@@ -1,5 +1,6 @@
 package io.borough.verticles.shard.task;
 
+import io.borough.Partition;
 import io.borough.impl.client.request.TaskAttempt;
 import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.TaskMessages.DueTask;
@@ -21,7 +22,8 @@ import java.util.function.Supplier;
  * @param held whether the application's code must not run yet
  * @param names returns the stored names that have functions
  * @param settings reads the operators' settings; its future completes on the caller's context
+ * @param partition returns the partition of those settings, which also has the {@link LastAttempts}
  */
 public record TaskFunctions(Function<String, TaskOptions> options, Predicate<String> blocks,
     BiFunction<DueTask, BooleanSupplier, TaskAttempt> caller, BooleanSupplier held,
-    Supplier<List<String>> names, Supplier<Future<TaskSettings>> settings) {}
+    Supplier<List<String>> names, Supplier<Future<TaskSettings>> settings, Supplier<Partition> partition) {}

@@ -17,13 +17,13 @@ public record TaskLoad(long running, long waiting, long lateMs, Restraint restra
   public enum Restraint {
     /** An attempt may begin when a slot is free. */
     NONE,
-    /** The node waits for a read of the operators' settings. */
+    /** The node waits for a read of the operators' settings, or of the time of the last attempt. */
     UNKNOWN_SETTING,
     /** An operator has paused the name. */
     PAUSED,
     /** An attempt has failed with {@code RetryLater}. */
     HELD,
-    /** The node has used up its share of the rate. */
+    /** The rate has no token. */
     RATE
   }
 

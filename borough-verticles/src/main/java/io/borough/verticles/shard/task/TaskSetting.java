@@ -13,6 +13,11 @@ public record TaskSetting(boolean paused, int rate, long periodMs, int running) 
   /** Sets nothing. */
   public static final TaskSetting NONE = new TaskSetting(false, 0, 0, 0);
 
+  /** Returns whether the rate earns less than one attempt in a second, and so perhaps none during a restart. */
+  boolean isSlow() {
+    return rate > 0 && periodMs > 1_000L * rate;
+  }
+
   /** Returns what is in force if this is an operator's setting: each of its limits replaces that of the code. */
   public TaskSetting over(TaskOptions code) {
     return new TaskSetting(paused, rate > 0 ? rate : code.getClusterRate(),

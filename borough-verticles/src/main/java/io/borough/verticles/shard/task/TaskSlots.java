@@ -1,9 +1,12 @@
 package io.borough.verticles.shard.task;
 
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.TaskMessages.SlotReport;
+import io.borough.impl.topology.BusId;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.shard.task.TaskLoad.Restraint;
 import io.borough.verticles.shard.time.DueAlarm;
+import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -13,22 +16,28 @@ import java.util.function.Supplier;
  * Decides when the attempts of one name begin on this node, whose shards take turns. A queue is read only for slots
  * that it has been offered, so the tasks that wait stay on the disk.
  *
- * <p>The node's share of the cluster's limits is the share of the ring that it leads. Partitions hash evenly, so the
- * nodes need no coordinator. A read may take long, so an attempt takes its slot and its token only when it begins.
+ * <p>The node gets its part of the cluster's limits by {@link SlotClaims}. Below feature level 13 its part is the share
+ * of the ring that it leads. A read may take long, so an attempt takes its slot and its token only when it begins.
  *
- * <p>Thread: the event loop. A name without a rate or a hold reads no clock.
+ * <p>Thread: the event loop. A name without a limit for the cluster or a hold reads no clock.
  */
 final class TaskSlots {
   private static final int MAX_PAGE = 256;
   private static final double ROUNDING = 1e-6; // three thirds of the ring are a little less than the whole
 
   private final Set<Taker> waiting = new LinkedHashSet<>();
+  private final String name;
   private final TaskOptions options;
   private final Supplier<TaskSetting> operators;
   private final NodeClock clock;
   private final DueAlarm<TaskSlots> alarm;
   private final TaskMetrics metrics;
   private final TokenBucket bucket;
+  private final TaskPeers peers;
+  private final SlotClaims claims;
+  private final LastAttempts lastAttempts;
+  private Future<Long> lastAttempt; // null until the name has a slow rate
+  private boolean byClaims; // and not by shares
   private TaskSetting setting; // the operator's, as last seen; null before the first
   private TaskSetting limits = TaskSetting.NONE;
   private double share;
@@ -53,19 +62,23 @@ final class TaskSlots {
   record Share(double fraction, long sinceNanos) {}
 
   /**
-   * Creates the slots. The code's rate has earned tokens since the share last changed, so a name's first task need not
-   * wait for one.
+   * Creates the slots. A share of the code's rate has earned tokens since the share last changed.
    *
    * @param operators returns the operator's setting for the name, or null while it is not known
    */
-  TaskSlots(TaskOptions options, Supplier<TaskSetting> operators, Share share, NodeClock clock,
-      DueAlarm<TaskSlots> alarm, TaskMetrics metrics) {
+  TaskSlots(String name, TaskOptions options, Supplier<TaskSetting> operators, Share share, NodeClock clock,
+      DueAlarm<TaskSlots> alarm, TaskMetrics metrics, TaskPeers peers, LastAttempts lastAttempts) {
+    this.name = name;
     this.options = options;
     this.operators = operators;
     this.clock = clock;
     this.alarm = alarm;
     this.metrics = metrics;
     this.bucket = new TokenBucket(share.sinceNanos());
+    this.peers = peers;
+    this.claims = new SlotClaims(name, peers, bucket, clock, this::offer);
+    this.lastAttempts = lastAttempts;
+    this.byClaims = peers.takeClaims();
     this.setting = operators.get();
     this.limits = (setting == null ? TaskSetting.NONE : setting).over(options);
     setShare(share);
@@ -77,9 +90,36 @@ final class TaskSlots {
   }
 
   private void resize(long nowNanos) {
-    bucket.setRate(limits.rate() == 0 ? 0 : share * limits.rate() * 1_000 / limits.periodMs(), nowNanos);
+    double part = byClaims ? 1 : share;
+    boolean hadRate = bucket.capacity() > 0;
+    bucket.setRate(limits.rate() == 0 ? 0 : part * limits.rate() * 1_000 / limits.periodMs(), nowNanos);
+    if (byClaims && !hadRate) { // the peers and the last attempt tell what has been taken
+      bucket.fillUp();
+      claims.compareBuckets();
+    }
     size = limits.running() == 0 ? options.getMaxRunning()
-        : Math.min(options.getMaxRunning(), Math.max(1, (int) (share * limits.running() + ROUNDING)));
+        : Math.min(options.getMaxRunning(), Math.max(1, (int) (part * limits.running() + ROUNDING)));
+  }
+
+  private boolean needsClaims() {
+    return byClaims && (limits.rate() > 0 || limits.running() > 0);
+  }
+
+  /** Takes a peer's report, and returns that of this node. */
+  SlotReport exchange(BusId peer, SlotReport report) {
+    restraint(); // the bucket needs the rate that is in force
+    claims.note(peer, report);
+    offer();
+    return claims.report(running, offered);
+  }
+
+  /** Tells the peers what has changed, and watches those that hold slots. */
+  void tellPeers() {
+    if (needsClaims()) {
+      claims.tell(running, offered);
+    } else {
+      claims.clear();
+    }
   }
 
   /** Offers slots to a queue once, as soon as attempts may begin. */
@@ -91,7 +131,7 @@ final class TaskSlots {
   void forget(Taker queue) {
     waiting.remove(queue);
     if (waiting.isEmpty()) {
-      countThrottled(false);
+      offer(); // ends the claim
     }
   }
 
@@ -101,7 +141,11 @@ final class TaskSlots {
       return false;
     }
     if (limits.rate() > 0) {
-      bucket.take();
+      bucket.take(1);
+      claims.attemptBegun();
+    }
+    if (byClaims && limits.isSlow()) {
+      lastAttempts.write(name, clock.wallMs());
     }
     running++;
     return true;
@@ -140,16 +184,31 @@ final class TaskSlots {
     TaskSetting latest = operators.get();
     if (latest == null) {
       return Restraint.UNKNOWN_SETTING;
-    } else if (!latest.equals(setting)) {
+    } else if (!latest.equals(setting) || byClaims != peers.takeClaims()) {
+      byClaims = peers.takeClaims();
       setting = latest;
       limits = latest.over(options);
       resize(clock.nanos());
     }
-    if (limits.rate() > 0) {
+    if (byClaims && limits.isSlow() && !knowsLastAttempt()) {
+      return Restraint.UNKNOWN_SETTING;
+    } else if (limits.rate() > 0) {
       bucket.fill(clock.nanos());
     }
     return limits.paused() ? Restraint.PAUSED : heldMs() > 0 ? Restraint.HELD
         : limits.rate() > 0 && bucket.tokens() == 0 ? Restraint.RATE : Restraint.NONE;
+  }
+
+  /** Begins to read the time of the last attempt, unless that has begun, and returns whether the read has ended. */
+  private boolean knowsLastAttempt() {
+    if (lastAttempt == null) {
+      lastAttempt = lastAttempts.read(name).andThen(read -> {
+        bucket.fill(clock.nanos());
+        bucket.limitToEarnedIn(clock.wallMs() - read.result());
+        wakeAfter(1);
+      });
+    }
+    return lastAttempt.isComplete();
   }
 
   /** Returns the load without the tasks that wait. */
@@ -161,22 +220,51 @@ final class TaskSlots {
     Restraint restraint = Restraint.NONE;
     while (!waiting.isEmpty()) {
       restraint = restraint();
-      int free = Math.min(size - running, limits.rate() > 0 ? bucket.tokens() : size) - offered;
-      if (restraint != Restraint.NONE || free <= 0) {
+      int count = needsClaims() ? claim(restraint) : restraint == Restraint.NONE ? halfOfFreeSlots() : 0;
+      if (count <= 0) {
         break;
       }
-      Taker first = waiting.iterator().next();
-      waiting.remove(first);
-      int part = Math.min(MAX_PAGE, (free + 1) / 2); // other shards need not wait for this one's read
-      offered += part;
-      if (!first.take(part)) {
-        offered -= part;
-      }
+      distribute(count);
     }
+    if (waiting.isEmpty()) {
+      claims.withdraw();
+    }
+    tellPeers();
     countThrottled(restraint == Restraint.RATE && running < size);
     if (restraint == Restraint.RATE || restraint == Restraint.HELD) {
       wakeAfter(restraint == Restraint.RATE ? bucket.untilTokenMs() : heldMs());
     }
+  }
+
+  /** Leaves the other half, so that other shards need not wait for the read of one. */
+  private int halfOfFreeSlots() {
+    int free = Math.min(size - running, limits.rate() > 0 ? bucket.tokens() : size) - offered;
+    return Math.min(MAX_PAGE, (free + 1) / 2);
+  }
+
+  /** A claim keeps its place while the rate has no token. A node that could not use its turn holds nobody up. */
+  private int claim(Restraint restraint) {
+    int free = size - running - offered;
+    if (free <= 0 || restraint != Restraint.NONE && restraint != Restraint.RATE) {
+      claims.withdraw();
+      return 0;
+    }
+    return claims.claim(Math.min(MAX_PAGE, (free + 1) / 2), limits, running, offered);
+  }
+
+  /** Offers slots to the first queue that takes them. A claim costs a round trip, so its slots serve several queues. */
+  private void distribute(int count) {
+    offered += count;
+    int left = count;
+    while (left > 0 && !waiting.isEmpty()) {
+      int part = needsClaims() ? Math.max(1, left / waiting.size()) : left;
+      Taker first = waiting.iterator().next();
+      waiting.remove(first);
+      if (first.take(part)) {
+        left -= part;
+      }
+    }
+    offered -= left;
   }
 
   /** Sets a timer only for a short wait. Each poll has the queues with due tasks ask again. */

@@ -1,12 +1,14 @@
 package io.borough.verticles.shard.task;
 
 /**
- * The tokens for one node's share of a rate. The bucket begins empty, and holds the tokens of a second, but at least
- * one. At a rate of 0 it loses its tokens, so a node that leads no shard saves none for its next term.
+ * The tokens of a rate. The bucket begins empty, and holds the tokens of a second, but at least one. At a rate of 0 it
+ * loses its tokens.
  *
  * <p>Thread: one at a time.
  */
 final class TokenBucket {
+  private static final double MICROS = 1e6;
+
   private double tokens;
   private double perSecond;
   private long filledNanos;
@@ -28,7 +30,25 @@ final class TokenBucket {
     filledNanos = nowNanos;
   }
 
-  private double capacity() {
+  void fillUp() {
+    tokens = capacity();
+  }
+
+  /** Returns the millionths of tokens, or {@code Long.MAX_VALUE} without a rate. */
+  long microTokens() {
+    return perSecond == 0 ? Long.MAX_VALUE : (long) (tokens * MICROS);
+  }
+
+  void limitTo(long microTokens) {
+    tokens = Math.min(tokens, microTokens / MICROS);
+  }
+
+  /** Keeps at most the tokens that the rate earns in a time. */
+  void limitToEarnedIn(long ms) {
+    tokens = Math.min(tokens, perSecond * Math.max(0, ms) / 1_000);
+  }
+
+  double capacity() {
     return perSecond == 0 ? 0 : Math.max(1, perSecond);
   }
 
@@ -37,8 +57,8 @@ final class TokenBucket {
     return (int) tokens;
   }
 
-  void take() {
-    tokens--;
+  void take(long count) {
+    tokens = Math.max(0, tokens - count);
   }
 
   /** Returns the milliseconds from the last filling until there is a whole token; {@code Long.MAX_VALUE} for never. */

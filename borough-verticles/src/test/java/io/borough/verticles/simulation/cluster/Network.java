@@ -100,6 +100,12 @@ public final class Network {
     return frames;
   }
 
+  /** Returns whether all frames arrive, and within a time. */
+  public boolean deliversWithin(Duration time) {
+    return cuts.isEmpty() && withoutBus.isEmpty() && loss == 0 && maxDelayNanos <= time.toNanos()
+        && slowed.values().stream().allMatch(extra -> extra.plusNanos(maxDelayNanos).compareTo(time) <= 0);
+  }
+
   /** Ends all cuts, losses and long delays. */
   public void calm() {
     heal();

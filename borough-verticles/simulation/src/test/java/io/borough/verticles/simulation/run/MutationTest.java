@@ -68,9 +68,9 @@ class MutationTest {
   }
 
   @Test
-  void withABucketThatIsFullAfterEachElectionANodeExceedsItsRate() throws Exception {
-    replace("shard/task/TokenBucket.java", "tokens = Math.min(tokens, capacity());", "tokens = capacity();");
-    assertThat(failure("Quotas")).contains("exceeds its share of the rate");
+  void withoutTheTokensOfItsPeersANodeExceedsTheClustersRate() throws Exception {
+    replace("shard/task/SlotClaims.java", "peer.sequence > 0", "false");
+    assertThat(failure("Quotas")).contains("exceeds the cluster's rate");
   }
 
   /** Compiles a changed copy of a file into the overlay. */

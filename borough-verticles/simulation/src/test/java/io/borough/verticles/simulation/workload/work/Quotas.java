@@ -7,10 +7,8 @@ import io.borough.Payload;
 import io.borough.Task;
 import io.borough.Turn;
 import io.borough.error.RetryLater;
-import io.borough.impl.topology.Arc;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.simulation.workload.Restored;
@@ -18,11 +16,8 @@ import io.borough.verticles.simulation.workload.Users;
 import io.borough.verticles.simulation.workload.Workload;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.math.BigInteger;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Turns start tasks a little faster than their rate allows. Faults leave deposed leaders that still use their shares,
- * so each node is held to the share of the ring that it believes it leads: for the rate, and for the running attempts.
+ * Turns start tasks a little faster than their rate allows. The nodes together keep to the rate and to the limit of
+ * running attempts, through elections, crashes and splits. While they may not hear each other, each node does so alone.
  * After a {@link RetryLater} the node begins no attempt of that name. No task is lost to a limit.
  */
 public final class Quotas implements Workload {
@@ -45,15 +40,19 @@ public final class Quotas implements Workload {
   private static final int RUNNING = 5;
   private static final long HOLD_MS = 400;
   private static final long SAMPLE_MS = 25;
-  private static final int KEPT_SAMPLES = 24; // a node may notice only at its next poll that a term has ended
+  private static final long REUNION_MS = 5_000; // after a fault, until the nodes have heard each other again
+  private static final Duration PROMPT = Duration.ofMillis(200);
   private static final int SLACK = 3; // attempts; a function is called a little after its attempt has taken a token
 
   private final Scripts scripts = new Scripts();
   private final Set<String> started = new HashSet<>(); // the keys of the tasks of confirmed turns
   private final Set<String> attempted = new HashSet<>();
+  private final List<Watch> watches = new ArrayList<>();
   private Users users;
   private World world;
   private int perSecond;
+  private double clusterTokens;
+  private long apartUntilMs;
 
   @Override
   public void prepare(Users own) {
@@ -62,6 +61,23 @@ public final class Quotas implements Workload {
     perSecond = world.choices().oneOf("the rate of tasks", List.of(2, 20, 20));
     int nothing = scripts.add(script -> script, script -> turn -> Future.succeededFuture());
     scripts.onResults(result -> nothing);
+    clusterTokens = perSecond;
+    sample();
+  }
+
+  private void sample() {
+    if (!users.cluster().network().deliversWithin(PROMPT)
+        || users.cluster().nodes().stream().anyMatch(SimulatedNode::isPaused)) {
+      apartUntilMs = world.nowMs() + REUNION_MS;
+    }
+    clusterTokens = areApart() ? perSecond : Math.min(perSecond, clusterTokens + perSecond * SAMPLE_MS / 1_000.0);
+    watches.removeIf(watch -> !watch.lives());
+    watches.forEach(Watch::earn);
+    world.after(TimeUnit.MILLISECONDS.toNanos(SAMPLE_MS), this::sample);
+  }
+
+  private boolean areApart() {
+    return world.nowMs() < apartUntilMs;
   }
 
   @Override
@@ -70,7 +86,8 @@ public final class Quotas implements Workload {
     node.task(RATED, new TaskOptions().setClusterRate(perSecond * 60, Duration.ofMinutes(1)), noted(watch::rated));
     node.task(NARROW, new TaskOptions().setClusterRunning(RUNNING), noted(watch::narrow));
     node.task(BUSY, new TaskOptions().setMaxRunning(1), noted(watch::busy)); // so no attempt is under way at a failure
-    watch.sample();
+    watches.add(watch);
+    clusterTokens = perSecond; // a node that starts may find no other that remembers the bucket
     return scripts.deploy(node, PATTERN, new ActorOptions());
   }
 
@@ -113,8 +130,7 @@ public final class Quotas implements Workload {
     private final Borough borough;
     private final Vertx vertx;
     private final SimulatedNode node; // null in a restored cluster
-    private final Deque<Double> shares = new ArrayDeque<>(List.of(1.0));
-    private double tokens;
+    private double tokens = perSecond;
     private int running;
     private long heldUntilMs;
 
@@ -129,37 +145,20 @@ public final class Quotas implements Workload {
     }
 
     /** A paused node notices nothing, and may then call the functions of attempts that began before the pause. */
-    void sample() {
-      if (lives()) {
-        double share = share();
-        tokens += perSecond * share * SAMPLE_MS / 1_000;
-        if (!node.isPaused()) {
-          tokens = Math.min(tokens, Math.max(1, perSecond * share));
-          shares.add(presentShare());
-          if (shares.size() > KEPT_SAMPLES) {
-            shares.remove();
-          }
-        }
-        world.after(TimeUnit.MILLISECONDS.toNanos(SAMPLE_MS), this::sample);
-      }
-    }
-
-    private double share() {
-      return Math.max(presentShare(), Collections.max(shares));
-    }
-
-    private double presentShare() {
-      return !lives() || !node.isUp() ? 1 : node.shards().replicas().all().stream()
-          .filter(replica -> !replica.shard().isSystem() && replica.role().ready()).mapToDouble(Quotas::shareOf).sum();
+    void earn() {
+      tokens = Math.min(node.isPaused() ? Double.MAX_VALUE : perSecond, tokens + perSecond * SAMPLE_MS / 1_000.0);
     }
 
     Future<?> rated(Task task) {
-      require(--tokens >= -SLACK, "exceeds its share of the rate with " + task);
+      require(--tokens >= -SLACK, "alone exceeds the rate with " + task);
+      require(!lives() || areApart() || --clusterTokens >= -SLACK, "exceeds the cluster's rate with " + task);
       return users.perhapsLater(Future.succeededFuture());
     }
 
     Future<?> narrow(Task task) {
-      require(++running <= Math.max(1, RUNNING * share() + 0.001), "exceeds its share of clusterRunning with " + task);
+      require(++running <= RUNNING, "alone exceeds clusterRunning with " + task);
+      require(areApart() || watches.stream().filter(Watch::lives).mapToInt(each -> each.running).sum() <= RUNNING,
+          "exceeds clusterRunning with " + task);
       return vertx.timer(200).andThen(ended -> running--);
     }
 
@@ -178,10 +177,5 @@ public final class Quotas implements Workload {
         world.fail(new AssertionError(node + " " + otherwise));
       }
     }
-  }
-
-  private static double shareOf(Replica replica) {
-    Arc arc = replica.store().arc();
-    return arc == null ? 0 : new BigInteger(Long.toUnsignedString(arc.last() - arc.first())).doubleValue() / 0x1p64;
   }
 }

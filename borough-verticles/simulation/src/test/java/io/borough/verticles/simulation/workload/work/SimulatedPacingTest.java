@@ -17,20 +17,26 @@ import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits of tasks as a service outside sees them: over all nodes together. */
@@ -40,7 +46,6 @@ class SimulatedPacingTest {
   private static final int RATE = 30; // a second
   private static final int RUNNING = 10;
   private static final long WORK_MS = 2_000;
-  private static final long STEP_MS = 10;
   private static final long MEASURED_MS = 8_000;
 
   @RegisterExtension
@@ -49,10 +54,8 @@ class SimulatedPacingTest {
   private final Map<String, List<Long>> beginsMs = new HashMap<>(); // by name
   private SimulatedCluster cluster;
   private Borough client;
-  private List<SimulatedNode> leaders = List.of();
-  private long electedMs; // when the leaders last changed
   private int running;
-  private int mostRunning; // long enough after an election that the attempts of former leaders have ended
+  private int mostRunning;
 
   @BeforeEach
   void deployTheActors() {
@@ -67,7 +70,7 @@ class SimulatedPacingTest {
     register("rated", new TaskOptions().setClusterRate(RATE, Duration.ofSeconds(1)), task -> Future.succeededFuture());
     register("narrow", new TaskOptions().setClusterRunning(RUNNING), task -> {
       running++;
-      mostRunning = Math.max(mostRunning, isStable() ? running : 0);
+      mostRunning = Math.max(mostRunning, running);
       return Vertx.currentContext().owner().timer(WORK_MS).andThen(ended -> running--);
     });
     start(nodes);
@@ -76,13 +79,7 @@ class SimulatedPacingTest {
     scenario.await(Future.all(partitions.stream().map(each -> startTasks(each, "narrow", 20)).toList()));
     assertTheLimitsAreReached();
 
-    for (int election = 0; election < 12; election++) {
-      RingShard row = cluster.ring().shard(ShardId.of(1 + election % SHARDS));
-      SimulatedNode leader = cluster.leaderOf(row.shard());
-      cluster.elect(row.shard(), row.replicas().stream().map(cluster::node).filter(voter -> voter != leader)
-          .findFirst().orElseThrow());
-      run(500);
-    }
+    elect(12);
     run(2_000);
     split();
     cluster.join();
@@ -110,13 +107,103 @@ class SimulatedPacingTest {
 
   private void assertTheLimitsAreReached() {
     int before = beginsMs.get("rated").size();
-    mostRunning = 0;
     run(MEASURED_MS);
     assertThat(beginsMs.get("rated").size() - before).isGreaterThanOrEqualTo((int) (RATE * MEASURED_MS * 9 / 10_000));
-    for (int seconds = 0; seconds < 120 && nowMs() - electedMs < 3 * WORK_MS; seconds++) {
-      run(1_000);
+    assertThat(mostRunning).as("the attempts that run at once").isEqualTo(RUNNING);
+    scenario.until(Duration.ofMillis(WORK_MS), () -> running == RUNNING);
+  }
+
+  /** Each node has a backlog, and gets its turns. Attempts outlast the elections, and count until they end. */
+  @ParameterizedTest
+  @CsvSource({"3, 1", "3, 4", "5, 2"})
+  void exactlyTheLimitRunsThroughElectionsAPauseACutAndACrash(int nodes, int limit) {
+    List<SimulatedNode> runners = new ArrayList<>(); // one for each attempt that runs
+    Set<SimulatedNode> served = new HashSet<>();
+    cluster.onStart(node -> Future.succeededFuture(
+        node.borough().task("narrow", new TaskOptions().setClusterRunning(limit), task -> {
+          runners.add(node);
+          served.add(node);
+          mostRunning = Math.max(mostRunning, runners.size());
+          return node.vertx().timer(WORK_MS).andThen(ended -> runners.remove(node)).mapEmpty();
+        })));
+    start(nodes);
+    startOnEachShard("narrow", 100);
+    run((nodes + 1) * WORK_MS);
+    assertThat(mostRunning).isEqualTo(limit);
+    scenario.until(Duration.ofMillis(2 * nodes * WORK_MS),
+        () -> IntStream.rangeClosed(1, SHARDS).mapToObj(ShardId::of).map(cluster::leaderOf).allMatch(served::contains));
+
+    elect(5);
+    Supplier<SimulatedNode> busy = () -> {
+      scenario.until(Duration.ofSeconds(30), () -> runners.size() == limit);
+      return runners.get(limit - 1);
+    };
+    SimulatedNode paused = busy.get();
+    paused.pause();
+    run(6_000);
+    paused.resume();
+    run(3_000);
+    cluster.network().isolate(busy.get());
+    run(6_000);
+    cluster.network().heal();
+    run(5_000);
+    SimulatedNode crashed = busy.get();
+    crashed.crash();
+    runners.removeIf(crashed::equals);
+    busy.get();
+    scenario.await(crashed.start());
+    run(2 * WORK_MS);
+    assertThat(mostRunning).isEqualTo(limit);
+  }
+
+  @Test
+  void theFirstTaskOfASlowRateBeginsAtOnceAndNoRestartEarnsAnother() {
+    register("slow", new TaskOptions().setClusterRate(10, Duration.ofHours(1)), task -> Future.succeededFuture());
+    start(3);
+    startOnEachShard("slow", 2);
+    run(2_000);
+    List<Long> times = beginsMs.get("slow");
+    assertThat(times).hasSize(1);
+
+    Buffer stored = scenario.await(client.partition(".schema/").get(Buffer.buffer("attempt/slow")));
+    assertThat(stored.getBytes()).hasSize(9).startsWith(1);
+    assertThat(scenario.now().toEpochMilli() - stored.getLong(1)).isBetween(0L, 5_000L);
+
+    elect(3);
+    cluster.nodes().forEach(SimulatedNode::crash);
+    scenario.await(Future.all(cluster.nodes().stream().map(SimulatedNode::start).toList()));
+    scenario.until(Duration.ofMinutes(7), () -> times.size() > 1);
+    run(5_000);
+    assertThat(times).hasSize(2);
+    assertThat(times.get(1) - times.get(0)).isBetween(359_000L, 365_000L);
+  }
+
+  @Test
+  void theTasksOfOnePartitionGetTheWholeRateThatAnOperatorSets() {
+    register("slow", new TaskOptions(), task -> Future.succeededFuture());
+    start(3);
+    scenario.await(startTasks("paced/before", "slow", 1));
+    run(1_000);
+    scenario.await(client.admin().limitTaskRate("slow", 1, Duration.ofSeconds(4)));
+    scenario.await(startTasks("paced/before", "slow", 9));
+    run(10_000);
+    assertThat(beginsMs.get("slow")).hasSize(1 + 3);
+  }
+
+  private void startOnEachShard(String name, int count) {
+    Map<ShardId, String> partitions = new LinkedHashMap<>();
+    IntStream.range(0, 100).forEach(number -> partitions.put(cluster.shardOf("paced/" + number), "paced/" + number));
+    scenario.await(Future.all(partitions.values().stream().map(each -> startTasks(each, name, count)).toList()));
+  }
+
+  private void elect(int elections) {
+    for (int election = 0; election < elections; election++) {
+      RingShard row = cluster.ring().shard(ShardId.of(1 + election % SHARDS));
+      SimulatedNode leader = cluster.leaderOf(row.shard());
+      cluster.elect(row.shard(), row.replicas().stream().map(cluster::node).filter(voter -> voter != leader)
+          .findFirst().orElseThrow());
+      run(500);
     }
-    assertThat(mostRunning).as("the attempts that run at once").isBetween(RUNNING - 2, RUNNING);
   }
 
   @Test
@@ -177,7 +264,7 @@ class SimulatedPacingTest {
   private void start(int nodes) {
     cluster.options(options -> options.setShards(SHARDS)).start(nodes);
     client = scenario.borough(cluster.addClient());
-    run(2_000); // the buckets fill
+    run(2_000);
   }
 
   private Future<Void> startTasks(String partition, String name, int count) {
@@ -188,24 +275,7 @@ class SimulatedPacingTest {
   }
 
   private void run(long ms) {
-    for (long passed = 0; passed < ms; passed += STEP_MS) {
-      cluster.runFor(Duration.ofMillis(STEP_MS));
-      noteLeaders();
-    }
-  }
-
-  private void noteLeaders() {
-    List<SimulatedNode> now = cluster.ring().shards().stream().map(RingShard::shard)
-        .filter(shard -> !shard.isSystem()).map(cluster::leaderOf).toList();
-    if (!now.equals(leaders)) {
-      leaders = now;
-      electedMs = nowMs();
-    }
-  }
-
-  private boolean isStable() {
-    noteLeaders();
-    return nowMs() - electedMs > WORK_MS + 500;
+    cluster.runFor(Duration.ofMillis(ms));
   }
 
   private long nowMs() {

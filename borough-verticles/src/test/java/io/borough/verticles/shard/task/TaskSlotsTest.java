@@ -1,0 +1,141 @@
+package io.borough.verticles.shard.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.impl.async.NodeClock;
+import io.borough.impl.message.TaskMessages.SlotExchange;
+import io.borough.impl.message.TaskMessages.SlotReport;
+import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.NodeId;
+import io.borough.options.TaskOptions;
+import io.borough.testing.Seeds;
+import io.borough.testing.UnitTest;
+import io.borough.verticles.shard.time.DueAlarm;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The slots of several nodes, whose messages, reads and attempts end in any order. */
+@UnitTest
+class TaskSlotsTest {
+  private final Map<BusId, Node> nodes = new TreeMap<>();
+  private final List<Runnable> events = new ArrayList<>();
+  private final long seed = Seeds.forTest();
+  private final Random random = new Random(seed);
+  private boolean hasLevel13 = true;
+  private int messages;
+  private int running;
+  private int mostRunning;
+
+  private final class Node implements TaskPeers, TaskSlots.Taker {
+    private final BusId self = new BusId("n" + nodes.size());
+    private final TaskSlots slots;
+    private int due;
+
+    Node(int limit, double share) {
+      slots = new TaskSlots("mail", new TaskOptions().setClusterRunning(limit), () -> TaskSetting.NONE,
+          new TaskSlots.Share(share, 0), NodeClock.SYSTEM, new DueAlarm<>((ms, task) -> { }, 1), new TaskMetrics(),
+          this, null);
+    }
+
+    void add(int tasks) {
+      due += tasks;
+      slots.await(this);
+    }
+
+    @Override
+    public boolean take(int count) {
+      return due > 0 && events.add(() -> {
+        for (int i = 0; i < count && due > 0 && slots.begin(); i++) {
+          due--;
+          mostRunning = Math.max(mostRunning, ++running);
+          events.add(() -> {
+            running--;
+            slots.release();
+          });
+        }
+        slots.giveBack(count);
+        slots.await(this);
+      });
+    }
+
+    @Override
+    public boolean takeClaims() {
+      return hasLevel13;
+    }
+
+    @Override
+    public BusId self() {
+      return self;
+    }
+
+    @Override
+    public Map<BusId, NodeId> live() {
+      Map<BusId, NodeId> live = new TreeMap<>();
+      nodes.keySet().forEach(each -> live.put(each, new NodeId(each.text())));
+      live.remove(self);
+      return live;
+    }
+
+    @Override
+    public Future<SlotReport> exchange(BusId peer, SlotExchange request, long timeoutMs) {
+      messages++;
+      return Future.future(reply -> events.add(() -> {
+        SlotReport report = nodes.get(peer).slots.exchange(self, request.report());
+        events.add(() -> reply.complete(report));
+      }));
+    }
+
+    @Override
+    public long nanos() {
+      return 0;
+    }
+  }
+
+  @Test
+  void noOrderExceedsALimitOrLeavesATaskAndThenTheNodesFallSilent() {
+    for (int count = 1; count <= 6; count++) {
+      for (int limit = 1; limit <= 7; limit++) {
+        start(count, limit);
+        runTasks();
+        assertThat(mostRunning).as("on %d nodes, with the seed %d", count, seed).isBetween(1, limit);
+      }
+    }
+  }
+
+  @Test
+  void nodesKeepToTheirSharesAndSendNothingUntilTheLevelRises() {
+    hasLevel13 = false;
+    start(3, 3);
+    runTasks();
+    assertThat(mostRunning).as("with the seed %d", seed).isBetween(1, 3);
+    assertThat(messages).isZero();
+
+    start(3, 1);
+    hasLevel13 = true;
+    runTasks();
+    assertThat(mostRunning).as("with the seed %d", seed).isOne();
+  }
+
+  private void start(int count, int limit) {
+    nodes.clear();
+    mostRunning = 0;
+    while (nodes.size() < count) {
+      Node node = new Node(limit, 1.0 / count);
+      nodes.put(node.self, node);
+    }
+  }
+
+  private void runTasks() {
+    nodes.values().forEach(node -> events.add(() -> node.add(20)));
+    for (int step = 0; step < 100_000 && !events.isEmpty(); step++) {
+      events.remove(random.nextInt(events.size())).run();
+    }
+    assertThat(events).as("with the seed %d", seed).isEmpty();
+    assertThat(nodes.values()).as("with the seed %d", seed).allMatch(node -> node.due == 0);
+  }
+}
