@@ -155,13 +155,13 @@ tests:
   - name: a method refuses and rarely fails, and then fails often in a new series
     interval: 1m
     input_series:
-      - series: 'borough_turns_duration_seconds_count{job="borough", pattern="o/*", method="m", outcome="ok"}'
+      - series: 'borough_calls_total{job="borough", pattern="o/*", method="m", outcome="ok"}'
         values: 0+1000x29
-      - series: 'borough_turns_duration_seconds_count{job="borough", pattern="o/*", method="m", outcome="refused"}'
+      - series: 'borough_calls_total{job="borough", pattern="o/*", method="m", outcome="refused"}'
         values: 0+500x29
-      - series: 'borough_turns_duration_seconds_count{job="borough", pattern="o/*", method="m", outcome="failed"}'
+      - series: 'borough_calls_total{job="borough", pattern="o/*", method="m", outcome="failed"}'
         values: 0+5x29
-      - series: 'borough_turns_duration_seconds_count{job="borough", kind="t", pattern="o/*", method="m", outcome="failed"}'
+      - series: 'borough_calls_total{job="borough", instance="b", pattern="o/*", method="m", outcome="failed"}'
         values: _x15 100+100x14
     promql_expr_test:
       - {expr: *firing, eval_time: 19m}

@@ -112,8 +112,8 @@ groups:
       # Refusals are the application's answers, and count as no failures.
       - alert: BoroughCallsFailing
         expr: >-
-          sum by (job, pattern, method) (rate(borough_turns_duration_seconds_count{outcome="failed"}[5m]))
-          / sum by (job, pattern, method) (rate(borough_turns_duration_seconds_count[5m])) > 0.01
+          sum by (job, pattern, method) (rate(borough_calls_total{outcome="failed"}[5m]))
+          / sum by (job, pattern, method) (rate(borough_calls_total[5m])) > 0.01
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -132,7 +132,7 @@ class RepairRecipeTest {
 
   /** Reads the series that the alert's rule divides, and the routes of the console's table and its failures. */
   private void assertThatTheFailuresShow() throws IOException {
-    assertThat(get("/metrics").lines().filter(line -> line.startsWith("borough_turns_duration_seconds_count")))
+    assertThat(get("/metrics").lines().filter(line -> line.startsWith("borough_calls_total")))
         .anySatisfy(line -> assertThat(line).contains("method=\"add\",outcome=\"failed\",pattern=\"stock/*\"")
             .matches(".* 1(\\.0)?"));
     Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() ->

@@ -2,7 +2,9 @@ package io.borough.verticles.handler;
 
 import io.borough.ActorCalls;
 import io.borough.ActorCalls.DeclaredState;
+import io.borough.ActorCalls.ServedMethod;
 import io.borough.PartitionActor;
+import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.verticles.handler.turn.TurnRunner;
@@ -44,6 +46,7 @@ public sealed interface Deployment {
     private final List<TurnRunner> runners = new CopyOnWriteArrayList<>();
     private volatile List<String> declarations;
     private volatile List<DeclaredState> state;
+    private volatile List<ServedMethod> methods = List.of(); // of the first actor
     private volatile int version; // 0 until a runner has started
     private volatile Context context;
     private volatile boolean held;
@@ -82,6 +85,12 @@ public sealed interface Deployment {
     /** Ends the declarations of an actor that the supplier has made, and takes them for those of all. */
     public void learnState(PartitionActor sample) {
       state = ActorCalls.stateOf(sample);
+      methods = ActorCalls.methodsOf(sample);
+    }
+
+    /** Returns the methods of the actors' service, as far as the supplier or {@link #learnState} has told them. */
+    List<ServedMethod> methods() {
+      return actor instanceof ServiceSupplier typed ? ActorCalls.methodsOf(typed.service()) : methods;
     }
 
     /** Returns what the check has found the actors to store and take, or null when they are not checked. */

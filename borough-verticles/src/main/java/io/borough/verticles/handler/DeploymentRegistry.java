@@ -1,9 +1,13 @@
 package io.borough.verticles.handler;
 
+import io.borough.ActorCalls.ServedMethod;
 import io.borough.DeadLetter;
+import io.borough.Internal;
+import io.borough.Invocation.Kind;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
+import io.borough.Shared;
 import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
@@ -25,6 +29,7 @@ import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.handler.turn.TurnRunner;
 import io.borough.verticles.handler.turn.view.OldFormsSource;
 import io.borough.verticles.handler.turn.view.SendRules;
+import io.borough.verticles.metrics.MethodMeters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -46,7 +51,7 @@ public final class DeploymentRegistry {
   private static final long SETTLED_MS = 30_000; // an application has deployed its actors by then
 
   private final TurnMetrics metrics;
-  private final TaskRegistry tasks = new TaskRegistry();
+  private final TaskRegistry tasks = new TaskRegistry(name -> metrics().methods().ofTasks(name));
   private final ScheduleRegistry schedules = new ScheduleRegistry(tasks, this::add, this::remove);
   private final Map<String, Deployment> deployments = new ConcurrentSkipListMap<>();
   private final ViewSourceCheck viewSources = new ViewSourceCheck(deployments);
@@ -92,9 +97,24 @@ public final class DeploymentRegistry {
 
   /** Lets held actors take requests, and announces their version. */
   public void release(Actors actors) {
+    declareMeters(actors);
     actors.setHeld(false);
     if (actors.version() > 0) {
       notifyListener();
+    }
+  }
+
+  /** Gives the metrics the series of the actors' methods, before their first calls. */
+  private void declareMeters(Actors actors) {
+    MethodMeters meters = metrics.methods();
+    List<ServedMethod> methods = actors.methods();
+    meters.declare(actors.pattern(), actors.actor() instanceof ServiceSupplier service ? service.methods()
+        : methods.stream().map(ServedMethod::name).toList());
+    methods.stream().filter(method -> !method.declaration().isAnnotationPresent(Internal.class))
+        .forEach(method -> meters.ofTurns(actors.pattern(), method.name(),
+            method.declaration().isAnnotationPresent(Shared.class) ? Kind.READ : Kind.REQUEST));
+    if (methods.isEmpty()) {
+      meters.ofTurns(actors.pattern(), MethodMeters.NO_METHOD, Kind.REQUEST);
     }
   }
 
@@ -155,6 +175,7 @@ public final class DeploymentRegistry {
       }
     };
     add(new Functions(pattern, actor, read != null));
+    metrics.methods().ofTurns(pattern, MethodMeters.NO_METHOD, Kind.REQUEST);
   }
 
   private <D extends Deployment> D add(D deployment) {
@@ -166,6 +187,9 @@ public final class DeploymentRegistry {
     if (deployments.putIfAbsent(pattern, deployment) != null) {
       throw Failures.received(
           ErrorCode.INVALID_ARGUMENT.failure("the pattern \"" + pattern + "\" has actors or handlers already"));
+    }
+    if (!(deployment instanceof Handlers)) {
+      metrics.methods().declare(pattern, List.of());
     }
     notifyListener();
     undeploy(pattern);

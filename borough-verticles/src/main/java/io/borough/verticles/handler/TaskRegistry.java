@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The functions of durable tasks that the application has registered on this node, by their names. Thread: any. */
@@ -21,10 +22,14 @@ public final class TaskRegistry {
   private final Map<String, Registered> functions = new ConcurrentHashMap<>(); // by their stored names
   private final Map<String, String> storedNames = new ConcurrentHashMap<>(); // by the names of the functions
   private final Map<Class<?>, TaskInterface> interfaces = new ConcurrentHashMap<>();
+  private final Consumer<String> added;
 
   private record Registered(String name, TaskOptions options, Function<Task, Future<Payload>> function) {}
 
-  TaskRegistry() {}
+  /** Creates a registry that reports the stored name of each function that it gets. */
+  TaskRegistry(Consumer<String> added) {
+    this.added = added;
+  }
 
   /**
    * Registers a function, for good.
@@ -46,6 +51,7 @@ public final class TaskRegistry {
       throw invalid("the tasks \"" + other.name() + "\" and \"" + name + "\" are both stored as \"" + stored + "\"");
     }
     storedNames.put(name, stored);
+    added.accept(stored);
   }
 
   /**
@@ -71,6 +77,7 @@ public final class TaskRegistry {
     tasks.options().forEach((name, options) -> {
       functions.put(name, new Registered(name, options, tasks.blocks(name) ? new BlockingFunction(call) : call));
       storedNames.put(name, name);
+      added.accept(name);
     });
     interfaces.put(tasks.type(), tasks);
   }

@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 
 /** Counts durations in fixed buckets, without labels, so that reading it costs next to nothing. Thread: any. */
 public final class LatencyHistogram {
-  // The histograms of several nodes are added up bucket by bucket, so all versions need the same bounds.
-  private static final long[] BOUNDS_MS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000};
+  // The histograms of several nodes are added up bucket by bucket, so a version may only append bounds.
+  private static final long[] BOUNDS_MS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000,
+    30_000, 60_000, 120_000, 300_000, 900_000, 3_600_000, 21_600_000, 86_400_000};
 
   private final LongAdder[] counts = Stream.generate(LongAdder::new).limit(BOUNDS_MS.length + 1)
       .toArray(LongAdder[]::new);

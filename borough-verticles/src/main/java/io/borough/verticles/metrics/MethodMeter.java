@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -21,27 +22,36 @@ public final class MethodMeter {
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(MethodFigures.PERIOD_MS);
 
   private final CalledMethod method;
-  private final TimerFamily.Series[] timers; // by outcome
+  private final LongConsumer[] timers; // by outcome
   private volatile Minute[] minutes = {}; // those with calls, the latest first
 
   /** How a call has ended. */
-  public enum Outcome { OK, REFUSED, FAILED }
+  public enum Outcome {
+    OK, REFUSED, FAILED;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   private record Minute(long begunNanos, LatencyHistogram latency, LongAdder refusals, LongAdder failures) {}
 
   /**
    * Creates a meter without calls.
    *
-   * @param timersOf returns the timers for the label of an outcome
+   * @param timersOf returns what takes the nanoseconds of the calls with an outcome
    */
-  MethodMeter(CalledMethod method, Function<String, TimerFamily.Series> timersOf) {
+  MethodMeter(CalledMethod method, Function<Outcome, LongConsumer> timersOf) {
     this.method = method;
-    this.timers = Stream.of(Outcome.values()).map(outcome -> timersOf.apply(outcome.name().toLowerCase(Locale.ROOT)))
-        .toArray(TimerFamily.Series[]::new);
+    this.timers = Stream.of(Outcome.values()).map(timersOf).toArray(LongConsumer[]::new);
   }
 
   public CalledMethod method() {
     return method;
+  }
+
+  boolean wasCalled() {
+    return minutes.length > 0;
   }
 
   /** Counts a call that has just ended. */
@@ -52,7 +62,7 @@ public final class MethodMeter {
     if (outcome != Outcome.OK) {
       (outcome == Outcome.REFUSED ? minute.refusals() : minute.failures()).increment();
     }
-    timers[outcome.ordinal()].record(nowNanos - begunNanos);
+    timers[outcome.ordinal()].accept(nowNanos - begunNanos);
   }
 
   private static boolean isCurrent(Minute[] minutes, long nowNanos) {

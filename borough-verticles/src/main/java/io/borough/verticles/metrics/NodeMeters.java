@@ -7,12 +7,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.LongStream;
 
 /**
  * The meters of one node in one registry, which others may use too: {@link #close} removes these meters and no others.
@@ -20,15 +19,14 @@ import java.util.function.ToDoubleFunction;
  * <p>Thread: any. The values are read by whoever reads the registry.
  */
 public final class NodeMeters implements MetricRegistrar {
-  private static final Duration[] BUCKETS = {
-    Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(10), Duration.ofMillis(50), Duration.ofMillis(100),
-    Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(5)
-  };
+  // No percentile is shown above the last bound, which is therefore the longest timeout of a turn or an attempt.
+  private static final Duration[] BUCKETS = LongStream.of(1, 5, 10, 50, 100, 500, 1_000, 2_500, 5_000, 10_000, 20_000,
+      30_000, 60_000, 120_000, 300_000, 900_000, 3_600_000, 21_600_000, 86_400_000)
+      .mapToObj(Duration::ofMillis).toArray(Duration[]::new);
 
   private final MeterRegistry registry;
   private final Tags tags;
   private final Map<Meter, Object> meters = new HashMap<>(); // with their owners, to which a registry refers weakly
-  private final List<TimerFamily> families = new ArrayList<>();
   private boolean closed;
 
   private NodeMeters(MeterRegistry registry, Tags tags) {
@@ -60,9 +58,8 @@ public final class NodeMeters implements MetricRegistrar {
   }
 
   @Override
-  public synchronized void register(TimerFamily timers) {
-    families.add(timers);
-    timers.showIn(this);
+  public void register(TimerFamily timers) {
+    timers.showIn(this); // without this object's lock, which the family takes after its own
   }
 
   @Override
@@ -77,9 +74,13 @@ public final class NodeMeters implements MetricRegistrar {
    * @param value returns the current value, possibly stale; called on any thread
    */
   public synchronized <T> void publish(String name, String description, T owner, ToDoubleFunction<T> value) {
-    meters.put(name.endsWith(".total")
-        ? FunctionCounter.builder(name, owner, value).description(description).tags(tags).register(registry)
-        : Gauge.builder(name, owner, value).description(description).tags(tags).register(registry), owner);
+    meters.put(meter(name, description, tags, owner, value), owner);
+  }
+
+  private <T> Meter meter(String name, String description, Tags all, T owner, ToDoubleFunction<T> value) {
+    return name.endsWith(".total")
+        ? FunctionCounter.builder(name, owner, value).description(description).tags(all).register(registry)
+        : Gauge.builder(name, owner, value).description(description).tags(all).register(registry);
   }
 
   /** Returns a timer with a histogram. After {@link #close} it is in no registry. */
@@ -93,10 +94,9 @@ public final class NodeMeters implements MetricRegistrar {
     return timer;
   }
 
-  /** Returns a gauge with labels. After {@link #close} it is in no registry. */
+  /** Returns a gauge or, by its name, a counter with labels. After {@link #close} it is in no registry. */
   synchronized Meter gauge(String name, String description, Tags more, LongSupplier value) {
-    Meter gauge = Gauge.builder(name, value, LongSupplier::getAsLong).description(description).tags(tags.and(more))
-        .register(registry);
+    Meter gauge = meter(name, description, tags.and(more), value, LongSupplier::getAsLong);
     meters.put(gauge, value);
     if (closed) {
       close();
@@ -117,7 +117,6 @@ public final class NodeMeters implements MetricRegistrar {
   /** Removes the meters. */
   public synchronized void close() {
     closed = true;
-    families.forEach(timers -> timers.hideIn(this));
     meters.keySet().forEach(registry::remove);
     meters.clear();
   }

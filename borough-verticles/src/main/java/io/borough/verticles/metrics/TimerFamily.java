@@ -2,39 +2,37 @@ package io.borough.verticles.metrics;
 
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
- * Timers of one name, one for each set of labels, in every registry that shows them. A timer is made when it records
- * for the first time, so the owner must bound the labels. Thread: any.
+ * Timers of one name, one for each set of labels, in every registry that shows them. A timer is shown before it
+ * records, because a rate misses what a series has counted before its first sample. The owner must bound the labels.
+ * Thread: any.
  */
 public final class TimerFamily {
   private final String name;
   private final String description;
-  private volatile List<NodeMeters> shown = List.of();
+  private final List<NodeMeters> shown = new ArrayList<>();
+  private final List<Series> all = new ArrayList<>();
 
-  private record Timers(List<NodeMeters> shown, Timer[] each) {}
-
-  /** The timers of one set of labels. They are looked up again only when a registry has come or gone. */
+  /** The timers of one set of labels. */
   final class Series {
     private final String[] namesAndValues;
-    private volatile Timers timers = new Timers(null, null);
+    private volatile Timer[] timers;
 
     private Series(String[] namesAndValues) {
       this.namesAndValues = namesAndValues;
     }
 
+    private void show() {
+      timers = shown.stream().map(meters -> meters.timer(name, description, Tags.of(namesAndValues)))
+          .toArray(Timer[]::new);
+    }
+
     void record(long nanos) {
-      List<NodeMeters> now = shown;
-      Timers found = timers;
-      if (found.shown() != now) {
-        found = new Timers(now,
-            now.stream().map(meters -> meters.timer(name, description, Tags.of(namesAndValues))).toArray(Timer[]::new));
-        timers = found;
-      }
-      for (Timer timer : found.each()) {
+      for (Timer timer : timers) {
         timer.record(nanos, TimeUnit.NANOSECONDS);
       }
     }
@@ -46,15 +44,17 @@ public final class TimerFamily {
     this.description = description;
   }
 
-  Series of(String... namesAndValues) {
-    return new Series(namesAndValues);
+  synchronized Series of(String... namesAndValues) {
+    shown.removeIf(NodeMeters::isClosed);
+    Series series = new Series(namesAndValues);
+    series.show();
+    all.add(series);
+    return series;
   }
 
   synchronized void showIn(NodeMeters meters) {
-    shown = Stream.concat(shown.stream(), Stream.of(meters)).toList();
-  }
-
-  synchronized void hideIn(NodeMeters meters) {
-    shown = shown.stream().filter(each -> each != meters).toList();
+    shown.removeIf(NodeMeters::isClosed);
+    shown.add(meters);
+    all.forEach(Series::show);
   }
 }

@@ -327,8 +327,8 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
-              view.httpLoad(), splits,
-              options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(), client.views());
+              view.httpLoad(), splits, options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(),
+              client.views(), client.routes()::featureLevel);
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
                   new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(view, () -> true), figures))

@@ -13,6 +13,7 @@ import io.borough.impl.message.StatusMessages.PartitionLoad;
 import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.security.NodeCertificates;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
 import io.borough.verticles.handler.turn.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
@@ -42,10 +43,11 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final Ticker ticker;
   private final NodeClock clock;
   private final Views views;
+  private final FeatureLevel features;
   private final long startNanos;
 
   NodeFigures(NodeGauges gauges, ShardService raft, TurnMetrics turns, HttpLoad http, SplitMetrics splits,
-      long minFreeBytes, Ticker ticker, NodeClock clock, Views views) {
+      long minFreeBytes, Ticker ticker, NodeClock clock, Views views, FeatureLevel features) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
     this.raft = raft;
@@ -56,12 +58,14 @@ final class NodeFigures implements Supplier<StatusReply> {
     this.ticker = ticker;
     this.clock = clock;
     this.views = views;
+    this.features = features;
     this.startNanos = ticker.nanos();
   }
 
   @Override
   public StatusReply get() {
     Runtime jvm = Runtime.getRuntime();
+    int level = features.level();
     return new StatusReply(clock.wallMs(), TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - startNanos),
         new DiskFigures(metric("disk.free.bytes"), metric("disk.total.bytes"), minFreeBytes),
         new MemoryFigures(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory(), metric("held.bytes"),
@@ -69,7 +73,8 @@ final class NodeFigures implements Supplier<StatusReply> {
         certificates == null ? null
             : new CertificateFigures(1_000 * certificates.expirySeconds(), certificates.lifetimeMs()),
         new LoadFigures(metric("turns.total"), metric("turns.failed.total"), metric("raft.writes.total"),
-            metric("raft.reads.total"), http.requests(), http.errors(), turns.latencies(), http.latencies()),
+            metric("raft.reads.total"), http.requests(), http.errors(), turns.latencies().atLevel(level),
+            http.latencies().atLevel(level)),
         raft.ledShards(),
         turns.oldest(OPEN_TURN_MS, Affected.MAX_NAMED),
         new Troubles(turns.triggerFailures().addedTo(raft.stuckTimers(), Kind.TIMER),
@@ -81,7 +86,8 @@ final class NodeFigures implements Supplier<StatusReply> {
         views.kept(),
         PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
             .limit(PartitionLoad.MAX_NAMED).toList(),
-        splits.figures(), new CallFigures(turns.methods().figures(), turns.lastFailures().all()));
+        splits.figures(), new CallFigures(turns.methods().figures().stream().map(each -> each.atLevel(level)).toList(),
+            turns.lastFailures().all()));
   }
 
   private long metric(String name) {

@@ -433,16 +433,47 @@ class InterceptorsTest {
       request.headers().set(ServiceActor.METHOD, guess);
       failure(node.request("measured/a", request));
     }
-    URI page = URI.create("http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort() + "/metrics");
-    String metrics = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()
-        .send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString()).body();
+    String metrics = metrics();
 
     String count = "borough_turns_duration_seconds_count{kind=\"%s\",method=\"%s\",outcome=\"%s\","
         + "pattern=\"measured/*\"} %d";
     assertThat(metrics.lines().filter(line -> line.contains("_count{") && line.contains("measured/")))
+        .noneMatch(line -> line.contains("guess")).filteredOn(line -> !line.endsWith(" 0"))
         .containsExactlyInAnyOrder(count.formatted("request", "add", "ok", 2), count.formatted("read", "user", "ok", 1),
             count.formatted("request", "fail", "failed", 1), count.formatted("request", "(other)", "refused", 3));
     assertThat(metrics).contains("borough_turns_duration_seconds_bucket{kind=\"request\",method=\"add\",outcome=\"ok\","
         + "pattern=\"measured/*\",le=\"0.05\"}");
+  }
+
+  /** Prometheus takes a rate from two samples, so it never sees what a series has counted before its first one. */
+  @Test
+  void theSeriesOfFailuresExistBeforeTheFirstCall() throws Exception {
+    await(node.deployService("unused/*", Counter.class, CounterActor::new, new DeploymentOptions()));
+    await(node.deployActor("untyped/*", CounterActor::new, new ActorOptions()));
+    node.turns("function/*", turn -> Future.succeededFuture());
+    node.task("unused", new TaskOptions(), task -> Future.succeededFuture());
+    String timer = "borough_turns_duration_seconds_count{kind=\"%s\",method=\"%s\",outcome=\"failed\","
+        + "pattern=\"%s/*\"} 0";
+    String counter = "borough_calls_total{method=\"%s\",outcome=\"%s\",pattern=\"unused/*\"} %d.0";
+    assertThat(metrics().lines()).contains(timer.formatted("request", "fail", "unused"),
+        timer.formatted("read", "user", "unused"), timer.formatted("request", "fail", "untyped"),
+        timer.formatted("request", "(none)", "function"), counter.formatted("fail", "failed", 0),
+        counter.formatted("(other)", "refused", 0), counter.formatted("(none)", "ok", 0),
+        "borough_tasks_duration_seconds_count{outcome=\"failed\",task=\"unused\"} 0",
+        "borough_http_responses_total{status=\"504\"} 0.0");
+
+    failure(counter("unused/a").fail());
+    await(counter("unused/a").spread("unused/b")); // a request, a message and a timer
+    await(counter("unused/a").forward()); // a task whose result calls no method
+    Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(metrics().lines())
+        .contains(counter.formatted("fail", "failed", 1), counter.formatted("note", "ok", 3),
+            counter.formatted("(none)", "ok", 1))
+        .anyMatch(line -> line.matches("borough_http_responses_total.status=.200.. [1-9].*")));
+  }
+
+  private static String metrics() throws Exception {
+    URI page = URI.create("http://127.0.0.1:" + await(node.ring()).nodes().get(0).httpPort() + "/metrics");
+    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()
+        .send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString()).body();
   }
 }

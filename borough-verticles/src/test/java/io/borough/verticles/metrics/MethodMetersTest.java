@@ -11,6 +11,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.metrics.MethodMeter.Outcome;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The figures of methods, and their last failures. */
@@ -31,6 +32,18 @@ class MethodMetersTest {
 
     ticker.advanceMs(1);
     assertThat(figures()).containsExactly("mail 3 0 0", "pay 1 1 0");
+  }
+
+  /** A gateway of level 12 adds histograms up by their indexes, and fails for one that is longer than another. */
+  @Test
+  void belowLevel13AHistogramEndsAtTenSecondsAndAddsUpWithALongerOne() {
+    meters.ofTasks("unused");
+    meters.ofTasks("mail").record(Outcome.OK, ticker.nanos() - 25_000_000_000L, ticker.nanos());
+    assertThat(meters.figures()).singleElement().satisfies(mail -> {
+      assertThat(mail.atLevel(12).latency().boundsMs()).endsWith(10_000L);
+      assertThat(MethodFigures.ranked(Stream.of(mail.atLevel(13), mail.atLevel(12)))).singleElement()
+          .satisfies(sum -> assertThat(sum.latency().counts()).hasSize(14).endsWith(2L));
+    });
   }
 
   @Test

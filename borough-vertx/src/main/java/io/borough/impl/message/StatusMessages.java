@@ -1,5 +1,6 @@
 package io.borough.impl.message;
 
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
@@ -65,11 +66,14 @@ public sealed interface StatusMessages extends RecordMessage {
       return latency.counts().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Returns the figures with the histogram of {@link Latencies#atLevel}. */
+    public MethodFigures atLevel(int level) {
+      return new MethodFigures(method, refusals, failures, latency.atLevel(level));
+    }
+
     private MethodFigures plus(MethodFigures other) {
-      List<Long> counts = IntStream.range(0, latency.counts().size())
-          .mapToObj(i -> latency.counts().get(i) + other.latency.counts().get(i)).toList();
       return new MethodFigures(method, refusals + other.refusals, failures + other.failures,
-          new Latencies(latency.boundsMs(), counts));
+          latency.plus(other.latency));
     }
   }
 
@@ -118,7 +122,28 @@ public sealed interface StatusMessages extends RecordMessage {
       Latencies turnLatency, Latencies httpLatency) {}
 
   /** A histogram. Its last count is of the durations beyond the last bound. */
-  record Latencies(List<Long> boundsMs, List<Long> counts) {}
+  record Latencies(List<Long> boundsMs, List<Long> counts) {
+    private static final int BOUNDS_BELOW_LEVEL_13 = 13;
+
+    /** Returns the histogram with the buckets that all nodes of a feature level have, and can add up. */
+    public Latencies atLevel(int level) {
+      return level < FeatureLevel.LEVEL_13 ? cutTo(BOUNDS_BELOW_LEVEL_13) : this;
+    }
+
+    private Latencies cutTo(int bounds) {
+      long beyond = counts.stream().skip(bounds).mapToLong(Long::longValue).sum();
+      return new Latencies(boundsMs.subList(0, bounds),
+          Stream.concat(counts.stream().limit(bounds), Stream.of(beyond)).toList());
+    }
+
+    private Latencies plus(Latencies other) {
+      int bounds = Math.min(boundsMs.size(), other.boundsMs.size());
+      Latencies first = cutTo(bounds);
+      Latencies second = other.cutTo(bounds);
+      return new Latencies(first.boundsMs,
+          IntStream.rangeClosed(0, bounds).mapToObj(i -> first.counts.get(i) + second.counts.get(i)).toList());
+    }
+  }
 
   /** A shard as its leader knows it. */
   record ShardFigures(ShardId shard, long bytes, List<ReplicaLag> lags) {}

@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.exchange;
 
+import io.borough.verticles.metrics.GaugeFamily;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.metrics.NodeMeters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -21,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Measures requests by route, method and status. Partitions and keys are no tags, so the number of metrics is bounded.
@@ -32,6 +36,7 @@ import java.util.function.ToDoubleFunction;
  */
 public final class GatewayMetrics {
   private static final String CLOSED = "closed"; // the client disconnected before the response
+  private static final String OTHER_STATUS = "other";
   private static final Set<HttpMethod> METHODS =
       Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE);
 
@@ -40,6 +45,7 @@ public final class GatewayMetrics {
   private final NodeMeters own = NodeMeters.inOwn(registry);
   private final List<NodeMeters> all = new ArrayList<>(List.of(own));
   private final Map<Key, List<Timer>> timers = new HashMap<>(); // routes x methods x statuses: some hundreds at most
+  private final Map<String, LongAdder> responses = new HashMap<>(); // by status
 
   private record Key(String route, String method, String status) {}
 
@@ -59,6 +65,18 @@ public final class GatewayMetrics {
     if (application != null) {
       all.add(NodeMeters.inShared(application, nodeId));
     }
+    declareResponses();
+  }
+
+  /** A rate misses what a series has counted before its first sample, and timers for all statuses would be too many. */
+  private void declareResponses() {
+    GaugeFamily family = new GaugeFamily("borough.http.responses.total", "Responses, by their status");
+    Stream<String> standard = Stream.of(IntStream.rangeClosed(200, 206), IntStream.rangeClosed(300, 308),
+        IntStream.rangeClosed(400, 431), IntStream.of(451), IntStream.rangeClosed(500, 511))
+        .flatMap(codes -> codes.mapToObj(Integer::toString));
+    Stream.concat(standard, Stream.of(CLOSED, OTHER_STATUS)).forEach(status -> responses.put(status, new LongAdder()));
+    responses.forEach((status, count) -> family.add(List.of("status", status), count::sum));
+    all.forEach(meters -> meters.register(family));
   }
 
   /** Publishes a number of the gateway. See {@link NodeMeters#publish}. */
@@ -73,6 +91,7 @@ public final class GatewayMetrics {
 
   void record(String route, HttpMethod method, HttpServerResponse response, long nanos) {
     String status = response.ended() || response.headWritten() ? Integer.toString(response.getStatusCode()) : CLOSED;
+    responses.getOrDefault(status, responses.get(OTHER_STATUS)).increment();
     timers.computeIfAbsent(new Key(route, METHODS.contains(method) ? method.name() : "OTHER", status), this::timers)
         .forEach(timer -> timer.record(nanos, TimeUnit.NANOSECONDS));
   }

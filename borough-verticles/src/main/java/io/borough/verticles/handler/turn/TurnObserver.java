@@ -13,6 +13,7 @@ import io.borough.verticles.handler.turn.view.ReadView;
 import io.borough.verticles.handler.turn.view.TurnOrigin;
 import io.borough.verticles.metrics.MethodMeter;
 import io.borough.verticles.metrics.MethodMeter.Outcome;
+import io.borough.verticles.metrics.MethodMeters;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -71,10 +72,11 @@ final class TurnObserver {
   /** Callers can name any method, so the names that the service lacks share one meter. */
   private MethodMeter meterOf(Kind kind, String method, Activation actor) {
     if (method == null) {
-      return shared.meters().of(kind, "(none)");
+      return shared.meters().of(kind, MethodMeters.NO_METHOD);
     }
     MethodMeter used = shared.meters().find(kind, method);
-    return used != null ? used : shared.meters().of(kind, isKnown(kind, method, actor) ? method : "(other)");
+    return used != null ? used
+        : shared.meters().of(kind, isKnown(kind, method, actor) ? method : MethodMeters.OTHER_METHOD);
   }
 
   /** The actor knows its methods unless the test kit has wrapped it; the deployment, unless it has only its class. */

@@ -42,7 +42,8 @@ class GatewayMetricsTest {
 
     first.close();
     assertThat(inner.getMeters()).map(Meter::getId)
-        .map(id -> id.getName() + id.getTag("node")).containsExactlyInAnyOrder("ordersnull", "borough.http.opennode-2");
+        .map(id -> id.getName() + id.getTag("node"))
+        .containsOnly("ordersnull", "borough.http.opennode-2", "borough.http.responses.totalnode-2");
     second.close();
     assertThat(inner.getMeters()).hasSize(1);
     assertThat(inner.counter("orders").count()).isEqualTo(1);

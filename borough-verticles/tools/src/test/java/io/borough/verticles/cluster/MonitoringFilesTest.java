@@ -52,7 +52,7 @@ class MonitoringFilesTest {
   private static Prometheus prometheus;
   private static int port;
 
-  /** The series by method and task exist only after a call, so the node first has one of each outcome. */
+  /** A share or a percentile needs calls, so the node first has one of each outcome. */
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     cluster = new LocalCluster(folder.resolve("nodes")).withShards(1).withRequestTimeoutMs(60_000);
