@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import java.lang.reflect.Type;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -87,6 +88,26 @@ public final class ServiceCall<R> {
     return new ServiceCall<>(RecordedCall.record(service, call));
   }
 
+  /**
+   * Describes a call that was stored, as the present interface reads it.
+   *
+   * @param service the interface
+   * @param method what {@link #method} has returned
+   * @param arguments what {@link #arguments} has returned
+   * @return the description
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface lacks the method, or cannot
+   *     read the arguments
+   */
+  public static ServiceCall<?> ofStored(Class<?> service, String method, Buffer arguments) {
+    ServiceInterface served = ServiceInterface.of(service);
+    try {
+      return new ServiceCall<>(served.read(method, arguments.length() == 0 ? null : JsonText.of(arguments)));
+    } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
+      throw RecordedCall.refused(service.getSimpleName() + " cannot take the stored call of " + method + ": "
+          + e.getMessage());
+    }
+  }
+
   /** {@return the method's {@link MethodName stored name}} */
   public String method() {
     return method;
@@ -105,6 +126,23 @@ public final class ServiceCall<R> {
    */
   public Buffer arguments() {
     return request().rawBody() instanceof JsonText json ? json.bytes().copy() : Buffer.buffer();
+  }
+
+  /**
+   * Encodes the arguments, as their objects are now, in a form for comparing the calls of different processes and
+   * releases. Fields, maps, and collections other than lists and queues are sorted, and fractions lose their trailing
+   * zeros. A class's field is left out when it is null, 0, false, or an empty text or array, as are the last arguments
+   * that are null.
+   *
+   * @return a JSON array, which is no body of a request
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
+   */
+  public Buffer normalizedArguments() {
+    try {
+      return JsonValues.toNormalized(recorded.arguments(), recorded.method().arguments());
+    } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
+      throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
+    }
   }
 
   private Payload request() {
@@ -126,6 +164,21 @@ public final class ServiceCall<R> {
   public StartedTask<R> startTask(Turn turn, String key) {
     TypedTasks.Started started = tasksOf(turn).startTyped(key, recorded.service().type(), request());
     return new RecordedTask<>((TurnWrites) turn, started, RecordedTask.outcomeOf(recorded));
+  }
+
+  /**
+   * Makes the call as a task whose id does not depend on its key; otherwise as {@link #startTask(Turn, String)}.
+   *
+   * @param turn starts the task when it succeeds
+   * @param key 1 to 64 bytes of UTF-8
+   * @param keyInId takes the key's place in the id, so no other task of the {@link Turn#setCause cause} may have it
+   * @return the task
+   */
+  public StartedTask<R> startTask(Turn turn, String key, String keyInId) {
+    Objects.requireNonNull(keyInId, "keyInId");
+    StartedTask<R> started = startTask(turn, key);
+    tasksOf(turn).setKeyInId(key, keyInId);
+    return started;
   }
 
   /**

@@ -489,6 +489,16 @@ final class ServiceInterface {
         (operation, arguments) -> record.apply(operation.method(), arguments));
   }
 
+  /** Reads a call from its method's stored name and its body. Throws when this interface cannot take it. */
+  RecordedCall read(String name, JsonText body) {
+    Operation operation = operations.getOrDefault(name, Map.of()).get(JsonValues.count(body));
+    if (operation == null || operation.shared()) {
+      throw new IllegalArgumentException("no method has this name and number of parameters, and runs a turn");
+    }
+    return new RecordedCall(this, operation.method(), operation.stored().read(body, operation.arguments()), null,
+        false);
+  }
+
   /** Describes a method that a {@link #recorder} has passed on. */
   ActorCalls.ServedMethod servedMethod(Method method) {
     Operation operation = byMethod.get(method);

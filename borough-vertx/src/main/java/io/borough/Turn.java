@@ -346,6 +346,11 @@ public interface Turn extends ReadTurn {
     throw Unimplemented.failure(this, "setCause");
   }
 
+  /** {@return the cluster's feature level as this node knows it, for a library that changes what it stores} */
+  default int featureLevel() {
+    throw Unimplemented.failure(this, "featureLevel");
+  }
+
   /**
    * Cancels a timer when the turn succeeds; absent is no error.
    *

@@ -139,6 +139,22 @@ final class JacksonObjects {
     }
   }
 
+  /** Writes an object as {@link NormalizedJson}. */
+  static String toNormalized(Object value, Type type) {
+    if (value instanceof String text) {
+      return NormalizedJson.quoted(text);
+    } else if (value instanceof Integer || value instanceof Long || value instanceof Boolean) {
+      return value.toString();
+    }
+    Writers writers = Writers.of(type);
+    try {
+      return NormalizedJson.write(writers.plain,
+          new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
+    } catch (IOException e) {
+      throw refused(e);
+    }
+  }
+
   /** Returns null if that fails, as it does for keys without an order. Any other failure recurs without sorting. */
   private static byte[] sorted(ObjectWriter writer, Declared value) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();

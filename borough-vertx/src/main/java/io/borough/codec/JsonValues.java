@@ -53,6 +53,25 @@ public final class JsonValues {
     return join(List.of(all));
   }
 
+  /**
+   * Converts a method's arguments into the form of {@link io.borough.ServiceCall#normalizedArguments}.
+   *
+   * @param values objects that Jackson can write, or nulls
+   * @param types as which the other side reads them
+   * @return a JSON array
+   * @throws IllegalArgumentException when an object has no JSON form
+   */
+  public static Buffer toNormalized(Object[] values, List<Type> types) {
+    String[] all = new String[values.length];
+    int count = 0; // without the nulls at the end, which added parameters have
+    for (int i = 0; i < all.length; i++) {
+      requireDatabind(types.get(i));
+      all[i] = values[i] == null ? "null" : JacksonObjects.toNormalized(values[i], types.get(i));
+      count = all[i].equals("null") ? count : i + 1;
+    }
+    return Buffer.buffer("[" + String.join(",", Arrays.copyOf(all, count)) + "]");
+  }
+
   private static byte[] write(Object value, Type type, boolean sorted) {
     if (value == null) {
       return NULL;

@@ -27,6 +27,9 @@ public interface TypedTasks {
    */
   Started startTyped(String key, Class<?> tasks, Payload call);
 
+  /** Has the id of a task that this turn has started follow from a text in place of its key. */
+  void setKeyInId(String key, String keyInId);
+
   /** Sends a message whose answer calls callbacks, as the end of a task does. */
   Started askTyped(String partition, Payload call);
 

@@ -21,7 +21,9 @@ class ApiGrowthTest {
   private static final List<String> INTENDED = List.of();
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */
-  private static final List<String> INTENDED_MEMBERS = List.of();
+  private static final List<String> INTENDED_MEMBERS = List.of(
+      "io.borough.codec.JsonValues.toNormalized(Object[], java.util.List)",
+      "io.borough.codec.JsonValues.toNormalized(Object[], java.util.List<reflect.Type>)");
 
   private static final Path SOURCES = Path.of("..", "borough-vertx", "src", "main", "java");
   private static final Pattern HIDDEN_TYPE =

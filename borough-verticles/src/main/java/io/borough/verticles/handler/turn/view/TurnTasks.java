@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 final class TurnTasks {
   private final Map<String, TaskChange> changes = new LinkedHashMap<>(); // the last one of each key
   private final Map<String, Cause> named = new HashMap<>(); // the causes that the actor has named, by key
+  private final Map<String, String> keysInIds = new HashMap<>(); // what takes the place of a key in its task's id
   private final int removed; // 1 in the turn of a task's outcome
   private int starts; // among these changes
 
@@ -44,6 +45,7 @@ final class TurnTasks {
       throw bad;
     }
     named.compute(change.key(), (key, former) -> cause);
+    keysInIds.remove(change.key());
     TaskChange former = changes.put(change.key(), change);
     starts += (change instanceof TaskChange.Start ? 1 : 0) - (former instanceof TaskChange.Start ? 1 : 0);
     if (starts > TaskChange.MAX_NUMBERED || changes.size() > WireReader.MAX_ITEMS) {
@@ -51,6 +53,10 @@ final class TurnTasks {
           + " tasks, and changes at most " + WireReader.MAX_ITEMS);
     }
     return change.roughBytes() + 2 * change.key().length(); // the condition has the key too
+  }
+
+  void setKeyInId(String key, String keyInId) {
+    keysInIds.put(key, keyInId);
   }
 
   /** Replaces a start by another form of it, unless the turn has cancelled that task or started its key again. */
@@ -73,8 +79,9 @@ final class TurnTasks {
             : change).toList());
   }
 
-  private static TaskChange.Start caused(TaskChange.Start start, Cause turn) {
+  private TaskChange.Start caused(TaskChange.Start start, Cause turn) {
+    String keyInId = keysInIds.getOrDefault(start.key(), start.key());
     return turn == null ? start
-        : new TaskChange.Start(start.key(), start.name(), start.input(), turn.then("task", start.key(), start.name()));
+        : new TaskChange.Start(start.key(), start.name(), start.input(), turn.then("task", keyInId, start.name()));
   }
 }

@@ -504,6 +504,16 @@ public final class TurnView extends ReadView
   }
 
   @Override
+  public void setKeyInId(String key, String keyInId) {
+    tasks.setKeyInId(key, keyInId);
+  }
+
+  @Override
+  public int featureLevel() {
+    return featureLevel.getAsInt();
+  }
+
+  @Override
   public void checkTyped(Class<?> type, Payload call) {
     rules.storedTaskName(type, call);
     TaskRules.encodeInput(call, null);
