@@ -13,6 +13,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -151,16 +152,24 @@ final class Review {
   /**
    * Returns whether a method is replaced in one step, as by a rename. Nodes that still run the previous code then know
    * only the old method, and may go on calling it. Declared timers succeed each other, as the versions of a workflow
-   * do, so one is replaced only if the two codes share none.
+   * do, so one is replaced only if the two codes share none, or if a new one takes the place of the newest version,
+   * which the previous code gives to new runs.
    */
   private static boolean isReplaced(String method, ActorSchema last, ActorSchema now) {
     if (last.isTimer(method)) {
       List<String> timers = now.methods().keySet().stream().filter(now::isTimer).toList();
-      return !timers.isEmpty() && timers.stream().noneMatch(last::isTimer);
+      return !timers.stream().allMatch(last::isTimer)
+          && (timers.stream().noneMatch(last::isTimer) || method.equals(newestVersionOf(last)));
     }
     return last.methods().containsKey(method) && (now.methods().containsKey(method)
         ? now.methods().get(method).size() >= last.methods().get(method).size()
         : now.methods().keySet().stream().anyMatch(name -> !now.isTimer(name) && !last.methods().containsKey(name)));
+  }
+
+  /** Returns the timer of a workflow's highest version, or null for another actor. */
+  private static String newestVersionOf(ActorSchema actor) {
+    return actor.methods().keySet().stream().filter(name -> actor.isTimer(name) && name.matches("version-[0-9]+"))
+        .max(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder())).orElse(null);
   }
 
   /**
