@@ -14,7 +14,16 @@ enum Blockage {
   UNREADABLE_STATE,
   BOUND_PASSED,
   UNCERTAIN_STEP,
-  UNDO_REFUSED;
+  UNDO_REFUSED,
+  /** The run is overdue, and has no timer that would continue it. No turn can store this, so a read finds it. */
+  LOST_TIMERS,
+  /** The method has other arguments for a step or an undo. Only a check reports this, and the run goes on. */
+  CHANGED_ARGUMENTS;
+
+  /** Returns whether a finding of a check lets its run go on. */
+  static boolean isWarning(WorkflowFailure finding) {
+    return finding.reason().equals(CHANGED_ARGUMENTS.name());
+  }
 
   /** Describes a blockage. The step may be null, and a long message is cut as a refusal's is. */
   WorkflowFailure at(String step, String message) {

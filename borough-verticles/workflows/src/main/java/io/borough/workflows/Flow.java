@@ -18,19 +18,21 @@ import java.util.function.Function;
  *
  * <p>A step's name has 1 to 48 bytes of UTF-8, without {@code #} and control characters. It may be used again, as in a
  * loop: the second step {@code pay} is stored and shown as {@code pay#2}, and its undo as {@code pay#2#undo}.
+ * <b>Steps of one name differ only by their arguments</b>, so other arguments block the run. Loop over a list or a
+ * sorted collection: the order of {@link java.util.Map#copyOf} and {@link java.util.Set#of} changes with the process.
  *
  * <p>A run has at most 1,000 steps, 100 of them open, and 1 MiB of outcomes. The arguments of a step have at most 64
  * KiB, and those of steps that begin together 2 MiB. A step that passes a bound or breaks a rule does not begin, and
  * the run is {@link WorkflowState#BLOCKED blocked}.
  *
- * <p>Thread: that of the workflow's method, during its call.
+ * <p>Thread: that of the workflow's method, during its call. A step in a parallel stream blocks the run.
  */
 public sealed interface Flow permits Replay {
   /**
    * Begins a {@link io.borough.Turn#callTask task}, which takes effect <b>at least once</b>. Its {@link
-   * io.borough.Task#id id} follows from the run and the step's name, so it is the same in all attempts and after a
-   * restore. A task that ends with {@code TOO_MANY_FAILURES} or {@code UNUSABLE_RESULT} may have had its effect, and
-   * blocks the run until it is {@link Workflows#settle settled}.
+   * io.borough.Task#id id} follows from the run and the step's name, and in a loop also from the arguments. So it is
+   * the same in all attempts and after a restore. A task that is cancelled, or ends with {@code TOO_MANY_FAILURES} or
+   * {@code UNUSABLE_RESULT}, may have had its effect, and blocks the run until it is {@link Workflows#settle settled}.
    *
    * @param name the step's name
    * @param tasks an interface that the nodes have registered. The step stores its simple name

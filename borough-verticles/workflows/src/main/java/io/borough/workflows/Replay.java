@@ -1,6 +1,7 @@
 package io.borough.workflows;
 
 import static io.borough.workflows.Blockage.BOUND_PASSED;
+import static io.borough.workflows.Blockage.CHANGED_ARGUMENTS;
 import static io.borough.workflows.Blockage.CHANGED_CODE;
 import static io.borough.workflows.Blockage.FAULTY_CODE;
 import static io.borough.workflows.Blockage.UNKNOWN_VERSION;
@@ -18,13 +19,19 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ForkJoinTask;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * One call of a workflow's method against the stored steps of a run. It changes nothing: it finds the steps that would
@@ -51,6 +58,7 @@ final class Replay<I, R> implements Flow {
   }
 
   private static final Suspension SUSPENSION = new Suspension();
+  private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   /**
    * A step that is not stored yet.
@@ -65,15 +73,21 @@ final class Replay<I, R> implements Flow {
   private final List<Call<?, ?>> uncommitted = new ArrayList<>();
   private final List<NewStep> begun = new ArrayList<>();
   private final Map<String, Integer> usesOfNames = new HashMap<>();
-  private int met; // stored steps
+  private final Map<StepRow, StoredUndo> knownUndos = new LinkedHashMap<>();
+  private final LoopItems items;
+  private final StepMatcher matcher;
+  private final Thread thread = Thread.currentThread();
+  private volatile boolean isParallel; // the only field that another thread writes
+  private boolean comparesUndos;
   private int awaits;
   private Instant now;
   private boolean suspended;
-  private boolean describesUndo;
+  private StepRow describedUndo; // the step whose undo's function is running, or null
   private HandlerException lastRefusal; // that an await has thrown
   private StepRow lastRefused;
 
   private WorkflowFailure blockage;
+  private WorkflowFailure warning;
   private WorkflowFailure failure;
   private boolean returned;
   private R result;
@@ -84,6 +98,8 @@ final class Replay<I, R> implements Flow {
     this.stored = run.stepsOfMethod();
     this.undoing = undoing;
     this.now = run.row.started;
+    this.items = new LoopItems(run);
+    this.matcher = new StepMatcher(stored, items, run.hasStopped());
   }
 
   /** Calls the method. */
@@ -99,6 +115,30 @@ final class Replay<I, R> implements Flow {
     Replay<I, R> first = of(run);
     StepRow next = first.blockage == null ? first.nextToUndo() : null;
     return next == null ? first : new Replay<>(run, next).callMethod();
+  }
+
+  /** Calls the method as the run's next turn would, and also looks for a {@link #warning}. */
+  static <I, R> Replay<I, R> forCheck(Run<I, R> run) {
+    if (run.hasStopped()) {
+      return forUndo(run);
+    }
+    Replay<I, R> replay = new Replay<>(run, null);
+    replay.comparesUndos = true;
+    return replay.callMethod();
+  }
+
+  /** Returns the first difference between the code and the run that does not block the run, or null. */
+  WorkflowFailure warning() {
+    return warning;
+  }
+
+  private void warn(WorkflowFailure difference) {
+    warning = warning == null ? difference : warning;
+  }
+
+  /** Returns the undos whose arguments this call has found first, by their steps. They count despite a blockage. */
+  Map<StepRow, StoredUndo> knownUndos() {
+    return knownUndos;
   }
 
   /** Returns why the code cannot continue the run, or null. Only in that case do the other results count. */
@@ -145,7 +185,10 @@ final class Replay<I, R> implements Flow {
     } catch (Throwable e) { // the suspension, or anything that the application's code throws
       thrown = e;
     }
-    if (suspended && thrown != SUSPENSION) {
+    if (isParallel) {
+      blockage = FAULTY_CODE.at(null, "the method begins or awaits a step in a parallel stream or on another thread."
+          + " Use a plain loop: steps that begin before an await run side by side");
+    } else if (suspended && thrown != SUSPENSION) {
       block(FAULTY_CODE, null, "the method has caught the Error by which a step ends its call, or has replaced it");
     } else if (!suspended && thrown != null && !(thrown instanceof HandlerException)) {
       block(FAULTY_CODE, null, "the method has thrown " + describe(thrown));
@@ -172,8 +215,9 @@ final class Replay<I, R> implements Flow {
   }
 
   private boolean hasMetAllStepsAndUndos() {
-    if (met < stored.size()) {
-      block(CHANGED_CODE, stored.get(met).name, "the method does not reach the run's step " + stored.get(met));
+    StepRow unmet = matcher.firstUnmet();
+    if (unmet != null) {
+      block(CHANGED_CODE, unmet.name, "the method does not reach the run's step " + unmet);
       return false;
     }
     for (Call<?, ?> each : uncommitted) {
@@ -217,13 +261,9 @@ final class Replay<I, R> implements Flow {
 
   private StepRow nextToUndo() {
     int lastUndone = run.lastUndone();
-    for (int i = uncommitted.size() - 1; i >= 0; i--) {
-      Call<?, ?> each = uncommitted.get(i);
-      if (each.row.number < lastUndone && each.hasUndo && each.row.state == State.SUCCEEDED) {
-        return each.row;
-      }
-    }
-    return null;
+    return uncommitted.stream().filter(each -> each.hasUndo).map(each -> each.row)
+        .filter(row -> row.number < lastUndone && row.state == State.SUCCEEDED)
+        .max(Comparator.comparingInt(row -> row.number)).orElse(null);
   }
 
   @Override
@@ -295,6 +335,7 @@ final class Replay<I, R> implements Flow {
   }
 
   private String declaredName(Signal<?> signal) {
+    requireOwnThread();
     if (!run.declaration.signals.contains(signal)) {
       throw halt(FAULTY_CODE, signal.name(), "the workflow's declaration lacks the signal " + signal.name());
     }
@@ -316,6 +357,7 @@ final class Replay<I, R> implements Flow {
 
   @Override
   public void commit(String name) {
+    requireOwnThread();
     for (Call<?, ?> each : uncommitted) {
       if (!each.awaited) {
         each.awaitEnd();
@@ -345,25 +387,37 @@ final class Replay<I, R> implements Flow {
     requireRunning();
     int use = usesOfNames.merge(given, 1, Integer::sum);
     String name = use == 1 ? given : given + "#" + use;
-    if (met == stored.size()) {
-      return begin(given, new StepRow(met + begun.size() + 1, name, kind, method, partition), call);
+    StepRow wanted = new StepRow(stored.size() + begun.size() + 1, name, kind, method, partition);
+    Arguments arguments = call == null ? null
+        : encode(wanted, () -> Arguments.of(call, partition, List.of(now, run.row.started)));
+    wanted.digest = arguments == null ? null : arguments.digest();
+    if (matcher.firstUnmet() == null) {
+      return begin(given, wanted, call, arguments);
     }
-    StepRow row = stored.get(met);
-    if (row.kind != kind || !row.name.equals(name) || !Objects.equals(row.method, method)
-        || !Objects.equals(row.partition, partition)) {
-      throw halt(CHANGED_CODE, row.name, "step " + row.number + " of the run is " + row + ", and the method has "
-          + new StepRow(row.number, name, kind, method, partition));
+    StepMatcher.Match match = matcher.next(wanted, arguments);
+    requireNo(match.blockage());
+    if (matcher.hasChanged(match.row())) {
+      warn(CHANGED_ARGUMENTS.at(match.row().name, StepMatcher.otherArguments(match.row())
+          + ". The run goes on with the stored step, unless the method repeats that step's name"));
     }
-    met++;
-    return row;
+    return match.row();
   }
 
-  private StepRow begin(String givenName, StepRow row, ServiceCall<?> call) {
+  private StepRow begin(String givenName, StepRow row, ServiceCall<?> call, Arguments arguments) {
     if (run.hasStopped()) {
+      throw suspend();
+    } else if (isInParallelStream()) {
+      isParallel = true;
       throw suspend();
     } else if (!StepRow.isValidName(givenName)) {
       throw halt(FAULTY_CODE, null, "the name of a step has 1 to " + StepRow.MAX_NAME_BYTES
           + " bytes without # and control characters, and is not " + givenName);
+    }
+    requireNo(matcher.obstacleTo(row));
+    if (arguments != null) {
+      Set<Integer> values = arguments.values();
+      row.values = Scalars.format(values);
+      row.cause = causeOf(row, values);
     }
     begun.add(newStep(row, call));
     requireAtMost(MAX_STEPS, row.number, "steps", row);
@@ -375,10 +429,34 @@ final class Replay<I, R> implements Flow {
     return row;
   }
 
-  /** Encodes the arguments at once, because the method may go on to change their objects. */
+  /** A parallel stream gives a part of its work to the calling thread, and sometimes all of it. */
+  private static boolean isInParallelStream() {
+    return STACK.walk(frames -> frames
+        .takeWhile(frame -> frame.getDeclaringClass() != Run.class)
+        .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
+  }
+
+  /**
+   * After a restore a loop may have other items, or another order, so the ids of its steps follow from their arguments.
+   * Any other step keeps its id although its arguments change, or it would have its effect twice.
+   */
+  private String causeOf(StepRow row, Set<Integer> values) {
+    if (run.row.level < RunRow.LEVEL_13 || row.name.equals(row.givenName()) && !items.isOfOneItem(values)) {
+      return null;
+    }
+    long equal = Stream.concat(stored.stream(), begun.stream().map(NewStep::row))
+        .filter(other -> other.hasNameOf(row) && row.digest.equals(other.digest)).count();
+    return row.givenName() + "#" + row.digest + "#" + (equal + 1);
+  }
+
   private NewStep newStep(StepRow row, ServiceCall<?> call) {
+    return new NewStep(row, call, call == null ? 0 : encode(row, call::arguments).length());
+  }
+
+  /** Encodes arguments at once, because the method may go on to change their objects. */
+  private <T> T encode(StepRow row, Supplier<T> encoder) {
     try {
-      return new NewStep(row, call, call == null ? 0 : call.arguments().length());
+      return encoder.get();
     } catch (RuntimeException e) { // whatever Jackson or a method of an argument throws
       throw halt(FAULTY_CODE, row.name, row + " cannot begin: " + e.getMessage());
     }
@@ -407,6 +485,7 @@ final class Replay<I, R> implements Flow {
       lastRefusal = row.failure.toException();
       throw lastRefusal;
     }
+    items.add(row);
   }
 
   /** Decodes a step's outcome, or the input if the step is null. */
@@ -419,12 +498,27 @@ final class Replay<I, R> implements Flow {
     }
   }
 
+  private void requireNo(WorkflowFailure obstacle) {
+    if (obstacle != null) {
+      blockage = blockage == null ? obstacle : blockage;
+      throw suspend();
+    }
+  }
+
+  private void requireOwnThread() {
+    if (Thread.currentThread() != thread) {
+      isParallel = true;
+      throw SUSPENSION;
+    }
+  }
+
   private void requireRunning() {
+    requireOwnThread();
     if (suspended) {
       throw halt(FAULTY_CODE, null, "the method begins or awaits a step after a step has ended its call, as in a"
           + " finally block or after catching an Error");
-    } else if (describesUndo) {
-      throw halt(FAULTY_CODE, undoing.name, "the undo of " + undoing + " begins or awaits a step");
+    } else if (describedUndo != null) {
+      throw halt(FAULTY_CODE, describedUndo.name, "the undo of " + describedUndo + " begins or awaits a step");
     }
   }
 
@@ -485,6 +579,7 @@ final class Replay<I, R> implements Flow {
     }
 
     private void awaitEnd() {
+      requireRunning();
       awaited = true;
       pass(row);
     }
@@ -496,30 +591,94 @@ final class Replay<I, R> implements Flow {
     @Override
     public Step<T> undo(Undo<S, T> function) {
       Objects.requireNonNull(function, "undo");
-      return undo(target -> function.run(target, outcome()));
+      return nameUndo(target -> function.run(target, outcome()), row.state == State.SUCCEEDED);
     }
 
     @Override
     public Step<T> undo(BlockingRun<S> function) {
-      Objects.requireNonNull(function, "undo");
+      return nameUndo(Objects.requireNonNull(function, "undo"), row.state != State.REFUSED);
+    }
+
+    private Step<T> nameUndo(BlockingRun<S> function, boolean hasArguments) {
+      requireOwnThread();
       if (hasUndo || awaits != awaitsBefore) {
         throw halt(FAULTY_CODE, row.name, "the undo of " + row + " must be named once, and before the next await");
       }
       hasUndo = true;
-      if (isNew(row)) {
-        row.undoable = true;
-      } else if (row == undoing) {
-        ServiceCall<?> described = describeUndo(function);
+      row.undoable |= isNew(row);
+      if (row == undoing) {
+        ServiceCall<?> chosen = chooseUndo(function);
         StepRow undoRow = new StepRow(run.steps.size() + 1, row.name + "#undo", row.kind,
-            methodOf(row.kind, type, described), row.partition);
+            methodOf(row.kind, type, chosen), row.partition);
         undoRow.undoes = row.number;
-        undo = newStep(undoRow, described);
+        undoRow.cause = row.cause == null ? null : row.cause + "#undo";
+        undo = newStep(undoRow, chosen);
+      } else if (hasArguments && row.digest != null && (row.undo == null || comparesUndos)) {
+        tryUndo(function).ifPresent(this::noteUndo);
       }
       return this;
     }
 
+    private void noteUndo(ServiceCall<?> present) {
+      if (row.undo == null && fitsWhatWasDone(present)) {
+        knownUndos.put(row, StoredUndo.of(present));
+      } else if (row.undo != null && !row.undo.isOf(present)) {
+        warn(CHANGED_ARGUMENTS.at(row.name, "the method has another undo for " + row + " than the run has stored"));
+      }
+    }
+
+    /** Prefers the stored undo, unless a release has replaced its method, or can no longer make it. */
+    private ServiceCall<?> chooseUndo(BlockingRun<S> function) {
+      if (row.undo != null) {
+        ServiceCall<?> known = tryUndo(function).filter(present -> row.undo.isOf(present)
+            || !matcher.hasChanged(row) && !present.method().equals(row.undo.method())).orElse(null);
+        known = known != null ? known : row.undo.toCall(type);
+        if (known != null) {
+          return known;
+        }
+      }
+      ServiceCall<?> present = describeUndo(function);
+      if (row.undo != null && row.undo.arguments() == null || !encode(row, () -> fitsWhatWasDone(present))) {
+        throw halt(CHANGED_CODE, row.name, "the undo of " + row + " may not undo what was done, because the method has"
+            + " other arguments than when the step began, and the run has no stored undo that this code can make");
+      }
+      return present;
+    }
+
+    /**
+     * Returns whether an undo is free of what has changed in its step's arguments. It may have the values of the stored
+     * step. If the method surely means that step, it may also have texts that are not among the new arguments.
+     */
+    private boolean fitsWhatWasDone(ServiceCall<?> present) {
+      if (!matcher.hasChanged(row) && !matcher.isDoubtful(row)) {
+        return true;
+      }
+      Set<Integer> unknown = Scalars.in(present.normalizedArguments());
+      unknown.removeAll(Scalars.parse(row.values));
+      Stream.of(row.result, row.undo == null ? null : row.undo.arguments()).filter(Objects::nonNull)
+          .forEach(json -> unknown.removeAll(Scalars.in(json)));
+      return unknown.isEmpty() || !matcher.isDoubtful(row) && unknown.stream().noneMatch(Scalars::isNumber)
+          && Collections.disjoint(unknown, Scalars.in(call.normalizedArguments()));
+    }
+
+    /** Describes and encodes an undo that the run may never need, so a fault of it must not block the run. */
+    private Optional<ServiceCall<?>> tryUndo(BlockingRun<S> function) {
+      WorkflowFailure blockedBefore = blockage;
+      boolean wasSuspended = suspended;
+      try {
+        ServiceCall<?> present = describeUndo(function);
+        present.arguments();
+        return suspended ? Optional.empty() : Optional.of(present);
+      } catch (Throwable e) { // the suspension, or anything that the application's code throws
+        return Optional.empty();
+      } finally {
+        blockage = blockedBefore;
+        suspended = wasSuspended;
+      }
+    }
+
     private ServiceCall<?> describeUndo(BlockingRun<S> function) {
-      describesUndo = true;
+      describedUndo = row;
       try {
         return ServiceCall.ofAny(type, target -> {
           try {
@@ -531,7 +690,7 @@ final class Replay<I, R> implements Flow {
       } catch (RuntimeException e) { // the function has called no method, or several
         throw faultyUndo(e);
       } finally {
-        describesUndo = false;
+        describedUndo = null;
       }
     }
 

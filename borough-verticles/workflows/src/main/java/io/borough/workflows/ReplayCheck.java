@@ -24,6 +24,7 @@ final class ReplayCheck {
   private final ReadStream<String> names;
   private final Promise<ReplayReport> report = Promise.promise();
   private final Map<String, WorkflowFailure> causes = new TreeMap<>();
+  private final Map<String, WorkflowFailure> warnings = new TreeMap<>();
   private long replayed;
   private long blocked;
   private int unfinished = 1; // the stream of names, and the partitions that are being read
@@ -68,7 +69,11 @@ final class ReplayCheck {
 
   private synchronized void count(String name, WorkflowFailure cause) {
     replayed++;
-    if (cause != null && ++blocked <= MAX_CAUSES) {
+    if (cause != null && Blockage.isWarning(cause)) {
+      if (warnings.size() < MAX_CAUSES) {
+        warnings.put(name, cause);
+      }
+    } else if (cause != null && ++blocked <= MAX_CAUSES) {
       causes.put(name, cause);
     }
   }
@@ -79,6 +84,7 @@ final class ReplayCheck {
 
   private synchronized void finishOne() {
     if (--unfinished == 0) {
+      warnings.keySet().stream().limit(MAX_CAUSES - causes.size()).forEach(run -> causes.put(run, warnings.get(run)));
       report.tryComplete(new ReplayReport(replayed, blocked, Collections.unmodifiableMap(causes)));
     }
   }

@@ -39,6 +39,7 @@ final class Run<I, R> {
   final List<StepRow> steps = new ArrayList<>();
   final Inbox inbox = new Inbox();
   private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
+  private Buffer inputJson; // null until it is needed
   private int undoCount;
   private Changes<R> changes = new Changes<>();
 
@@ -101,6 +102,11 @@ final class Run<I, R> {
     }
   }
 
+  Buffer inputJson() {
+    inputJson = inputJson != null ? inputJson : declaration.input.codec().encode(input.get());
+    return inputJson;
+  }
+
   List<StepRow> stepsOfMethod() {
     return steps.subList(0, steps.size() - undoCount);
   }
@@ -144,7 +150,7 @@ final class Run<I, R> {
   /** Returns the step that a callback is for, or null when the step is settled or the callback is another step's. */
   StepRow awaiting(int number, long revision) {
     StepRow step = number >= 1 && number <= steps.size() ? steps.get(number - 1) : null;
-    return step != null && step.state == State.OPEN && step.revision == revision ? step : null;
+    return step != null && step.awaitsWork() && step.revision == revision ? step : null;
   }
 
   /** Takes the result of a task or a call, which is JSON. */
@@ -163,6 +169,25 @@ final class Run<I, R> {
   /** Takes the timer of a sleep or a timeout. A turn's time is an estimate, and may lie just before the timer's. */
   void timeIsUp(StepRow step, Instant now) {
     end(step, State.SUCCEEDED, now.isBefore(step.until) ? step.until : now, null, null);
+  }
+
+  /**
+   * Takes a {@link Checkup}, and returns whether the run must advance.
+   *
+   * @param lost the steps whose task or message is gone
+   */
+  boolean checkedUp(List<StepRow> lost, Instant now) {
+    for (StepRow step : lost) {
+      end(step, State.UNCERTAIN, now, null, new WorkflowFailure(null, 500, StepRow.WORK_LOST, step.kind == Kind.TASK
+          ? "its task was cancelled or replaced, or an import or a rewind has not brought it back"
+          : "its answer has become a dead letter, or an import, a rewind or an erasure has left it no message", null));
+    }
+    open.stream().filter(step -> hasCome(step.until, now)).toList().forEach(step -> timeIsUp(step, now));
+    return !changes.rows.isEmpty() || hasCome(row.deadline, now);
+  }
+
+  private static boolean hasCome(Instant time, Instant now) {
+    return time != null && !now.isBefore(time);
   }
 
   private void end(StepRow step, State outcome, Instant now, Buffer result, WorkflowFailure failure) {
@@ -208,7 +233,7 @@ final class Run<I, R> {
     return true;
   }
 
-  /** Takes the timer of the deadline, which must not be void. */
+  /** Stops the run at its deadline, which must not be void. */
   void deadlinePassed(Instant now) {
     stop(new WorkflowFailure(null, 504, "DEADLINE_PASSED", "the run has not ended by " + row.deadline, null), now);
   }
@@ -301,7 +326,21 @@ final class Run<I, R> {
     return taken;
   }
 
+  /** A timer may be late, or run after an earlier one, and the event must not overtake it. */
+  private void enforceTimes(Instant now) {
+    if (hasCome(row.deadline, now)) {
+      deadlinePassed(now);
+    }
+    for (StepRow step : List.copyOf(open)) {
+      if (step.kind == Kind.SIGNAL && hasCome(step.until, now) && inbox.next(step.givenName()) != 0) {
+        abandon(step);
+        timeIsUp(step, now);
+      }
+    }
+  }
+
   private void proceed(Moment at) {
+    enforceTimes(at.now());
     passSignals(at.now()); // also in a blocked run, where the timeout would otherwise overtake them
     row.blockedBy = waitForOperator();
     while (row.blockedBy == null && !hasStopped()) {
@@ -341,8 +380,9 @@ final class Run<I, R> {
     for (StepRow step : open) {
       if (step.needsOperator()) {
         String why = step.failure.reason() + ": " + step.failure.message();
+        String id = step.taskId == null ? "" : " under the id " + step.taskId;
         return step.state == State.UNCERTAIN
-            ? Blockage.UNCERTAIN_STEP.at(step.name, step + " may have had its effect under the id " + step.taskId
+            ? Blockage.UNCERTAIN_STEP.at(step.name, step + " may have had its effect" + id
                 + ", and must be settled. It has ended with " + why)
             : Blockage.UNDO_REFUSED.at(step.name, step + " must be settled. It was refused with " + why);
       }
@@ -375,9 +415,14 @@ final class Run<I, R> {
   /** Begins all steps that a replay has found and returns true, or begins none and blocks the run. */
   private boolean begin(Replay<I, R> replay, List<NewStep> found, Moment at) {
     row.blockedBy = replay.blockage() != null ? replay.blockage() : obstacleTo(found, at);
-    if (row.blockedBy != null) {
-      return false;
+    if (row.blockedBy == null) {
+      appendAll(found, at);
     }
+    replay.knownUndos().forEach(this::keepUndo);
+    return row.blockedBy == null;
+  }
+
+  private void appendAll(List<NewStep> found, Moment at) {
     for (NewStep each : found) {
       StepRow step = each.row();
       step.began = at.now();
@@ -391,7 +436,14 @@ final class Run<I, R> {
       append(step);
       changes.rows.add(step);
     }
-    return true;
+  }
+
+  private void keepUndo(StepRow step, StoredUndo undo) {
+    if (step.number <= steps.size()) { // a blockage may have kept the step from beginning
+      long kept = steps.stream().mapToLong(each -> each.undo == null ? 0 : each.undo.bytes()).sum();
+      step.undo = kept + undo.bytes() <= StoredUndo.MAX_BYTES ? undo : undo.withoutArguments();
+      changes.rows.add(step);
+    }
   }
 
   /** A step that the turn refuses would fail the turn, which could then not store its event. */
@@ -406,8 +458,9 @@ final class Run<I, R> {
     return null;
   }
 
-  /** Returns why the code would block the run as it is, or null. Changes nothing. */
+  /** Returns why the code would block the run as it is, or else a {@link Blockage#isWarning warning}, or null. */
   WorkflowFailure check() {
-    return (hasStopped() ? Replay.forUndo(this) : Replay.of(this)).blockage();
+    Replay<I, R> replay = Replay.forCheck(this);
+    return replay.blockage() != null ? replay.blockage() : replay.warning();
   }
 }

@@ -10,11 +10,15 @@ final class RunRow {
   static final String VALUE = "run";
   static final String KEY = ":" + VALUE;
 
+  /** From this feature level on, a new run gives its steps {@link StepRow#cause causes}, and renames one timer. */
+  static final int LEVEL_13 = 13;
+
   private static final int FORMAT = 1; // of this value and of the steps
 
   final String id;
   final int version;
   final Instant started;
+  int level; // LEVEL_13, or 0 for a run that has started below it and keeps the ids of level 12
   long number; // of events
   WorkflowState state = WorkflowState.RUNNING;
   Instant deadline; // null when there is none, or when it is void
@@ -35,7 +39,7 @@ final class RunRow {
     return new StoredJson(null).with("format", FORMAT).with("id", id).with("version", version).with("state", state)
         .with("number", number).with("started", started).with("deadline", deadline).with("ended", ended)
         .with("open", open).with("cancelled", cancelled).with("failure", failure).with("blockedBy", blockedBy)
-        .with("refusedSettlement", refusedSettlement).toBuffer();
+        .with("refusedSettlement", refusedSettlement).with("level", level).toBuffer();
   }
 
   static RunRow read(Buffer stored) {
@@ -46,6 +50,7 @@ final class RunRow {
           "the value " + VALUE + " has the format " + fields.getValue("format") + ", and this code reads " + FORMAT);
     }
     RunRow row = new RunRow(json.required("id"), fields.getInteger("version"), json.time("started"));
+    row.level = fields.getInteger("level", 0);
     row.number = fields.getLong("number");
     row.state = WorkflowState.valueOf(json.required("state"));
     row.deadline = json.time("deadline");

@@ -105,7 +105,7 @@ final class SavedRuns {
     return steps;
   }
 
-  /** Returns why a workflow's code would block the run that some entries hold, or null. */
+  /** Returns what {@link Run#check} finds for the run that some entries hold. */
   static <I, R> WorkflowFailure check(WorkflowDeclaration<I, R> declaration, SortedMap<String, Buffer> entries) {
     Run<I, R> run;
     try {

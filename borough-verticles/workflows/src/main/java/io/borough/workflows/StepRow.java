@@ -3,6 +3,7 @@ package io.borough.workflows;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** A step as the table {@code steps} stores it. docs/reference/workflows.md has the format. One thread. */
@@ -13,11 +14,14 @@ final class StepRow {
   /** With the suffixes of a repetition and an undo, a name must fit the 64 bytes of a task's key and a timer's id. */
   static final int MAX_NAME_BYTES = 48;
 
+  /** The reason of a step that is uncertain because its task or message is gone. */
+  static final String WORK_LOST = "WORK_LOST";
+
   private static final Pattern NAME = Pattern.compile("[^#\\p{Cc}\\p{Cs}]+");
 
   enum Kind { TASK, CALL, SLEEP, SIGNAL, COMMIT }
 
-  /** Only a task can be uncertain, and only a sleep or a wait for a signal is cancelled. */
+  /** Only a task or a call can be uncertain, and only a sleep or a wait for a signal is cancelled. */
   enum State { OPEN, SUCCEEDED, REFUSED, UNCERTAIN, CANCELLED }
 
   final int number; // from 1, in the order of beginning; the undos follow all other steps
@@ -25,6 +29,11 @@ final class StepRow {
   final Kind kind;
   final String method; // of a task or a call
   final String partition; // of a call
+  private final String givenName;
+  String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
+  String values; // the Scalars of those arguments
+  String cause; // what the ids of the step's work follow from, or null when that is its name
+  StoredUndo undo; // null until its arguments are known
   Instant began;
   long revision; // of the turn that began the step, which tells its callbacks from those before a drop or a rewind
   Instant until; // of a sleep or a timeout
@@ -46,6 +55,8 @@ final class StepRow {
     this.kind = kind;
     this.method = method;
     this.partition = partition;
+    int suffix = name == null ? -1 : name.indexOf('#');
+    this.givenName = suffix < 0 ? name : name.substring(0, suffix);
   }
 
   static boolean isValidName(String name) {
@@ -60,8 +71,21 @@ final class StepRow {
 
   /** Returns the name that the method has given, which for a wait is its signal's. */
   String givenName() {
-    int suffix = name.indexOf('#');
-    return suffix < 0 ? name : name.substring(0, suffix);
+    return givenName;
+  }
+
+  boolean hasNameOf(StepRow other) {
+    return givenName.equals(other.givenName);
+  }
+
+  /** Returns whether another step has the same kind, method and receiver. */
+  boolean hasTargetOf(StepRow other) {
+    return kind == other.kind && Objects.equals(method, other.method) && Objects.equals(partition, other.partition);
+  }
+
+  /** Returns whether the step takes the outcome of its work. Lost work may come back, as a dead letter does. */
+  boolean awaitsWork() {
+    return state == State.OPEN || state == State.UNCERTAIN && failure.reason().equals(WORK_LOST);
   }
 
   /** Returns whether the step is a task or a call. */
@@ -87,10 +111,16 @@ final class StepRow {
   }
 
   Buffer toBuffer() {
-    return new StoredJson(result).with("name", name).with("kind", kind).with("method", method)
+    StoredJson json = new StoredJson(result).with("name", name).with("kind", kind).with("method", method)
         .with("partition", partition).with("state", state).with("began", began).with("revision", revision)
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
-        .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure).toBuffer();
+        .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
+        .with("digest", digest).with("values", values).with("cause", cause);
+    if (undo != null) {
+      json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
+          .with("undoArguments", Objects.toString(undo.arguments(), null));
+    }
+    return json.toBuffer();
   }
 
   static StepRow read(int number, Buffer stored) {
@@ -98,6 +128,14 @@ final class StepRow {
     JsonObject fields = json.fields();
     StepRow row = new StepRow(number, json.required("name"), Kind.valueOf(json.required("kind")),
         fields.getString("method"), fields.getString("partition"));
+    row.digest = fields.getString("digest");
+    row.values = fields.getString("values");
+    row.cause = fields.getString("cause");
+    if (fields.containsKey("undoMethod")) {
+      String arguments = fields.getString("undoArguments");
+      row.undo = new StoredUndo(json.required("undoMethod"), json.required("undoDigest"),
+          arguments == null ? null : Buffer.buffer(arguments));
+    }
     row.began = json.time("began");
     row.revision = fields.getLong("revision");
     row.until = json.time("until");

@@ -19,7 +19,8 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
    * Names the undo.
    *
    * @param undo calls exactly one method of its argument, which may return a future, a plain result or nothing. The
-   *     result is discarded. The function runs only when the step is undone, and must not begin or await steps
+   *     result is discarded. The function only records that call, and must not begin or await steps. It runs as soon
+   *     as its arguments are known, and the run stores them, so that a later release undoes what was done
    * @return this step
    */
   Step<R> undo(BlockingRun<S> undo);

@@ -21,14 +21,10 @@ import io.borough.workflows.StepRow.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -68,7 +64,8 @@ import java.util.function.Supplier;
  *
  * <p>A subclass may override the methods of {@link Workflow} to check the input or the caller, and then call them. It
  * may declare state other than {@code input}, {@code result}, {@code run}, {@code steps} and {@code signal.*}, which is
- * cleared with the run. Its own timers must call methods.
+ * cleared with the run. Its own timers must call methods, and must not have the ids {@code clear}, {@code version-*},
+ * {@code run:*}, {@code step:*} or {@code settle:*}. Its own tasks must not have the names of steps as their keys.
  *
  * @param <I> the input
  * @param <R> the result
@@ -78,13 +75,16 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   private static final TableDeclaration<String, Buffer> STEPS =
       TableDeclaration.of(StepRow.TABLE, Codec.string(), Codec.buffer());
 
-  /** An open run has a timer of its version's name, which keeps code from dropping that version, and retries it. */
+  /**
+   * An open run has a timer of its version's name, which keeps code from dropping that version. It runs the {@link
+   * Checkup}, and retries a blocked run.
+   */
   private static final String VERSION_TIMERS = "version-";
   private static final String STEP_TIMERS = "step:";
-  private static final String DEADLINE_TIMER = "deadline";
+  private static final String DEADLINE_TIMER = "run:deadline";
+  private static final String LEVEL_12_DEADLINE_TIMER = "deadline";
   private static final String CLEAR_TIMER = "clear";
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final Duration YEAR = Duration.ofDays(365);
   private static final int WATCHER_BYTES = 2 << 20; // several statuses with the largest result
 
   private final WorkflowDeclaration<I, R> declaration;
@@ -153,11 +153,20 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       }
       input.set(given);
       run = new Run<>(declaration, input::get, Run.rowOfNew(declaration, idOfNewRun(), now()), new TreeMap<>());
+      run.row.level = turn().featureLevel() >= RunRow.LEVEL_13 ? RunRow.LEVEL_13 : 0;
       if (run.row.deadline != null) {
-        turn().setTimer(DEADLINE_TIMER, run.row.deadline, null);
+        turn().setTimer(deadlineTimer(), run.row.deadline, null);
       }
       return write(null, run.advance(moment()));
     });
+  }
+
+  private String deadlineTimer() {
+    return run.row.level >= RunRow.LEVEL_13 ? DEADLINE_TIMER : LEVEL_12_DEADLINE_TIMER;
+  }
+
+  private String versionTimer() {
+    return VERSION_TIMERS + run.row.version;
   }
 
   private static <T> Buffer encode(Codec<T> codec, T value) {
@@ -177,12 +186,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
         : turn.taskResult() != null ? "task " + turn.taskResult().id()
         : turn.timer() != null ? "timer " + turn.timer().due() + " " + turn.timer().id()
         : "request " + turn.now() + " " + turn.revision() + " " + turn.id();
-    try {
-      byte[] text = (cause + "\n" + turn.partition()).getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
-    }
+    return Arguments.digestOf(cause + "\n" + turn.partition());
   }
 
   /**
@@ -212,12 +216,29 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   @Override
   public Future<Void> cancel() {
-    return refusing(() -> started().cancel(now()) ? advance() : null);
+    return refusing(() -> {
+      boolean awaitsWork = !Checkup.working(started()).isEmpty();
+      if (run.cancel(now())) {
+        advance();
+      }
+      if (awaitsWork && run.row.state == WorkflowState.UNDOING) { // the caller may have cancelled that work too
+        turn().setNamedTimer(versionTimer(), FIRST_RETRY);
+      }
+      return null;
+    });
   }
 
   @Override
   public Future<WorkflowStatus<R>> status() {
-    return refusing(this::currentStatus);
+    if (run == null || run.row.blockedBy != null || state() instanceof Turn) {
+      return refusing(this::currentStatus);
+    }
+    WorkflowStatus<R> stored = currentStatus();
+    return Checkup.hasLostTimers(run, state()).map(lost -> !lost ? stored
+        : new WorkflowStatus<>(stored.number(), stored.id(), stored.version(), WorkflowState.BLOCKED, null,
+            stored.failure(), Blockage.LOST_TIMERS.at(null, "a wait or the deadline is overdue, and the run's timers"
+                + " are gone. Settle the wait, send a signal, or cancel the run"),
+            stored.refusedSettlement(), stored.open()));
   }
 
   @Override
@@ -281,10 +302,11 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   protected final Future<Void> timer(Timer timer) {
     String id = timer.id();
     if (id.startsWith(VERSION_TIMERS)) {
-      return refusing(() -> run == null || run.row.state.hasEnded() ? null : write(null, run.retry(moment())));
+      return run == null || run.row.state.hasEnded() ? Future.succeededFuture()
+          : Checkup.lostSteps(run, turn(), runRow.get()).compose(lost -> refusing(() -> checkedUp(lost)));
     } else if (id.startsWith(Settlement.TIMERS)) {
       return refusing(() -> settle(timer));
-    } else if (id.equals(DEADLINE_TIMER)) {
+    } else if (id.equals(DEADLINE_TIMER) || id.equals(LEVEL_12_DEADLINE_TIMER)) {
       if (run != null && run.row.deadline != null) {
         run.deadlinePassed(now());
         advance();
@@ -298,6 +320,15 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       return super.timer(timer);
     }
     return Future.succeededFuture();
+  }
+
+  /** A checkup that finds nothing is no event of the run. */
+  private Void checkedUp(List<StepRow> lost) {
+    if (run.checkedUp(lost, now()) || run.row.state == WorkflowState.BLOCKED) {
+      return write(null, run.retry(moment()));
+    }
+    setTimersOfState(turn(), null);
+    return null;
   }
 
   /** Without a run, no status can show the refusal. So the timer fails once, which the node logs, and then ends. */
@@ -351,7 +382,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     changes.begun.forEach(step -> begin(turn, step));
     turn.setCause(null); // below feature level 12 this also fails a start that has begun no step
     if (changes.endsDeadline) {
-      turn.cancelTimer(DEADLINE_TIMER);
+      turn.cancelTimer(deadlineTimer());
     }
     setTimersOfState(turn, before);
     WorkflowStatus<R> status = currentStatus();
@@ -379,13 +410,14 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     return input.get();
   }
 
-  /** The run's id and the step's name determine the ids of the step's work, whichever event begins it. */
+  /** The run's id and the step's cause or name determine the ids of the step's work, whichever event begins it. */
   private void begin(Turn turn, NewStep begun) {
     StepRow step = begun.row();
     Consumer<Callbacks> ended = self -> self.stepEnded(step.number, step.revision);
-    turn.setCause(run.row.id + " " + step.name);
+    turn.setCause(run.row.id + " " + (step.cause == null ? step.name : step.cause));
     if (step.kind == Kind.TASK) {
-      begun.call().startTask(turn, step.name).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
+      begun.call().startTask(turn, step.name, step.cause == null ? step.name : step.givenName())
+          .onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
     } else if (step.kind == Kind.CALL) {
       begun.call().ask(turn, step.partition).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
     } else if (step.until != null) {
@@ -396,12 +428,11 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   /** The timer of a run that stays blocked is left alone, so that its failures add up and report the run as stuck. */
   private void setTimersOfState(Turn turn, WorkflowState before) {
     WorkflowState state = run.row.state;
-    String versionTimer = VERSION_TIMERS + run.row.version;
     boolean blocked = state == WorkflowState.BLOCKED;
     if (state.hasEnded() && state != before) {
-      turn.cancelTimer(versionTimer).setTimer(CLEAR_TIMER, Run.after(now(), declaration.keepFor), null);
-    } else if (!state.hasEnded() && (before == null || blocked != (before == WorkflowState.BLOCKED))) {
-      turn.setNamedTimer(versionTimer, blocked ? FIRST_RETRY : YEAR);
+      turn.cancelTimer(versionTimer()).setTimer(CLEAR_TIMER, Run.after(now(), declaration.keepFor), null);
+    } else if (!state.hasEnded() && !(blocked && before == WorkflowState.BLOCKED)) {
+      turn.setNamedTimer(versionTimer(), blocked ? FIRST_RETRY : Checkup.delay(run, now()));
     }
   }
 

@@ -32,7 +32,8 @@ public final class Workflows {
    * @param prefix the beginning of the names of this workflow's partitions, such as {@code checkout/}; or their
    *     pattern, such as {@code checkout/*}
    * @param workflow the new code
-   * @return the runs that the code would block. Fails as a read does, when a partition cannot be read
+   * @return the runs that the code would block, and those for whose steps it has other arguments. Fails as a read does,
+   *     when a partition cannot be read
    */
   public static Future<ReplayReport> check(Borough borough, String prefix, WorkflowDeclaration<?, ?> workflow) {
     Objects.requireNonNull(prefix, "prefix");
@@ -83,7 +84,7 @@ public final class Workflows {
       return "the exported partition has no run";
     }
     WorkflowFailure cause = SavedRuns.check(workflow, entries);
-    return cause == null ? null : cause.reason() + ": " + cause.message();
+    return cause == null || Blockage.isWarning(cause) ? null : cause.reason() + ": " + cause.message();
   }
 
   /**

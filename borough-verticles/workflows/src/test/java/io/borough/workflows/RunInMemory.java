@@ -50,8 +50,12 @@ final class RunInMemory {
   }
 
   void succeed(StepRow step, String result) {
+    succeedWithJson(step, Json.encodeToBuffer(result));
+  }
+
+  void succeedWithJson(StepRow step, Buffer result) {
     if (step.hasEffect()) {
-      run.succeeded(take(step), Json.encodeToBuffer(result), now());
+      run.succeeded(take(step), result, now());
     } else {
       run.timeIsUp(take(step), now());
     }

@@ -399,12 +399,15 @@ class RunTest {
         "open":["work#undo"],"failure":{"step":"ask","status":409,"reason":"NO","message":"refused"}}
         :signal.note/0001 "text"
         :steps/0001 {"name":"work","kind":"TASK","method":"Worker.work","state":"SUCCEEDED",\
-        "began":"2030-01-01T00:00:00Z","revision":1,"ended":"2030-01-01T00:00:01Z","undoable":true,"result":"work"}
+        "began":"2030-01-01T00:00:00Z","revision":1,"ended":"2030-01-01T00:00:01Z","undoable":true,\
+        "digest":"f23c18dcb460f68a018029f40b818b6b","values":"b05065ae","undoMethod":"revert",\
+        "undoDigest":"fcc6f95d95b7da9ae217e5e25a5b1329","undoArguments":"[\\"work\\"]","result":"work"}
         :steps/0002 {"name":"note","kind":"SIGNAL","state":"SUCCEEDED","began":"2030-01-01T00:00:01Z","revision":2,\
         "until":"2030-01-01T01:00:01Z","ended":"2030-01-01T00:00:02Z","signal":1}
         :steps/0003 {"name":"ask","kind":"CALL","method":"work","partition":"worker/1","state":"REFUSED",\
         "began":"2030-01-01T00:00:02Z","revision":3,"ended":"2030-01-01T00:00:03Z",\
-        "failure":{"status":409,"reason":"NO","message":"refused"}}
+        "failure":{"status":409,"reason":"NO","message":"refused"},\
+        "digest":"3b8b15b482b3fc885e306c5cd2afba15","values":"07b9df6f00000000"}
         :steps/0004 {"name":"work#undo","kind":"TASK","method":"Worker.revert","state":"OPEN",\
         "began":"2030-01-01T00:00:03Z","revision":4,"undoes":1}""",
         memory.entries.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue())

@@ -21,6 +21,7 @@ import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.borough.workflows.Workflows;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +80,7 @@ class WorkflowUpgradeTest {
     String text = switch (source) {
       case "clock" -> Long.toString(System.currentTimeMillis());
       case "random" -> UUID.randomUUID().toString();
+      case "slow" -> source;
       default -> flow.now() + flow.id();
     };
     return flow.task("send", Mail.class, mail -> mail.send("nobody", text)).await();
@@ -94,8 +97,8 @@ class WorkflowUpgradeTest {
   }
 
   private static Future<?> deployWith(Borough node, WorkflowDeclaration<String, Void> delivery) {
-    node.tasks(Mail.class, task -> (to, text) -> Future.succeededFuture(SENT.add(to + " " + text)).mapEmpty(),
-        new TaskOptions());
+    node.tasks(Mail.class, task -> (to, text) -> text.equals("slow") ? Promise.<Void>promise().future()
+        : Future.succeededFuture(SENT.add(to + " " + text)).mapEmpty(), new TaskOptions());
     WorkflowDeclaration<String, Void> careless =
         WorkflowDeclaration.of(String.class, Void.class, WorkflowUpgradeTest::careless);
     return Future.all(
@@ -135,6 +138,20 @@ class WorkflowUpgradeTest {
     assertThat(SENT).contains("ada ticket", "bob thanks", "bob ticket").doesNotContain("ada thanks");
     command(cluster, "export", "delivery/2", folder.resolve("ended.jsonl").toString());
     Workflows.assertReplays(DELIVERY, folder);
+  }
+
+  /** Without its timer, the run would never look for its task by itself. */
+  @Test
+  void theCommandThatCancelsTheTaskOfAStepBlocksItsRun(Borough borough, BoroughCluster cluster) {
+    Delivery run = borough.service(Delivery.class, "careless/slow");
+    run.start("slow").await();
+    borough.partition("careless/slow").cancelTimer("version-1").await();
+    command(cluster, "tasks", "careless/slow", "--cancel", "send");
+
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> run.status().await().blockedBy() != null);
+    assertThat(command(cluster, "steps", "careless/slow")).contains("UNCERTAIN_STEP at send", "WORK_LOST");
+    assertThat(command(cluster, "steps", "careless/slow", "--settle", "send", "--result", "null"))
+        .contains("state: SUCCEEDED");
   }
 
   @Test

@@ -1,10 +1,15 @@
 package io.borough.verticles.gateway.route;
 
+import io.borough.Partition;
 import io.borough.TaskInfo;
 import io.borough.error.ErrorCode;
+import io.borough.impl.spi.NamedTimers;
 import io.borough.verticles.gateway.exchange.HttpExchange;
+import io.borough.verticles.gateway.syntax.RunJson;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 
 /** Lists and cancels the durable tasks of a partition. */
 final class TaskRoutes {
@@ -28,8 +33,22 @@ final class TaskRoutes {
     }
     exchange.mayWrite();
     node.partition(target.partition(), exchange.remainingMs()).cancelTask(key)
+        .compose(revision -> wakeRun(exchange, key).otherwiseEmpty().map(revision))
         .onSuccess(revision -> EntryRoutes.written(exchange, revision))
         .onFailure(exchange::fail);
+  }
+
+  /** Has a workflow's run notice now that a step has lost its task. If this fails, the run's next checkup does. */
+  private Future<Long> wakeRun(HttpExchange exchange, String step) {
+    Partition partition = node.partition(exchange.partition(), Math.max(1, exchange.remainingMs() / 3));
+    return partition.get(Buffer.buffer(RunJson.RUN_KEY)).compose(stored -> {
+      JsonObject run = stored == null ? null : RunJson.run(stored);
+      if (run == null || !run.getJsonArray("open").contains(step)) {
+        return Future.succeededFuture();
+      }
+      String checkup = RunJson.VERSION_TIMERS + run.getValue("version");
+      return partition.setTimer(checkup, Instant.EPOCH, NamedTimers.payload(checkup));
+    });
   }
 
   private static JsonObject json(TaskInfo task) {

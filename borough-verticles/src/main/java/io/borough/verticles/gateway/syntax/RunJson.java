@@ -9,6 +9,8 @@ public final class RunJson {
   public static final String RUN_KEY = ":run";
   /** Four digits follow, which are the step's number. */
   public static final String STEP_KEYS = ":steps/";
+  /** The run's version follows. The timer has the run look for steps without their work. */
+  public static final String VERSION_TIMERS = "version-";
 
   private RunJson() {}
 

@@ -251,6 +251,7 @@ class SimulatedOpenRunsTest {
     assertRefused(ORDER.versions(2, 3), "the timer version-1", "Pending: 1 of kind TIMER, as in partition " + RUN);
     finish(RUN);
     assertRefused(ORDER.versions(3), "the timer version-2", "Other nodes are running");
+    assertRefused(ORDER.versions(1, 3), "the timer version-2", "Other nodes are running");
 
     roll(ORDER.versions(2, 3));
     startUpToApproval("order/2");
@@ -411,7 +412,7 @@ class SimulatedOpenRunsTest {
     assertThat(taskIds.get(RUN + " pay")).hasSize(1);
 
     rewind(RUN, paying);
-    awaitOpen(RUN, "pay");
+    assertThat(await(RUN, BLOCKED).blockedBy().step()).isEqualTo("pay");
     call(node -> Workflows.settle(node, RUN, "pay", Settlement.succeeded(null)));
     assertThat(await(RUN, SUCCEEDED).result()).isEqualTo("tea 1");
   }

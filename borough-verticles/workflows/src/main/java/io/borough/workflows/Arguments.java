@@ -1,0 +1,56 @@
+package io.borough.workflows;
+
+import io.borough.ServiceCall;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a task or a call is asked to do, in the form in which two replays compare it.
+ *
+ * @param partition the receiver of a call, or null
+ * @param json the {@link ServiceCall#normalizedArguments normalized} arguments
+ * @param digest of the method's name, the receiver and the arguments
+ */
+record Arguments(String partition, Buffer json, String digest) {
+  /**
+   * Encodes the arguments, and throws what their encoding throws.
+   *
+   * @param times that the digest leaves out, because they differ after a restore and in another order of steps
+   */
+  static Arguments of(ServiceCall<?> call, String partition, List<Instant> times) {
+    Buffer json = call.normalizedArguments();
+    String text = json.toString();
+    for (Instant time : times) {
+      text = text.contains("Z") ? text.replace(time.toString(), "\n") : text;
+      text = text.replace(Long.toString(time.toEpochMilli()), "\n");
+    }
+    return new Arguments(partition, json, digestOf(call.method() + "\n" + partition + "\n" + text));
+  }
+
+  /** Returns 32 hexadecimal digits. */
+  static String digestOf(String text) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest, 0, 16);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java has no SHA-256", e);
+    }
+  }
+
+  /** Returns the {@link Scalars} of the arguments, and the last part of the receiver's name. */
+  Set<Integer> values() {
+    Set<Integer> values = new LinkedHashSet<>();
+    if (partition != null) {
+      values.add(Scalars.hashOf(partition.substring(partition.lastIndexOf('/') + 1)));
+    }
+    values.addAll(Scalars.in(json));
+    return values;
+  }
+}

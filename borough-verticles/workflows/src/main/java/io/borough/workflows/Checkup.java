@@ -1,0 +1,116 @@
+package io.borough.workflows;
+
+import io.borough.Listing;
+import io.borough.OutboxMessage;
+import io.borough.Partition;
+import io.borough.ReadTurn;
+import io.borough.workflows.StepRow.Kind;
+import io.borough.workflows.StepRow.State;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the open steps whose work is gone. No turn tells an actor when an operator, an import, a rewind or its own code
+ * removes a task, a message or a timer. So the timer of the run's version has the actor look.
+ *
+ * <p>Thread: the actor's context.
+ */
+final class Checkup {
+  private static final Duration AFTER_TIMER = Duration.ofSeconds(1);
+  private static final Duration OVERDUE = Duration.ofMinutes(1);
+  private static final Duration YEAR = Duration.ofDays(365);
+  private static final long FIRST_PAUSE_MS = 10_000; // most steps end sooner, and cost no checkup
+  private static final long LONGEST_PAUSE_MS = 3_600_000;
+  private static final int PAGE = 1_000;
+
+  private Checkup() {}
+
+  /** Returns the time until the next checkup. Its moment follows from the steps, so events do not postpone it. */
+  static Duration delay(Run<?, ?> run, Instant now) {
+    Instant due = Stream.concat(nextTimer(run).stream().map(time -> time.plus(AFTER_TIMER)),
+        working(run).stream().map(step -> nextLook(step.began, now)))
+        .min(Comparator.naturalOrder()).orElse(now.plus(YEAR));
+    return Duration.ofMillis(Math.max(1, Math.min(Duration.between(now, due).toMillis(), YEAR.toMillis())));
+  }
+
+  private static Optional<Instant> nextTimer(Run<?, ?> run) {
+    return Stream.concat(Stream.of(run.row.deadline), run.open().stream().map(step -> step.until))
+        .filter(Objects::nonNull).min(Comparator.naturalOrder());
+  }
+
+  private static Instant nextLook(Instant began, Instant now) {
+    long ageMs = Math.max(0, Duration.between(began, now).toMillis());
+    long pauseMs =
+        Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * Math.max(1, Long.highestOneBit(ageMs / FIRST_PAUSE_MS)));
+    return now.plusMillis(pauseMs - ageMs % pauseMs);
+  }
+
+  /** Returns the steps that should have a task or a message. */
+  static List<StepRow> working(Run<?, ?> run) {
+    return run.open().stream().filter(step -> step.hasEffect() && step.state == State.OPEN).toList();
+  }
+
+  /**
+   * Returns the steps that have neither a task nor a message. What cannot be read is left to the next checkup.
+   *
+   * @param turn keeps the steps from ending meanwhile
+   * @param written the run's value in that turn. The lists lack the work of earlier turns until the store has it too
+   */
+  static Future<List<StepRow>> lostSteps(Run<?, ?> run, ReadTurn turn, Buffer written) {
+    List<StepRow> lost = new ArrayList<>(working(run));
+    if (lost.isEmpty()) {
+      return Future.succeededFuture(lost);
+    }
+    Partition own = turn.otherPartition(turn.partition());
+    return own.get(Buffer.buffer(RunRow.KEY)).<List<StepRow>>compose(applied -> !written.equals(applied)
+        ? Future.succeededFuture(List.of())
+        : removeWithTask(lost, own, null).compose(removed -> removeWithMessage(lost, turn)).map(lost))
+        .otherwise(List.of());
+  }
+
+  /** A task of another method is the actor's own, and has replaced that of the step. */
+  private static Future<Void> removeWithTask(List<StepRow> steps, Partition own, String after) {
+    if (steps.stream().noneMatch(step -> step.kind == Kind.TASK)) {
+      return Future.succeededFuture();
+    }
+    return own.tasks(after, PAGE).compose(tasks -> {
+      tasks.forEach(task -> steps.removeIf(step -> step.kind == Kind.TASK && step.name.equals(task.key())
+          && task.name().endsWith(step.method.substring(step.method.lastIndexOf('.')))));
+      return Listing.isCut(tasks) ? removeWithTask(steps, own, tasks.get(tasks.size() - 1).key())
+          : Future.succeededFuture();
+    });
+  }
+
+  /** A question leaves its outbox only after its answer has entered the receiver's, so this order misses neither. */
+  private static Future<?> removeWithMessage(List<StepRow> steps, ReadTurn turn) {
+    List<String> receivers = steps.stream().map(step -> step.partition).filter(Objects::nonNull).distinct().toList();
+    return Future.all(receivers.stream().map(receiver -> hasMessage(turn, turn.partition(), receiver)
+        .compose(asks -> asks ? Future.succeededFuture(true) : hasMessage(turn, receiver, turn.partition()))
+        .otherwise(true).map(found -> found && steps.removeIf(step -> receiver.equals(step.partition)))).toList());
+  }
+
+  private static Future<Boolean> hasMessage(ReadTurn turn, String sender, String receiver) {
+    String beforeFirst = new OutboxMessage(0, receiver, null, null, null, Duration.ZERO, 0, null, null).cursor();
+    return turn.otherPartition(sender).outbox(beforeFirst, 1)
+        .map(next -> next.stream().anyMatch(message -> message.due() == null && message.receiver().equals(receiver)));
+  }
+
+  /** Returns whether a run is overdue although no timer is due, so that not even a checkup comes. */
+  static Future<Boolean> hasLostTimers(Run<?, ?> run, ReadTurn read) {
+    if (nextTimer(run).filter(time -> time.plus(OVERDUE).isBefore(read.now())).isEmpty()) {
+      return Future.succeededFuture(false);
+    }
+    Instant soon = read.now().plus(OVERDUE);
+    return read.otherPartition(read.partition()).timers(null, PAGE)
+        .map(timers -> !Listing.isCut(timers) && timers.stream().allMatch(timer -> timer.due().isAfter(soon)))
+        .otherwise(false);
+  }
+}

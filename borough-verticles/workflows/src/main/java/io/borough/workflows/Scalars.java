@@ -1,0 +1,122 @@
+package io.borough.workflows;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32;
+
+/**
+ * Hashes the texts and numbers within JSON. A digest tells only that a step's arguments have changed. These hashes tell
+ * which values have changed, and where else in the run those values occur. Thread: any.
+ */
+final class Scalars {
+  private static final int MAX_STORED = 32;
+  private static final int DIGITS = 8;
+  private static final JsonFactory PARSERS = new JsonFactory();
+  private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,4})?");
+
+  /**
+   * A JSON value.
+   *
+   * @param names of an object's fields; null for other values
+   */
+  private record Node(Set<Integer> hashes, Set<String> names) {}
+
+  private Scalars() {}
+
+  /** A number has one hash however it is written, also as text: a map's key and a sent decimal are texts. */
+  static int hashOf(String text) {
+    boolean isNumber = NUMBER.matcher(text).matches();
+    CRC32 hash = new CRC32();
+    hash.update((isNumber ? new BigDecimal(text).stripTrailingZeros().toString() : text)
+        .getBytes(StandardCharsets.UTF_8));
+    return (int) hash.getValue() << 1 | (isNumber ? 1 : 0);
+  }
+
+  static boolean isNumber(int hash) {
+    return (hash & 1) == 1;
+  }
+
+  /** Returns a new set with the hashes of all values, without the names of fields. */
+  static Set<Integer> in(Buffer json) {
+    return read(json, items -> { }).hashes;
+  }
+
+  /** Returns each array and object that a loop could go through, as the hashes of each of its items. */
+  static List<List<Set<Integer>>> collectionsIn(Buffer json) {
+    List<List<Set<Integer>>> collections = new ArrayList<>();
+    read(json, collections::add);
+    return collections;
+  }
+
+  private static Node read(Buffer json, Consumer<List<Set<Integer>>> collections) {
+    try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
+      parser.nextToken();
+      return read(parser, collections);
+    } catch (IOException e) { // whoever decodes the value reports that
+      return new Node(new HashSet<>(), null);
+    }
+  }
+
+  private static Node read(JsonParser parser, Consumer<List<Set<Integer>>> collections) throws IOException {
+    Set<Integer> hashes = new LinkedHashSet<>();
+    JsonToken token = parser.currentToken();
+    if (token == null || !token.isStructStart()) {
+      if (token == JsonToken.VALUE_STRING || token != null && token.isNumeric()) {
+        hashes.add(hashOf(parser.getText()));
+      }
+      return new Node(hashes, null);
+    }
+    List<String> names = new ArrayList<>();
+    List<Node> children = new ArrayList<>();
+    while (!parser.nextValue().isStructEnd()) {
+      names.add(parser.currentName());
+      children.add(read(parser, collections));
+    }
+    children.forEach(child -> hashes.addAll(child.hashes));
+    boolean isArray = token == JsonToken.START_ARRAY;
+    if (children.size() > 1) {
+      collections.accept(isArray ? children.stream().map(Node::hashes).toList() : entriesOf(names, children));
+    }
+    return new Node(hashes, isArray ? null : Set.copyOf(names));
+  }
+
+  /** JSON does not tell a map from a record. So an entry has its value only if all values are objects of one shape. */
+  private static List<Set<Integer>> entriesOf(List<String> keys, List<Node> values) {
+    boolean areAlike = values.stream().allMatch(each -> each.names != null && each.names.equals(values.get(0).names));
+    return IntStream.range(0, keys.size()).mapToObj(i -> {
+      Set<Integer> entry = new HashSet<>(areAlike ? values.get(i).hashes : Set.of());
+      entry.add(hashOf(keys.get(i)));
+      return entry;
+    }).toList();
+  }
+
+  /** Returns the stored form of the first hashes, or null for none. */
+  static String format(Set<Integer> hashes) {
+    return hashes.isEmpty() ? null
+        : hashes.stream().limit(MAX_STORED).map(HexFormat.of()::toHexDigits).collect(Collectors.joining());
+  }
+
+  /** Returns a new set with the hashes that {@link #format} has written. */
+  static Set<Integer> parse(String stored) {
+    Set<Integer> hashes = new HashSet<>();
+    for (int end = DIGITS; stored != null && end <= stored.length(); end += DIGITS) {
+      hashes.add(HexFormat.fromHexDigits(stored, end - DIGITS, end));
+    }
+    return hashes;
+  }
+}
