@@ -1,7 +1,6 @@
 package io.borough.examples.bridges;
 
 import io.borough.Borough;
-import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.ChangeOptions;
 import io.borough.TypedChange;
@@ -14,9 +13,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.pgclient.PgConnectOptions;
 import io.vertx.pgclient.PgConnection;
-import io.vertx.sqlclient.Row;
-import io.vertx.sqlclient.RowSet;
-import io.vertx.sqlclient.Tuple;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +22,8 @@ import java.util.concurrent.TimeUnit;
  * Keeps a copy of a declared table in PostgreSQL. Each change takes effect exactly once, because one SQL transaction
  * stores whole writes together with their cursor. Run this verticle as a singleton.
  *
- * <p>The copy's row in {@code feed_copies} has the cursor and a <em>generation</em>, which grows with each
- * connection and each snapshot. A transaction fails unless the generation is still its own, which refuses a previous
- * holder of the singleton. The singleton's token would not do, because tokens repeat after a restore. Each copied row
- * has the generation that wrote it, so the end of a snapshot can delete the rows that the snapshot lacked.
+ * <p>The copy's row in {@code feed_copies} has the cursor, and the <em>definition</em> to which the cursor belongs: the
+ * SQL table's identity, the declaration's name and the columns. The copy takes a snapshot when one of these changes.
  *
  * <p>Nothing is skipped: after any failure the copy resumes at the stored cursor, and meets the same row again. So
  * after repairing a row in Borough, make the copy begin anew: {@code UPDATE feed_copies SET cursor = NULL,
@@ -43,16 +37,10 @@ import java.util.concurrent.TimeUnit;
 public final class SqlCopy<K, V> extends VerticleBase {
   /** Creates the table that all copies share. Run it once, with your other migrations. */
   public static final String SCHEMA =
-      "CREATE TABLE feed_copies (name text PRIMARY KEY, generation bigint NOT NULL, cursor text)";
+      "CREATE TABLE feed_copies (name text PRIMARY KEY, generation bigint NOT NULL, cursor text, definition text)";
 
-  private static final String CLAIM = """
-      INSERT INTO feed_copies VALUES ($1, 1, NULL)
-      ON CONFLICT (name) DO UPDATE SET generation = feed_copies.generation + 1 RETURNING generation, cursor""";
-  private static final String ADVANCE = "UPDATE feed_copies SET cursor = $3 WHERE name = $1 AND generation = $2";
-  private static final String RENEW = "UPDATE feed_copies SET generation = $2 WHERE name = $1";
   private static final int BATCH_BYTES = 256 * 1024; // a batch exceeds this by at most one write
   private static final int CHANGE_BYTES = 200; // counted for each change, besides its value
-  private static final long SQL_MINUTES = 5; // a database that is silent for so long gets a new connection
 
   private final Borough borough;
   private final PgConnectOptions database;
@@ -71,9 +59,7 @@ public final class SqlCopy<K, V> extends VerticleBase {
   public SqlCopy(Borough borough, PgConnectOptions database, SqlTable<K, V> table, Duration pause,
       Handler<Throwable> failures) {
     this.borough = borough;
-    // A holder whose process is paused within a transaction must not keep its locks from its successor.
-    this.database = new PgConnectOptions(database).setCachePreparedStatements(true)
-        .addProperty("idle_in_transaction_session_timeout", "30s");
+    this.database = SqlSession.options(database);
     this.table = table;
     this.pause = pause;
     this.failures = failures;
@@ -98,8 +84,12 @@ public final class SqlCopy<K, V> extends VerticleBase {
     }
     Promise<Void> end = Promise.promise();
     ended = end;
-    PgConnection.connect(vertx, database).timeout(SQL_MINUTES, TimeUnit.MINUTES)
-        .compose(sql -> new Attempt(sql, end).begin(anew)).onFailure(end::tryFail);
+    Future<PgConnection> connected = PgConnection.connect(vertx, database);
+    end.future().onComplete(any -> connected.onSuccess(PgConnection::close)); // which rolls an open transaction back
+    connected.timeout(SqlSession.TIMEOUT_MINUTES, TimeUnit.MINUTES).compose(sql -> {
+      sql.exceptionHandler(end::tryFail).closeHandler(closed -> end.tryFail("the connection to PostgreSQL was closed"));
+      return new Attempt(new SqlClaim<>(new SqlSession(sql), table), end).begin(anew);
+    }).onFailure(end::tryFail);
     end.future().onFailure(failure -> {
       vertx.setTimer(pause.toMillis(), timer -> attempt(isCursorGone(failure)));
       failures.handle(failure);
@@ -114,29 +104,22 @@ public final class SqlCopy<K, V> extends VerticleBase {
 
   /** One connection and one feed, until either fails. One batch is stored while the next one is collected. */
   private final class Attempt {
-    private final PgConnection sql;
+    private final SqlClaim<K, V> claim;
     private final Promise<Void> end;
     private final List<TypedChange<K, V>> write = new ArrayList<>(); // the changes of a write that is not whole yet
     private final List<TypedChange<K, V>> batch = new ArrayList<>();
     private TypedChangeStream<K, V> feed;
     private ChangeCursor cursor; // after the batch
     private long batchBytes;
-    private long generation;
     private boolean storing;
 
-    Attempt(PgConnection sql, Promise<Void> end) {
-      this.sql = sql;
+    Attempt(SqlClaim<K, V> claim, Promise<Void> end) {
+      this.claim = claim;
       this.end = end;
     }
 
-    Future<?> begin(boolean anew) {
-      end.future().onComplete(any -> sql.close()); // which rolls an open transaction back
-      sql.exceptionHandler(end::tryFail).closeHandler(closed -> end.tryFail("the connection to PostgreSQL was closed"));
-      // The claim waits for an open transaction of the previous holder, so it reads the last cursor of that holder.
-      return run(CLAIM, Tuple.of(table.name())).timeout(SQL_MINUTES, TimeUnit.MINUTES).map(rows -> {
-        Row claimed = rows.iterator().next();
-        generation = claimed.getLong("generation");
-        String saved = claimed.getString("cursor");
+    Future<Void> begin(boolean anew) {
+      return claim.acquire().map(saved -> {
         follow(anew || saved == null ? null : ChangeCursor.parse(saved));
         return null;
       });
@@ -172,30 +155,11 @@ public final class SqlCopy<K, V> extends VerticleBase {
       List<TypedChange<K, V>> items = List.copyOf(batch);
       batch.clear();
       batchBytes = 0;
-      transact(items, cursor).timeout(SQL_MINUTES, TimeUnit.MINUTES).onFailure(end::tryFail).onSuccess(committed -> {
+      claim.store(items, cursor).onFailure(end::tryFail).onSuccess(committed -> {
         storing = false;
         store();
       });
       feed.resume();
-    }
-
-    private Future<Void> transact(List<TypedChange<K, V>> items, ChangeCursor after) {
-      return sql.begin().compose(transaction -> run(ADVANCE, Tuple.of(table.name(), generation, after.toString()))
-          .compose(advanced -> advanced.rowCount() == 1
-              ? Future.all(items.stream().map(this::apply).toList())
-              : Future.failedFuture("another holder has claimed the copy " + table.name()))
-          .compose(applied -> transaction.commit()));
-    }
-
-    /** Sends an item's statement at once. PostgreSQL runs the statements of a connection in the order of sending. */
-    private Future<?> apply(TypedChange<K, V> item) {
-      return item.kind() == Change.Kind.SNAPSHOT_BEGIN
-          ? run(RENEW, Tuple.of(table.name(), ++generation))
-          : table.apply(sql, item, generation);
-    }
-
-    private Future<RowSet<Row>> run(String statement, Tuple values) {
-      return sql.preparedQuery(statement).execute(values);
     }
   }
 }

@@ -32,8 +32,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -45,11 +47,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The copy, with a real node and a real PostgreSQL. Each test begins with no row in either. */
 class SqlCopyTest {
   private static final TableDeclaration<Long, Long> PAYMENTS = TableDeclaration.of("payments", Long.class, Long.class);
-  private static final ConditionFactory AWAIT = Awaitility.await().atMost(Duration.ofMinutes(2));
+  private static final ConditionFactory AWAIT =
+      Awaitility.await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(2));
+  private static final long SEED = Long.getLong("borough.seed", Long.getLong("borough.test.seed", 1));
+  private static final Duration NEVER = Duration.ofHours(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
   private static final int WINDOW_BYTES = 1 << 20;
@@ -60,6 +67,7 @@ class SqlCopyTest {
   private static Vertx vertx;
   private static Postgres postgres;
   private static Borough borough;
+  private static volatile PgConnection connection; // the test's own; null while it has none
 
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final List<String> copies = new ArrayList<>();
@@ -208,7 +216,7 @@ class SqlCopyTest {
   void anErasureThatCompletesWhileTheDatabaseIsDownArrivesWithoutASnapshot() throws IOException {
     startWithTenRowsEach();
 
-    postgres.stop();
+    stopPostgres();
     put("ledger/a", 10, 11, 2);
     borough.admin().erase("ledger/a").await();
     postgres.start();
@@ -221,7 +229,7 @@ class SqlCopyTest {
   void whatIsDeletedOrErasedWhileTheCursorIsCompactedLeavesTheCopy() throws IOException {
     startWithTenRowsEach();
 
-    postgres.stop();
+    stopPostgres();
     write("ledger/a", ledger -> ledger.delete(3));
     put("ledger/b", 9, 12, 2);
     borough.admin().erase("ledger/c").await();
@@ -322,6 +330,256 @@ class SqlCopyTest {
     awaitEqual(42);
   }
 
+  @Test
+  void rowsThatWaitBeforeAnUnreadableOneArriveWhenNewerCodeTakesOver() {
+    put("ledger/a", 1, 2, 1);
+    startCopy();
+    awaitSnapshot();
+    stopCopies();
+    LongStream.rangeClosed(2, 4).forEach(number -> put("ledger/a", number, number + 1, number));
+    write("ledger/a", ledger -> ledger.putUnreadable(5));
+    startCopy();
+    AWAIT.until(() -> failures.size() >= 5);
+    stopCopies();
+
+    TableDeclaration<Long, Buffer> anyRow = TableDeclaration.of("payments", Long.class, Codec.buffer());
+    SqlTable<Long, Buffer> newer =
+        new SqlTable<>("ledger/", anyRow, "payments", List.of("number", "cents"), (key, row) -> Tuple.of(key, 0L));
+    deploy(postgres.options(), newer, PAUSE);
+
+    AWAIT.until(() -> sql("SELECT number FROM payments").contains("5"));
+    assertThat(sql("SELECT number FROM payments ORDER BY 1")).containsExactly("1", "2", "3", "4", "5");
+  }
+
+  /**
+   * A copy acts only when PostgreSQL answers, so it is ended before its first answer, then before its second, and so
+   * on. Each point gets a failing feed, and one other ending. The seed chooses that ending and the writes.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyThatEndsAtAnyPointLosesAndRepeatsNothing(boolean inSnapshot) {
+    System.out.println("-Dborough.seed=" + SEED);
+    Random random = new Random(SEED);
+    startCopy();
+    awaitSnapshot();
+    stopCopies();
+
+    int point = 0;
+    while (endAt(point, Ending.FAILED_FEED, inSnapshot, random)
+        | endAt(point, Ending.values()[random.nextInt(3)], inSnapshot, random)) {
+      point++;
+    }
+
+    assertThat(point).as("points").isGreaterThan(10);
+  }
+
+  private enum Ending { STOP, CUT, TAKEOVER, FAILED_FEED }
+
+  /** Reads all amounts but one, and notes that its feed is open. */
+  private record OlderCodec(long unknown, AtomicBoolean used) implements Codec<Long> {
+    @Override
+    public Buffer encode(Long cents) {
+      return Codec.of(Long.class).encode(cents);
+    }
+
+    @Override
+    public Long decode(Buffer bytes) {
+      used.set(true);
+      long cents = Codec.of(Long.class).decode(bytes);
+      if (cents == unknown) {
+        throw new IllegalArgumentException("only newer code reads " + cents);
+      }
+      return cents;
+    }
+  }
+
+  /** Ends a copy for which writes wait, lets another one go on, and returns whether the first has reached the point. */
+  private boolean endAt(int point, Ending ending, boolean inSnapshot, Random random) {
+    sql("DELETE FROM puts" + (inSnapshot ? "; UPDATE feed_copies SET cursor = NULL" : ""));
+    long cents = random.nextLong();
+    long key = random.nextInt(3);
+    put("ledger/a", key, key + 2, cents);
+    switch (random.nextInt(3)) {
+      case 0 -> write("ledger/a", ledger -> ledger.delete(key));
+      case 1 -> write("ledger/a", ledger -> ledger.clear(0, 3));
+      default -> borough.partition("ledger/a").drop().await();
+    }
+    put("ledger/a", 8, 10, cents + 1);
+    List<String> expected = scanned();
+    Breakpoint breakpoint = new Breakpoint(postgres.options(), point);
+    String proxy = vertx.deployVerticle(breakpoint).await();
+    OlderCodec older = new OlderCodec(cents + 2, new AtomicBoolean());
+    String copy = deploy(breakpoint.options(), table("payments",
+        ending == Ending.FAILED_FEED ? TableDeclaration.of("payments", Long.class, older) : PAYMENTS), NEVER);
+    AWAIT.until(() -> breakpoint.isReached() || copied().equals(expected));
+    put("ledger/a", 10, 12, cents + 2);
+    List<String> all = scanned();
+
+    if (ending == Ending.FAILED_FEED) {
+      if (older.used().get()) { // otherwise the feed fails after the release
+        awaitFailure("only newer code reads " + older.unknown());
+      }
+    } else if (ending == Ending.CUT) {
+      breakpoint.cut();
+    } else if (ending == Ending.STOP) {
+      copies.remove(copy);
+      vertx.undeploy(copy).await();
+    } else {
+      startCopy();
+      AWAIT.until(() -> copied().equals(all) || !sql("SELECT 1 FROM pg_locks WHERE NOT granted").isEmpty());
+    }
+    breakpoint.release();
+    if (ending != Ending.TAKEOVER) {
+      AWAIT.until(breakpoint::isClosed);
+      startCopy();
+    }
+
+    String name = ending + " at point " + point + " with -Dborough.seed=" + SEED;
+    AWAIT.untilAsserted(() -> assertThat(copied()).as(name).isEqualTo(all));
+    if (!inSnapshot) { // a snapshot that was ended begins again
+      assertThat(sql("SELECT count(*), count(DISTINCT transaction) FROM puts GROUP BY cents")).as(name)
+          .containsExactly("2 1", "2 1", "2 1");
+    }
+    stopCopies();
+    vertx.undeploy(proxy).await();
+    return breakpoint.isReached();
+  }
+
+  @Test
+  void whatWasDroppedLeavesATableThatWasRenamed() {
+    startWithTenRowsEach();
+    stopCopies();
+    borough.partition("ledger/a").drop().await();
+    sql("ALTER TABLE payments RENAME TO renamed");
+
+    deploy(postgres.options(), table("renamed", PAYMENTS), PAUSE);
+
+    AWAIT.untilAsserted(() -> assertThat(sql("SELECT partition FROM renamed")).hasSize(30).doesNotContain("ledger/a"));
+  }
+
+  @Test
+  void aTableThatIsCreatedAgainIsFilledAgain() {
+    startWithTenRowsEach();
+
+    sql("DROP TABLE payments; CREATE TABLE payments (" + SqlTable.KEY_COLUMNS + ", number bigint, cents bigint)");
+    put("ledger/a", 10, 11, 2);
+
+    awaitEqual(41);
+  }
+
+  @Test
+  void aNewColumnIsFilledInEveryRow() {
+    put("ledger/a", 0, 3, 1);
+    deploy(postgres.options(),
+        new SqlTable<>("ledger/", PAYMENTS, "payments", List.of("number"), (number, cents) -> Tuple.of(number)), PAUSE);
+    awaitSnapshot();
+    stopCopies();
+
+    startCopy();
+
+    awaitEqual(3);
+  }
+
+  /** Behind a pooler, the copy's connection outlasts a failover to a replica that lacks the last commits. */
+  @Test
+  void commitsThatTheDatabaseHasLostAreCopiedAgain() {
+    startWithTenRowsEach();
+    String cursor = sql("SELECT cursor FROM feed_copies").get(0);
+    put("ledger/a", 10, 11, 2);
+    awaitEqual(41);
+
+    sql("UPDATE feed_copies SET cursor = '" + cursor + "'; DELETE FROM payments WHERE cents = 2");
+    put("ledger/a", 11, 12, 3);
+
+    awaitEqual(42);
+  }
+
+  @Test
+  void aCursorWithoutADefinitionContinuesWithoutASnapshot() {
+    sql("DROP TABLE feed_copies; "
+        + "CREATE TABLE feed_copies (name text PRIMARY KEY, generation bigint NOT NULL, cursor text)");
+    startWithTenRowsEach();
+    stopCopies();
+    put("ledger/a", 10, 11, 2);
+    startCopy();
+    awaitEqual(41);
+    stopCopies();
+
+    sql("ALTER TABLE feed_copies ADD definition text");
+    put("ledger/a", 11, 12, 3);
+    startCopy();
+
+    awaitEqual(42);
+    assertThat(sql("SELECT count(*) FROM puts")).containsExactly("42");
+  }
+
+  @Test
+  void aPartitionWhoseNameHasAZeroIsCopiedApartFromAllOthers() {
+    List<String> names = List.of("ledger/\0", "ledger/\\0", "ledger/\0 ", "ledger/\0\\0", "ledger/\\0\0",
+        "ledger/" + "\0".repeat(505));
+    String counts = "SELECT count(*) FROM payments GROUP BY partition";
+    startCopy();
+    awaitSnapshot();
+    try {
+      names.forEach(name -> put(name, 0, 4, 1));
+      write(names.get(0), ledger -> ledger.delete(0));
+      write(names.get(2), ledger -> ledger.clear(0, 2));
+      borough.partition(names.get(3)).drop().await();
+
+      AWAIT.untilAsserted(() -> assertThat(sql(counts)).containsExactlyInAnyOrder("3", "4", "2", "4", "4"));
+      assertThat(sql("SELECT partition FROM payments")).contains("ledger/\\0", "ledger/\\0" + " ".repeat(512));
+    } finally {
+      names.forEach(name -> borough.partition(name).drop().await());
+    }
+    awaitEqual(0);
+  }
+
+  @Test
+  void aNumberThatIsTooLargeForItsColumnIsNamedInsteadOfCut() {
+    sql("ALTER TABLE payments ALTER cents TYPE integer");
+    put("ledger/a", 0, 1, Integer.MIN_VALUE);
+    startCopy();
+    awaitEqual(1);
+
+    put("ledger/a", 1, 2, 1L << 31);
+
+    assertThat(awaitFailure("the PUT of the row \"1\"")).cause().hasMessageContaining("32 bits of the column cents");
+    sql("ALTER TABLE payments ALTER cents TYPE bigint");
+    awaitEqual(2);
+  }
+
+  @Test
+  void aTableMayHaveAQuotedNameAndNoColumnsOfItsOwn() {
+    String name = "public.\"Only Keys\"";
+    sql("CREATE TABLE " + name + " (" + SqlTable.KEY_COLUMNS + ")");
+    put("ledger/a", 0, 3, 1);
+
+    deploy(postgres.options(), new SqlTable<>("ledger/", PAYMENTS, name, List.of(), (key, row) -> Tuple.tuple()),
+        PAUSE);
+
+    AWAIT.untilAsserted(() -> assertThat(sql("SELECT 1 FROM " + name)).as("after %s", failures).hasSize(3));
+  }
+
+  /** The second copy has the options that Vert.x recommends for a pooler. */
+  @ParameterizedTest
+  @ValueSource(strings = {"session", "transaction"})
+  void aCopyWorksThroughPgBouncer(String poolMode, @TempDir Path files) throws IOException {
+    try (PgBouncer pooler = new PgBouncer(postgres.options(), poolMode, files)) {
+      int rows = 0;
+      for (PgConnectOptions options :
+          List.of(pooler.options(), pooler.options().setPipeliningLimit(1).setUseLayer7Proxy(true))) {
+        deploy(options, table("payments", PAYMENTS), PAUSE);
+        for (int write = 0; write < 3; write++) {
+          put("ledger/a", rows, rows + 100, 1);
+          rows += 100;
+          awaitEqual(rows);
+        }
+        stopCopies();
+      }
+      assertThat(failures).isEmpty();
+    }
+  }
+
   private void startWithTenRowsEach() {
     LEDGERS.forEach(ledger -> put(ledger, 0, 10, 1));
     startCopy();
@@ -335,7 +593,23 @@ class SqlCopyTest {
 
   private void deploy(String prefix, Duration pause, BiFunction<Long, Long, Tuple> values) {
     SqlTable<Long, Long> table = new SqlTable<>(prefix, PAYMENTS, "payments", List.of("number", "cents"), values);
-    copies.add(vertx.deployVerticle(new SqlCopy<>(borough, postgres.options(), table, pause, failures::add)).await());
+    deploy(postgres.options(), table, pause);
+  }
+
+  private String deploy(PgConnectOptions database, SqlTable<Long, ?> table, Duration pause) {
+    String copy = vertx.deployVerticle(new SqlCopy<>(borough, database, table, pause, failures::add)).await();
+    copies.add(copy);
+    return copy;
+  }
+
+  private static SqlTable<Long, Long> table(String name, TableDeclaration<Long, Long> declaration) {
+    return new SqlTable<>("ledger/", declaration, name, List.of("number", "cents"), Tuple::of);
+  }
+
+  private static void stopPostgres() throws IOException {
+    connection.close().await();
+    connection = null;
+    postgres.stop();
   }
 
   private void stopCopies() {
@@ -385,10 +659,11 @@ class SqlCopyTest {
 
   /** Returns each row as its columns with blanks between them. */
   private static List<String> sql(String statement) {
-    PgConnection connection = PgConnection.connect(vertx, postgres.options().addProperty("application_name", "test"))
-        .await();
+    if (connection == null) {
+      connection = PgConnection.connect(vertx, postgres.options().addProperty("application_name", "test")).await();
+    }
     List<String> rows = new ArrayList<>();
-    for (Row row : connection.query(statement).execute().eventually(connection::close).await()) {
+    for (Row row : connection.query(statement).execute().await()) {
       rows.add(row.deepToString().replaceAll("[\\[\\]]", "").replace(',', ' '));
     }
     return rows;
