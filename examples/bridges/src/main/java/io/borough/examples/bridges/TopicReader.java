@@ -3,26 +3,26 @@ package io.borough.examples.bridges;
 import io.borough.Borough;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.examples.bridges.Inlet.Position;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.kafka.admin.KafkaAdminClient;
-import io.vertx.kafka.client.common.TopicPartition;
-import io.vertx.kafka.client.consumer.KafkaConsumer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads a topic into its {@link Inlet inlets}. One reader is enough, for example as a singleton, and a second one does
- * no harm. After any failure it waits a second, and continues at the inlets' offsets.
+ * no harm. After any failure it waits a second, and continues at the inlets' positions.
  *
- * <p>Thread: one event loop, which alone touches the fields.
+ * <p>Thread: one of its own, because Kafka's consumer blocks. Warnings come on the verticle's context.
  */
 public final class TopicReader extends VerticleBase {
   private static final long PAUSE_MS = 1_000;
@@ -33,11 +33,9 @@ public final class TopicReader extends VerticleBase {
   private final Map<String, String> config;
   private final String topic;
   private final Consumer<String> warnings;
-  private final Map<TopicPartition, Long> offsets = new HashMap<>(); // as the inlets have last told them
   private Map<TopicPartition, String> inlets = Map.of();
-  private KafkaAdminClient admin;
-  private KafkaConsumer<byte[], byte[]> consumer;
-  private boolean stopped;
+  private Thread thread;
+  private volatile boolean stopped;
 
   /** Takes the settings that connect to Kafka, and a log that is told of each failure and unreadable record. */
   public TopicReader(Borough borough, Map<String, String> config, String topic, Consumer<String> warnings) {
@@ -49,106 +47,122 @@ public final class TopicReader extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    Map<String, String> settings = new HashMap<>(config);
-    settings.put("isolation.level", "read_committed"); // leaves out aborted transactions
-    settings.put("auto.offset.reset", "none"); // records that were deleted unread stop the reader
-    settings.put("enable.auto.commit", "false");
-    settings.put("max.poll.records", String.valueOf(Batch.MAX_RECORDS));
-    settings.put("allow.auto.create.topics", "false");
-    settings.putIfAbsent("group.id", "inlets-" + topic);
-    admin = KafkaAdminClient.create(vertx, config);
-    consumer = KafkaConsumer.create(vertx, settings, byte[].class, byte[].class);
-    repeat(seekToInlets());
-    return Future.succeededFuture();
+    // The clients are opened once here, so that wrong settings fail the deployment.
+    return vertx.executeBlocking(() -> new TopicLog(config, topic), false).andThen(opened -> {
+      if (opened.succeeded()) {
+        thread = new Thread(() -> run(opened.result()), "inlets-" + topic);
+        thread.start();
+      }
+    });
   }
 
   @Override
   public Future<?> stop() {
     stopped = true;
-    return Future.join(consumer.close(), admin.close(PAUSE_MS));
+    thread.interrupt();
+    return vertx.executeBlocking(() -> {
+      thread.join();
+      return null;
+    }, false);
   }
 
-  private void repeat(Future<?> step) {
-    step.onComplete(result -> {
-      if (stopped) {
+  /** Each attempt has new clients, which know no records and no epochs of a former log. */
+  private void run(TopicLog first) {
+    TopicLog unused = first;
+    do {
+      try (TopicLog log = unused != null ? unused : new TopicLog(config, topic)) {
+        unused = null;
+        read(log);
+      } catch (Exception e) { // also the interrupt of a stop
+        if (!stopped) {
+          warn("the topic " + topic + " is not read for now: " + explain(e));
+          pause();
+        }
+      }
+    } while (!stopped);
+  }
+
+  /** Reads until the topic has another id or other partitions. */
+  private void read(TopicLog log) throws ExecutionException, InterruptedException {
+    inlets = log.findInlets();
+    Map<TopicPartition, Position> starts = new HashMap<>();
+    inlets.keySet().forEach(partition -> starts.put(partition, findPosition(log, partition)));
+    log.assign(starts);
+    while (!stopped) {
+      Map<TopicPartition, Batch> batches = log.poll();
+      if (!log.findInlets().equals(inlets)) { // after the poll, so that no record of a new topic goes to a former inlet
         return;
       }
-      if (result.succeeded()) {
-        repeat(poll());
-      } else {
-        warnings.accept("the topic " + topic + " is not read for now: " + explain(result.cause()));
-        vertx.setTimer(PAUSE_MS, timer -> repeat(seekToInlets()));
+      if (!batches.isEmpty()) {
+        log.check(batches);
+        passOn(log, batches);
+        log.commit();
       }
-    });
+    }
   }
 
-  /** Asks Kafka for the topic's id and partitions, and returns the name of each partition's inlet. */
-  private Future<Map<TopicPartition, String>> findInlets() {
-    return admin.describeTopics(List.of(topic)).map(topics -> topics.get(topic))
-        .map(found -> found.getPartitions().stream().collect(Collectors.toMap(
-            each -> new TopicPartition(topic, each.getPartition()),
-            each -> "inlet/" + found.getTopicId() + "/" + each.getPartition())));
-  }
-
-  /** Unsubscribing discards the records that the consumer has fetched ahead, which may be of a former topic. */
-  private Future<?> seekToInlets() {
-    return consumer.unsubscribe().compose(discarded -> findInlets()).compose(found -> {
-      inlets = found;
-      return consumer.assign(inlets.keySet());
-    }).compose(assigned -> Future.join(inlets.keySet().stream().map(partition -> borough
-        .call(Inlet.class, inlets.get(partition), Inlet::offset).compose(offset -> seek(partition, offset))).toList()));
-  }
-
-  private Future<Void> seek(TopicPartition partition, long offset) {
-    offsets.put(partition, offset);
-    return consumer.seek(partition, offset);
-  }
-
-  /** Checks the topic's id after the poll, so that no record of a new topic goes to an inlet of the former one. */
-  private Future<?> poll() {
-    return consumer.poll(Duration.ofMillis(PAUSE_MS)).compose(polled -> findInlets()
-        .compose(found -> found.equals(inlets) ? passOn(polled.records()) : seekToInlets().mapEmpty()));
-  }
-
-  /** Commits to Kafka only so that its tools show the lag. Nobody continues from that offset. */
-  private Future<Void> passOn(ConsumerRecords<byte[], byte[]> records) {
-    Map<TopicPartition, Long> before = Map.copyOf(offsets);
-    return Future.join(inlets.keySet().stream().map(partition -> passOn(partition, records.records(
-            new org.apache.kafka.common.TopicPartition(topic, partition.getPartition())))).toList())
-        .compose(taken -> offsets.equals(before) ? Future.succeededFuture() : consumer.commit());
-  }
-
-  /** The consumer's position also passes the markers of transactions, so their deletion does not look like a loss. */
-  private Future<Void> passOn(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
+  private Position findPosition(TopicLog log, TopicPartition partition) {
     String inlet = inlets.get(partition);
-    long from = offsets.get(partition);
-    Batch batch = Batch.of(records);
-    batch.unreadable().forEach(each -> warnings.accept(inlet + " skips " + each.offset() + ": " + each.reason()));
-    return consumer.position(partition).compose(next -> next == from ? Future.succeededFuture()
-        : offer(inlet, from, next, batch, OVERLOAD_RETRIES).compose(offset -> {
-          offsets.put(partition, offset);
-          return offset.equals(next) ? Future.succeededFuture() : seek(partition, offset);
-        }));
+    Position stored = borough.call(Inlet.class, inlet, Inlet::position).await();
+    if (stored != null) {
+      return stored;
+    }
+    long first = log.firstOffset(partition);
+    if (first > 0) {
+      warn(inlet + " begins at " + first + ", because Kafka has deleted the earlier records");
+    }
+    return borough.call(Inlet.class, inlet, to -> to.begin(first)).await();
+  }
+
+  private void passOn(TopicLog log, Map<TopicPartition, Batch> batches) {
+    Map<TopicPartition, Future<Position>> offers = new HashMap<>();
+    batches.forEach((partition, batch) -> {
+      String inlet = inlets.get(partition);
+      batch.unreadable().forEach(each -> warn(inlet + " skips " + each.offset() + ": " + each.reason()));
+      offers.put(partition, offer(inlet, batch, OVERLOAD_RETRIES));
+    });
+    Future.join(List.copyOf(offers.values())).await();
+    offers.forEach((partition, offered) -> log.continueAt(partition,
+        Objects.requireNonNull(offered.result(), () -> inlets.get(partition) + " has lost its position")));
   }
 
   /**
    * An inlet is overloaded while its outbox is full, which slows the reader to the pace of the accounts. A long wait is
    * reported, because dead letters may fill the outbox.
    */
-  private Future<Long> offer(String inlet, long from, long next, Batch batch, int retries) {
-    return borough.call(Inlet.class, inlet, to -> to.take(from, next, batch.credits(), batch.unreadable()))
+  private Future<Position> offer(String inlet, Batch batch, int retries) {
+    return borough
+        .call(Inlet.class, inlet, to -> to.advance(batch.from(), batch.next(), batch.credits(), batch.unreadable()))
         .recover(cause -> retries > 0 && !stopped
             && cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED
-            ? vertx.timer(OVERLOAD_PAUSE_MS).compose(waited -> offer(inlet, from, next, batch, retries - 1))
+            ? vertx.timer(OVERLOAD_PAUSE_MS).compose(waited -> offer(inlet, batch, retries - 1))
             : Future.failedFuture(cause));
   }
 
-  private String explain(Throwable failure) {
-    if (failure instanceof OffsetOutOfRangeException lost) {
+  private String explain(Exception failure) {
+    if (failure instanceof LogTruncationException cut) {
+      return cut.offsetOutOfRangePartitions().entrySet().stream().map(each -> {
+        OffsetAndMetadata end = cut.divergentOffsets().get(each.getKey());
+        return inlets.get(each.getKey()) + " is at " + each.getValue() + ", but Kafka's log was cut"
+            + (end == null ? " before that offset" : " to " + end.offset() + " or less");
+      }).collect(Collectors.joining(", ", "", "; see Inlet.goBack"));
+    } else if (failure instanceof OffsetOutOfRangeException lost) {
       return lost.offsetOutOfRangePartitions().entrySet().stream()
-          .map(each -> inlets.get(new TopicPartition(topic, each.getKey().partition())) + " needs " + each.getValue())
-          .collect(Collectors.joining(", ", "", ", an offset that Kafka does not have; see Inlet.skipTo"));
+          .map(each -> inlets.get(each.getKey()) + " needs " + each.getValue())
+          .collect(Collectors.joining(", ", "", ", an offset that Kafka does not have; see Inlet.skipTo and goBack"));
     }
-    return failure.toString();
+    return (failure instanceof ExecutionException ? failure.getCause() : failure).toString();
+  }
+
+  private void warn(String text) {
+    context.runOnContext(now -> warnings.accept(text));
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(PAUSE_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

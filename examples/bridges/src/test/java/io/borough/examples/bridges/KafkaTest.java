@@ -2,9 +2,14 @@ package io.borough.examples.bridges;
 
 import static java.util.function.Predicate.isEqual;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.borough.Borough;
+import io.borough.ServiceActor;
+import io.borough.Value;
+import io.borough.examples.bridges.Inlet.Credit;
+import io.borough.examples.bridges.Inlet.Position;
 import io.borough.examples.bridges.Inlet.Skipped;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
@@ -15,6 +20,7 @@ import io.borough.junit5.TestNode;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
+import io.borough.options.TaskOptions;
 import io.borough.verticles.cli.BoroughCommand;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -23,14 +29,17 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -91,7 +100,7 @@ class KafkaTest {
     WARNINGS.clear();
   }
 
-  /** Runs first, so that the backup's time is not ahead of the restored node's clock. */
+  /** Runs before the clock is advanced, so that the backup's time is not ahead of the restored node's. */
   @Test
   @Order(1)
   void creditsCountOnceAfterAKillADayAndARestore(Borough borough, BoroughCluster cluster) throws Exception {
@@ -117,7 +126,7 @@ class KafkaTest {
     assertThat(balances(borough, accounts)).isEqualTo(sum);
     readers.undeploy(reader).await();
 
-    Borough restored = Borough.create(restoreBackup());
+    Borough restored = Borough.create(restoreBackup("once"));
     try {
       restored.start().await();
       Future.all(AccountActor.deploy(restored), InletActor.deploy(restored)).await();
@@ -131,6 +140,77 @@ class KafkaTest {
     } finally {
       restored.stop().await();
     }
+  }
+
+  /** The equal records are first read one by one, and after the restore in one batch. */
+  @Test
+  @Order(0)
+  void theTaskOfARecordKeepsItsIdAfterARestore(Borough borough, BoroughCluster cluster) throws Exception {
+    Topic topic = Topic.create(broker, "paid", 1);
+    Set<String> ids = deployPayee(borough);
+    borough.admin().backup().await();
+    String reader = read(borough, topic);
+    for (int count = 1; count <= 3; count++) {
+      topic.credit(List.of("payee"), 1);
+      await().until(ids::size, isEqual(count));
+    }
+    readers.undeploy(reader).await();
+    cluster.awaitDrained();
+
+    Borough restored = Borough.create(restoreBackup("paid"));
+    try {
+      restored.start().await();
+      InletActor.deploy(restored).await();
+      Set<String> again = deployPayee(restored);
+      restored.admin().resume().await();
+      read(restored, topic);
+      await().until(again::size, isEqual(3));
+      assertThat(again).isEqualTo(ids);
+    } finally {
+      restored.stop().await();
+    }
+  }
+
+  /** An account that pays each credit out. */
+  public interface Payee {
+    void credit(long cents);
+
+    void paid(long cents);
+
+    void failed();
+  }
+
+  /** The payee's task. */
+  public interface Bank {
+    Future<Long> pay(long cents);
+  }
+
+  static final class PayeeActor extends ServiceActor implements Payee {
+    private final Value<Long> payments = declareValue("payments", Long.class, 0L);
+
+    @Override
+    public void credit(long cents) {
+      payments.set(payments.get() + 1);
+      turn().callTask("pay-" + payments.get(), Bank.class, bank -> bank.pay(cents))
+          .onSuccess(Payee.class, Payee::paid).onFailure(Payee.class, Payee::failed);
+    }
+
+    @Override
+    public void paid(long cents) {}
+
+    @Override
+    public void failed() {}
+  }
+
+  /** Returns the ids that the bank gets. */
+  private static Set<String> deployPayee(Borough borough) {
+    Set<String> ids = ConcurrentHashMap.newKeySet();
+    borough.tasks(Bank.class, task -> cents -> {
+      ids.add(task.id());
+      return Future.succeededFuture(cents);
+    }, new TaskOptions());
+    borough.deployService("account/payee", Payee.class, PayeeActor::new, new ActorOptions()).await();
+    return ids;
   }
 
   /** The obvious way: a consumer that has not committed reads the records again, and gives each its former id. */
@@ -239,6 +319,9 @@ class KafkaTest {
   @Test
   void deletedRecordsStopTheReaderUntilAPersonSkipsThem(Borough borough, BoroughCluster cluster) {
     Topic topic = Topic.create(broker, "lost", 1);
+    String reader = read(borough, topic);
+    await().until(() -> topic.inlet(borough, 0).position() != null);
+    readers.undeploy(reader).await();
     topic.credit(List.of("gus"), 5);
     topic.admin(admin -> admin.deleteRecords(Map.of(topic.first(), RecordsToDelete.beforeOffset(3))).all());
     Inlet inlet = topic.inlet(borough, 0);
@@ -254,6 +337,108 @@ class KafkaTest {
     assertThat(balances(borough, List.of("gus"))).isEqualTo(4 + 5);
     assertThat(inlet.skipped(null, 10).await().values())
         .containsExactly(new Skipped(0, "the records before 3 are lost", null, null));
+  }
+
+  @Test
+  void aNewReaderBeginsAtTheOldestRecordThatKafkaHas(Borough borough, BoroughCluster cluster) {
+    Topic topic = Topic.create(broker, "trimmed", 1);
+    topic.credit(List.of("max"), 5);
+    topic.admin(admin -> admin.deleteRecords(Map.of(topic.first(), RecordsToDelete.beforeOffset(3))).all());
+    Inlet inlet = topic.inlet(borough, 0);
+
+    read(borough, topic);
+    await().until(() -> inlet.offset() == 5);
+    topic.admin(admin -> admin.deleteRecords(Map.of(topic.first(), RecordsToDelete.beforeOffset(5))).all());
+    topic.credit(List.of("max"), 1); // the deletion of the last record that was read is no loss
+
+    await().until(() -> inlet.offset() == 6);
+    cluster.awaitDrained();
+    assertThat(balances(borough, List.of("max"))).isEqualTo(4 + 5 + 1);
+    assertThat(WARNINGS).anyMatch(warning -> warning.contains("begins at 3"));
+  }
+
+  @Test
+  void anInletThatHasOnlyAnOffsetContinuesThere(Borough borough, BoroughCluster cluster) {
+    Topic topic = Topic.create(broker, "offset", 1);
+    long sum = topic.credit(List.of("ned"), 3);
+    Inlet inlet = topic.inlet(borough, 0);
+    inlet.take(0, 2, List.of(new Credit("ned", 1), new Credit("ned", 2)), List.of());
+
+    read(borough, topic);
+
+    await().until(() -> inlet.offset() == 3);
+    cluster.awaitDrained();
+    assertThat(balances(borough, List.of("ned"))).isEqualTo(sum);
+  }
+
+  /** One reader is away while its log is cut, and one runs on. A third log stays whole through the new epoch. */
+  @Test
+  void aLogThatWasCutStopsItsReaderUntilAPersonGoesBack(Borough borough, BoroughCluster cluster) throws IOException {
+    Topic away = Topic.create(broker, "away", 1);
+    Topic running = Topic.create(broker, "running", 1);
+    Topic whole = Topic.create(broker, "whole", 1);
+    List<Topic> topics = List.of(away, running, whole);
+    topics.forEach(topic -> topic.credit(List.of(topic.name()), 5));
+    Map<Topic, byte[]> fiveRecords =
+        Map.of(away, Files.readAllBytes(segment(away)), running, Files.readAllBytes(segment(running)));
+    topics.forEach(topic -> topic.credit(List.of(topic.name()), 5));
+    List<String> deployed = topics.stream().map(topic -> read(borough, topic)).toList();
+    topics.forEach(topic -> await().until(topic.inlet(borough, 0)::offset, isEqual(10L)));
+    readers.undeploy(deployed.get(0)).await();
+
+    restartBrokerWith(fiveRecords);
+    topics.forEach(topic -> topic.credit(List.of(topic.name()), 8));
+    read(borough, away);
+
+    for (Topic topic : List.of(away, running)) {
+      awaitStop(borough, topic, "is at 10, but Kafka's log was cut to 5", 10);
+      topic.inlet(borough, 0).goBack(10, 5);
+      await().until(topic.inlet(borough, 0)::offset, isEqual(13L));
+    }
+    await().until(whole.inlet(borough, 0)::offset, isEqual(18L));
+    cluster.awaitDrained();
+    topics.forEach(topic -> assertThat(balances(borough, List.of(topic.name()))).isEqualTo(15 + 15 + 36));
+  }
+
+  /**
+   * Restored disks give other records the same offsets and epochs, and compaction leaves gaps. Here the logs of two
+   * topics are replaced by such files.
+   */
+  @Test
+  void aReplacedRecordOfTheSameEpochStopsTheReaderButARemovedOneDoesNot(Borough borough) throws IOException {
+    Topic replaced = Topic.create(broker, "replaced", 1);
+    Topic compacted = Topic.create(broker, "compacted", 1);
+    for (Topic topic : List.of(replaced, compacted)) {
+      topic.credit(List.of(topic.name()), 2);
+      String reader = read(borough, topic);
+      await().until(topic.inlet(borough, 0)::offset, isEqual(2L));
+      readers.undeploy(reader).await();
+    }
+    int readBytes = (int) Files.size(segment(compacted));
+    compacted.credit(List.of("compacted"), 3);
+    byte[] log = Files.readAllBytes(segment(compacted));
+
+    restartBrokerWith(Map.of(replaced, log, compacted, Arrays.copyOfRange(log, readBytes, log.length)));
+    read(borough, replaced);
+    read(borough, compacted);
+
+    awaitStop(borough, replaced, "is at 2, but Kafka's log was cut before that offset", 2);
+    await().until(compacted.inlet(borough, 0)::offset, isEqual(5L));
+  }
+
+  @Test
+  void goingBackKeepsWhatWasSkippedAndRefusesAWrongOffset(Borough borough) {
+    Inlet inlet = borough.service(Inlet.class, "inlet/back/0");
+    inlet.take(0, 2, List.of(), List.of(new Skipped(1, "first", null, null)));
+
+    inlet.goBack(2, 1);
+    inlet.take(1, 3, List.of(), List.of(new Skipped(1, "second", null, null), new Skipped(2, "third", null, null)));
+
+    assertThat(inlet.skipped(null, 10).await().values()).extracting(Skipped::reason)
+        .containsExactly("first", "Kafka's log was cut to 1", "second", "third");
+    assertThatThrownBy(() -> inlet.goBack(2, 1)).hasMessageContaining("an inlet at 3 cannot go back");
+    assertThatThrownBy(() -> inlet.goBack(3, 4)).hasMessageContaining("cannot go back");
+    assertThatThrownBy(() -> inlet.goBack(3, -1)).hasMessageContaining("cannot go back");
   }
 
   @Test
@@ -325,17 +510,45 @@ class KafkaTest {
     return readers.deployVerticle(new TopicReader(borough, broker.clientConfig(), topic.name(), WARNINGS::add)).await();
   }
 
+  private static void awaitStop(Borough borough, Topic topic, String words, long offset) {
+    Inlet inlet = topic.inlet(borough, 0);
+    String warning = topic.inletName(0) + " " + words;
+    await().until(() -> inlet.offset() != offset || WARNINGS.stream().anyMatch(each -> each.contains(warning)));
+    assertThat(inlet.offset()).isEqualTo(offset);
+  }
+
+  private static Path segment(Topic topic) {
+    return folder.resolve("kafka/data/" + topic.first() + "/00000000000000000000.log");
+  }
+
+  /** Replaces the logs of topics while the broker is stopped. The broker builds their indexes again. */
+  private static void restartBrokerWith(Map<Topic, byte[]> logs) throws IOException {
+    broker.close();
+    try {
+      for (Map.Entry<Topic, byte[]> log : logs.entrySet()) {
+        Path segment = Files.write(segment(log.getKey()), log.getValue());
+        try (DirectoryStream<Path> derived = Files.newDirectoryStream(segment.getParent(), "*{index,snapshot}")) {
+          for (Path file : derived) {
+            Files.delete(file);
+          }
+        }
+      }
+    } finally {
+      broker.start();
+    }
+  }
+
   /** Returns a client that never tells its caller of an inlet's offset above this one. */
   private static Borough hangingAfter(long offset, Borough borough, Promise<Long> taken) {
     return (Borough) Proxy.newProxyInstance(Borough.class.getClassLoader(), new Class<?>[] {Borough.class},
         (proxy, method, arguments) -> ((Future<?>) method.invoke(borough, arguments)).compose(result ->
-            (Long) result > offset ? Future.future(never -> taken.tryComplete((Long) result))
-                : Future.succeededFuture(result)));
+            result instanceof Position at && at.offset() > offset
+                ? Future.future(never -> taken.tryComplete(at.offset())) : Future.succeededFuture(result)));
   }
 
-  private static BoroughOptions restoreBackup() throws IOException, InterruptedException {
+  private static BoroughOptions restoreBackup(String name) throws IOException, InterruptedException {
     Path log = folder.resolve("restore.log");
-    String data = folder.resolve("restored").toString();
+    String data = folder.resolve("restored-" + name).toString();
     int exitCode = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), BoroughCommand.class.getName(),
         "restore", "--from", folder.resolve("backups").toString(), "--data", data, "--copies", "1",
