@@ -3,7 +3,9 @@ package io.borough;
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
+import io.borough.impl.spi.LostFields;
 import io.borough.impl.spi.TypedTasks;
+import io.borough.impl.spi.ValueWarnings;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
@@ -215,6 +217,18 @@ public final class ServiceCall<R> {
     tasksOf(turn).checkAsked(partition, request());
   }
 
+  /**
+   * Returns the name under which a node stores the tasks of an interface.
+   *
+   * @param turn of that node
+   * @param tasks the interface
+   * @return its {@link io.borough.options.TaskOptions#setStoredName stored name}, or else its simple name; null when
+   *     the node has not registered it
+   */
+  public static String storedNameOf(Turn turn, Class<?> tasks) {
+    return tasksOf(turn).storedNameOf(tasks);
+  }
+
   private static TypedTasks tasksOf(Turn turn) {
     if (turn instanceof TypedTasks tasks && turn instanceof TurnWrites) {
       return tasks;
@@ -242,6 +256,23 @@ public final class ServiceCall<R> {
     }
     String array = json.bytes().toString().strip();
     return Buffer.buffer(array.substring(1, array.length() - 1));
+  }
+
+  /**
+   * Looks for a field of a stored result that seems to have been renamed or moved since. Such a field is also logged
+   * once, and fails a test in the strict mode.
+   *
+   * @param json as for {@link #readResult}
+   * @return a sentence on the field that {@link #readResult} loses, or null
+   */
+  public String checkResult(Buffer json) {
+    String loss = recorded.ignoresResult() || result == Void.class ? null : LostFields.in(json, result);
+    if (loss == null) {
+      return null;
+    }
+    String warning = "a stored result of " + recorded.service().type().getSimpleName() + "." + method + ": " + loss;
+    ValueWarnings.report(warning);
+    return warning;
   }
 
   /**

@@ -9,7 +9,6 @@ import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.codec.JsonText;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.Hazard;
 import io.borough.impl.schema.Hazard.Evidence;
 import io.borough.impl.schema.Hazard.Holder;
@@ -77,7 +76,7 @@ final class HazardSearch {
       searches.add(inPages(after -> host.cluster().outboxes("", true, after, AT_ONCE, SEARCH_MS)
           .map(page -> page.stream().map(OutboxSummary::partition).toList()), this::inOutbox));
     }
-    if (!hazards.stream().allMatch(Hazard::isOfState)) {
+    if (hazards.stream().anyMatch(each -> each.holder() == Holder.RESULT)) {
       searches.add(store.patterns().compose(all -> SchemaStore.inOrder(all, this::inRunsOf)));
     }
     return Future.join(searches).map(searched -> judge(refusesGuesses));
@@ -170,13 +169,16 @@ final class HazardSearch {
   }
 
   private Future<?> inRun(Partition run) {
-    ActorSchema tasks = candidate.outline() == null ? ActorSchema.EMPTY : candidate.outline().taskTypes();
     return run.get(Buffer.buffer(StoredStep.RUN)).compose(row -> !StoredStep.isOpenRun(row) ? Future.succeededFuture()
-        : read(run, StoredStep.STEPS, entry -> StoredStep.in(entry.value()).forEach(step -> note(each ->
-            each.holder() == step.holder() && (step.receiver() == null
-                ? each.pattern() == null && step.isOfTask(each.name(), tasks)
-                : serves(each, step.receiver()) && each.name().equals(step.method()))
-                && each.harms().test(step.json()), step + " of the open run", run))));
+        : read(run, StoredStep.STEPS, entry -> StoredStep.in(entry.value()).ifPresent(step ->
+            note(each -> harms(each, step), "the step " + step.name() + " of the open run", run))));
+  }
+
+  private boolean harms(Hazard hazard, StoredStep step) {
+    boolean isCalled = step.receiver() == null
+        ? hazard.pattern() == null && step.isOfTask(hazard.name(), candidate.outline().taskTypes())
+        : serves(hazard, step.receiver()) && hazard.name().equals(step.method());
+    return hazard.holder() == Holder.RESULT && isCalled && hazard.harms().test(step.result());
   }
 
   /** Passes a value's entry, or the first rows of a table. */

@@ -18,11 +18,13 @@ enum Blockage {
   /** The run is overdue, and has no timer that would continue it. No turn can store this, so a read finds it. */
   LOST_TIMERS,
   /** The method has other arguments for a step or an undo. Only a check reports this, and the run goes on. */
-  CHANGED_ARGUMENTS;
+  CHANGED_ARGUMENTS,
+  /** The method no longer reads a field of a step's result, which may have been renamed. The run goes on. */
+  CHANGED_RESULT;
 
   /** Returns whether a finding of a check lets its run go on. */
   static boolean isWarning(WorkflowFailure finding) {
-    return finding.reason().equals(CHANGED_ARGUMENTS.name());
+    return finding.reason().equals(CHANGED_ARGUMENTS.name()) || finding.reason().equals(CHANGED_RESULT.name());
   }
 
   /** Describes a blockage. The step may be null, and a long message is cut as a refusal's is. */

@@ -3,6 +3,7 @@ package io.borough.workflows;
 import static io.borough.workflows.Blockage.BOUND_PASSED;
 import static io.borough.workflows.Blockage.CHANGED_ARGUMENTS;
 import static io.borough.workflows.Blockage.CHANGED_CODE;
+import static io.borough.workflows.Blockage.CHANGED_RESULT;
 import static io.borough.workflows.Blockage.FAULTY_CODE;
 import static io.borough.workflows.Blockage.UNKNOWN_VERSION;
 import static io.borough.workflows.Blockage.UNREADABLE_STATE;
@@ -303,7 +304,7 @@ final class Replay<I, R> implements Flow {
 
   /** Every replay describes the call, because its function may await a step or change a variable of the method. */
   private <S, T> Call<S, T> call(String name, Kind kind, Class<S> type, String partition, ServiceCall<T> call) {
-    Call<S, T> step = new Call<>(meet(name, kind, methodOf(kind, type, call), partition, call), type, call);
+    Call<S, T> step = new Call<>(meet(name, kind, type, partition, call), type, call);
     uncommitted.add(step);
     return step;
   }
@@ -383,11 +384,13 @@ final class Replay<I, R> implements Flow {
   }
 
   /** Returns the stored row of the method's next step, or a new one. */
-  private StepRow meet(String given, Kind kind, String method, String partition, ServiceCall<?> call) {
+  private StepRow meet(String given, Kind kind, Class<?> type, String partition, ServiceCall<?> call) {
     requireRunning();
     int use = usesOfNames.merge(given, 1, Integer::sum);
     String name = use == 1 ? given : given + "#" + use;
+    String method = call == null ? null : methodOf(kind, type, call);
     StepRow wanted = new StepRow(stored.size() + begun.size() + 1, name, kind, method, partition);
+    wanted.task = kind == Kind.TASK ? run.storedNameOf(type, call) : null;
     Arguments arguments = call == null ? null
         : encode(wanted, () -> Arguments.of(call, partition, List.of(now, run.row.started)));
     wanted.digest = arguments == null ? null : arguments.digest();
@@ -585,6 +588,11 @@ final class Replay<I, R> implements Flow {
     }
 
     private T outcome() {
+      String loss = row.isResultChecked ? null : call.checkResult(row.result);
+      row.isResultChecked = true;
+      if (loss != null) {
+        warn(CHANGED_RESULT.at(row.name, loss));
+      }
       return row.decoded.get(() -> read(row, () -> call.readResult(row.result)));
     }
 

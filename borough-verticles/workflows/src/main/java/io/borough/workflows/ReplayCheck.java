@@ -21,6 +21,7 @@ final class ReplayCheck {
 
   private final Borough borough;
   private final WorkflowDeclaration<?, ?> declaration;
+  private final Map<Class<?>, String> storedNames;
   private final ReadStream<String> names;
   private final Promise<ReplayReport> report = Promise.promise();
   private final Map<String, WorkflowFailure> causes = new TreeMap<>();
@@ -29,7 +30,9 @@ final class ReplayCheck {
   private long blocked;
   private int unfinished = 1; // the stream of names, and the partitions that are being read
 
-  ReplayCheck(Borough borough, String prefix, WorkflowDeclaration<?, ?> declaration) {
+  ReplayCheck(Borough borough, String prefix, WorkflowDeclaration<?, ?> declaration,
+      Map<Class<?>, String> storedNames) {
+    this.storedNames = storedNames;
     this.borough = borough;
     this.declaration = declaration;
     this.names = borough.partitions(prefix.endsWith("*") ? prefix.substring(0, prefix.length() - 1) : prefix);
@@ -46,7 +49,7 @@ final class ReplayCheck {
     partition.get(Buffer.buffer(RunRow.KEY))
         .compose(row -> !mayBeOpen(row) ? Future.<Void>succeededFuture() : SavedRuns.read(partition).map(entries -> {
           if (mayBeOpen(entries.get(RunRow.KEY))) { // it may have ended between the two reads
-            count(name, SavedRuns.check(declaration, entries));
+            count(name, SavedRuns.check(declaration, storedNames, entries));
           }
           return null;
         }))

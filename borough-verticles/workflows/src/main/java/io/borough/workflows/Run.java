@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +40,7 @@ final class Run<I, R> {
   final List<StepRow> steps = new ArrayList<>();
   final Inbox inbox = new Inbox();
   private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
+  private Function<Class<?>, String> storedNames = tasks -> null;
   private Buffer inputJson; // null until it is needed
   private int undoCount;
   private Changes<R> changes = new Changes<>();
@@ -100,6 +102,18 @@ final class Run<I, R> {
     } else if (step.signal != 0) {
       inbox.takenBy(step);
     }
+  }
+
+  /** Sets what returns the stored name of an interface of tasks, or null if that is not known. */
+  Run<I, R> withStoredNames(Function<Class<?>, String> names) {
+    storedNames = names;
+    return this;
+  }
+
+  /** Returns the stored name of a task, or null if it is not known. */
+  String storedNameOf(Class<?> tasks, ServiceCall<?> call) {
+    String name = storedNames.apply(tasks);
+    return name == null ? null : name + "." + call.method();
   }
 
   Buffer inputJson() {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -106,7 +107,8 @@ final class SavedRuns {
   }
 
   /** Returns what {@link Run#check} finds for the run that some entries hold. */
-  static <I, R> WorkflowFailure check(WorkflowDeclaration<I, R> declaration, SortedMap<String, Buffer> entries) {
+  static <I, R> WorkflowFailure check(WorkflowDeclaration<I, R> declaration, Map<Class<?>, String> storedNames,
+      SortedMap<String, Buffer> entries) {
     Run<I, R> run;
     try {
       RunRow row = RunRow.read(entries.get(RunRow.KEY));
@@ -115,6 +117,6 @@ final class SavedRuns {
     } catch (RuntimeException e) { // also for a field of another type
       return Blockage.UNREADABLE_STATE.at(null, "the run cannot be read: " + e.getMessage());
     }
-    return run.check();
+    return run.withStoredNames(storedNames::get).check();
   }
 }

@@ -30,6 +30,7 @@ final class StepRow {
   final String method; // of a task or a call
   final String partition; // of a call
   private final String givenName;
+  String task; // the method under its interface's stored name; null for other steps, and where that is not known
   String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
   String values; // the Scalars of those arguments
   String cause; // what the ids of the step's work follow from, or null when that is its name
@@ -46,6 +47,7 @@ final class StepRow {
   int signal; // the number of the signal that the step has taken, or 0
   String taskId; // of a task that has been uncertain
   boolean settled;
+  boolean isResultChecked; // not stored
   int outcomeBytes; // not stored
   final DecodedResult decoded = new DecodedResult(); // not stored
 
@@ -78,9 +80,14 @@ final class StepRow {
     return givenName.equals(other.givenName);
   }
 
-  /** Returns whether another step has the same kind, method and receiver. */
+  /** Returns whether another step has the same kind, method and receiver. A task may keep either of its names. */
   boolean hasTargetOf(StepRow other) {
-    return kind == other.kind && Objects.equals(method, other.method) && Objects.equals(partition, other.partition);
+    return kind == other.kind && Objects.equals(partition, other.partition)
+        && (Objects.equals(method, other.method) || Objects.equals(storedMethod(), other.storedMethod()));
+  }
+
+  private String storedMethod() {
+    return task != null ? task : method;
   }
 
   /** Returns whether the step takes the outcome of its work. Lost work may come back, as a dead letter does. */
@@ -115,7 +122,7 @@ final class StepRow {
         .with("partition", partition).with("state", state).with("began", began).with("revision", revision)
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
         .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
-        .with("digest", digest).with("values", values).with("cause", cause);
+        .with("digest", digest).with("values", values).with("cause", cause).with("task", task);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -128,6 +135,7 @@ final class StepRow {
     JsonObject fields = json.fields();
     StepRow row = new StepRow(number, json.required("name"), Kind.valueOf(json.required("kind")),
         fields.getString("method"), fields.getString("partition"));
+    row.task = fields.getString("task");
     row.digest = fields.getString("digest");
     row.values = fields.getString("values");
     row.cause = fields.getString("cause");

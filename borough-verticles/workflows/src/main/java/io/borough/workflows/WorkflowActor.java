@@ -133,7 +133,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
             .compose(read -> signals.isEmpty() ? Future.succeededFuture()
                 : SavedRuns.collect(state.scan(new ScanOptions().setPrefix(Buffer.buffer(Inbox.KEYS))), entries));
     return loaded.map(all -> {
-      run = new Run<>(declaration, input::get, row, entries);
+      run = runOf(row, entries);
       return null;
     });
   }
@@ -152,7 +152,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
         throw Run.tooLarge("the input", json, Run.MAX_VALUE_BYTES);
       }
       input.set(given);
-      run = new Run<>(declaration, input::get, Run.rowOfNew(declaration, idOfNewRun(), now()), new TreeMap<>());
+      run = runOf(Run.rowOfNew(declaration, idOfNewRun(), now()), new TreeMap<>());
       run.row.level = turn().featureLevel() >= RunRow.LEVEL_13 ? RunRow.LEVEL_13 : 0;
       if (run.row.deadline != null) {
         turn().setTimer(deadlineTimer(), run.row.deadline, null);
@@ -167,6 +167,11 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private String versionTimer() {
     return VERSION_TIMERS + run.row.version;
+  }
+
+  private Run<I, R> runOf(RunRow row, SortedMap<String, Buffer> entries) {
+    return new Run<>(declaration, input::get, row, entries)
+        .withStoredNames(tasks -> ServiceCall.storedNameOf(turn(), tasks));
   }
 
   private static <T> Buffer encode(Codec<T> codec, T value) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -36,8 +37,24 @@ public final class Workflows {
    *     when a partition cannot be read
    */
   public static Future<ReplayReport> check(Borough borough, String prefix, WorkflowDeclaration<?, ?> workflow) {
+    return check(borough, prefix, workflow, Map.of());
+  }
+
+  /**
+   * Checks code that has renamed interfaces of tasks; otherwise as {@link #check(Borough, String,
+   * WorkflowDeclaration)}.
+   *
+   * @param borough a started node or client
+   * @param prefix of this workflow's partitions
+   * @param workflow the new code
+   * @param storedNames the {@link io.borough.options.TaskOptions#setStoredName stored names} of those interfaces
+   * @return the report
+   */
+  public static Future<ReplayReport> check(Borough borough, String prefix, WorkflowDeclaration<?, ?> workflow,
+      Map<Class<?>, String> storedNames) {
     Objects.requireNonNull(prefix, "prefix");
-    return new ReplayCheck(borough, prefix, Objects.requireNonNull(workflow, "workflow")).run();
+    Objects.requireNonNull(workflow, "workflow");
+    return new ReplayCheck(borough, prefix, workflow, Map.copyOf(storedNames)).run();
   }
 
   /**
@@ -49,6 +66,19 @@ public final class Workflows {
    * @throws UncheckedIOException when the folder cannot be listed
    */
   public static void assertReplays(WorkflowDeclaration<?, ?> workflow, Path folder) {
+    assertReplays(workflow, folder, Map.of());
+  }
+
+  /**
+   * Replays saved runs with code that has renamed interfaces of tasks; otherwise as {@link
+   * #assertReplays(WorkflowDeclaration, Path)}.
+   *
+   * @param workflow the code
+   * @param folder has the runs
+   * @param storedNames the {@link io.borough.options.TaskOptions#setStoredName stored names} of those interfaces
+   */
+  public static void assertReplays(WorkflowDeclaration<?, ?> workflow, Path folder, Map<Class<?>, String> storedNames) {
+    Objects.requireNonNull(storedNames, "storedNames");
     List<Path> files;
     try (Stream<Path> listed = Files.list(folder)) {
       files = listed.filter(file -> file.toString().endsWith(".jsonl")).sorted().toList();
@@ -60,7 +90,7 @@ public final class Workflows {
     }
     List<String> problems = new ArrayList<>();
     for (Path file : files) {
-      String problem = problemOf(workflow, file);
+      String problem = problemOf(workflow, storedNames, file);
       if (problem != null) {
         problems.add(file.getFileName() + ": " + problem);
       }
@@ -71,7 +101,7 @@ public final class Workflows {
     }
   }
 
-  private static String problemOf(WorkflowDeclaration<?, ?> workflow, Path file) {
+  private static String problemOf(WorkflowDeclaration<?, ?> workflow, Map<Class<?>, String> storedNames, Path file) {
     SortedMap<String, Buffer> entries;
     try {
       entries = SavedRuns.read(file);
@@ -83,7 +113,7 @@ public final class Workflows {
     if (!entries.containsKey(RunRow.KEY)) {
       return "the exported partition has no run";
     }
-    WorkflowFailure cause = SavedRuns.check(workflow, entries);
+    WorkflowFailure cause = SavedRuns.check(workflow, storedNames, entries);
     return cause == null || Blockage.isWarning(cause) ? null : cause.reason() + ": " + cause.message();
   }
 

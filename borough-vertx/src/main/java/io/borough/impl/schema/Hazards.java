@@ -149,14 +149,10 @@ public final class Hazards {
     String place = "argument " + (index + 1) + " of " + method;
     for (FieldChanges.Move each : moves(change)) {
       add(Holder.ARGUMENTS, name, each.isEvident() ? Evidence.SCHEMAS : Evidence.NONE, place, each.problem(),
-          each.remedy(" while older timers, messages, tasks or undos are stored"),
+          each.remedy(" while older timers, messages or tasks are stored"),
           body -> each.harms(StoredJson.argumentOf(body, index, count), null));
     }
     addMerges(Holder.ARGUMENTS, name, place, change, body -> StoredJson.argumentOf(body, index, count), null);
-    for (Finding each : findings(change, Effect.UNREADABLE)) {
-      add(Holder.ARGUMENTS, name, Evidence.BYTES, place + at(each), each.problem(), "Keep the type" + UNTIL_RUNS_END,
-          body -> CallFit.refuses(change.read(), StoredJson.argumentOf(body, index, count)));
-    }
   }
 
   /** A step does not store which overload it has called, so its result is unreadable if none could return it. */

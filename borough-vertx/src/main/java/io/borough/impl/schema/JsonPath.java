@@ -2,6 +2,7 @@ package io.borough.impl.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.borough.impl.schema.Shape.Cases;
+import io.borough.impl.spi.LostFields;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Function;
@@ -79,7 +80,7 @@ record JsonPath(List<Step> steps) {
 
   /** Returns whether a value at this path differs from what a reader gets who misses it. */
   boolean isSetIn(Node start) {
-    return valuesIn(start).anyMatch(node -> !StoredJson.isDefault(node.value));
+    return valuesIn(start).anyMatch(node -> !LostFields.isDefault(node.value));
   }
 
   boolean isSetIn(Buffer json) {

@@ -1,5 +1,7 @@
 package io.borough.impl.schema;
 
+import static io.borough.impl.spi.LostFields.isDefault;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,6 +13,7 @@ import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
 import io.borough.impl.spi.JsonMappers;
+import io.borough.impl.spi.LostFields;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -123,12 +126,6 @@ final class StoredJson {
     return value.isTextual() || !type.equals("String") && !(field instanceof Constants);
   }
 
-  /** Returns whether a reader that misses a value gets the same one. */
-  static boolean isDefault(JsonNode value) {
-    return value.isContainerNode() ? value.isEmpty() : value.isNumber() ? value.doubleValue() == 0
-        : value.isNull() || value.isBoolean() && !value.booleanValue();
-  }
-
   /** Returns whether the JSON has a name that its reader does not know, as it has for a computed property. */
   boolean hasUnknown(String name) {
     List<Fields> found = new ArrayList<>();
@@ -161,7 +158,7 @@ final class StoredJson {
   static boolean lacks(Buffer written, Loss loss, boolean replaces) {
     JsonNode json = parse(written);
     return loss.merged() ? replaces : loss.heirs().stream().map(json::findValues)
-        .anyMatch(values -> (replaces || !values.isEmpty()) && values.stream().allMatch(StoredJson::isDefault));
+        .anyMatch(values -> (replaces || !values.isEmpty()) && values.stream().allMatch(LostFields::isDefault));
   }
 
   /** Passes each object with the shape that reads it. */

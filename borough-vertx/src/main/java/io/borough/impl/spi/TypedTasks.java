@@ -33,6 +33,9 @@ public interface TypedTasks {
   /** Sends a message whose answer calls callbacks, as the end of a task does. */
   Started askTyped(String partition, Payload call);
 
+  /** Returns the stored name of an interface of tasks, or null when this node has not registered it. */
+  String storedNameOf(Class<?> tasks);
+
   /** Throws what {@link #startTyped} would throw for this call. */
   void checkTyped(Class<?> tasks, Payload call);
 

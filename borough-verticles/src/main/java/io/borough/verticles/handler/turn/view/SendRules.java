@@ -37,6 +37,12 @@ public record SendRules(int maxOutbox, int maxTasks, UnaryOperator<String> store
     return stored;
   }
 
+  /** Returns the stored name of an interface, or null unless this node has it. */
+  String storedNameOf(Class<?> type) {
+    TaskInterface tasks = taskInterfaces.apply(type);
+    return tasks == null ? null : tasks.prefix().substring(0, tasks.prefix().length() - 1);
+  }
+
   /** Returns the stored name for a call of an interface. Throws {@code INVALID_ARGUMENT} unless this node has it. */
   String storedTaskName(Class<?> type, Payload call) {
     TaskInterface tasks = taskInterfaces.apply(type);

@@ -514,6 +514,11 @@ public final class TurnView extends ReadView
   }
 
   @Override
+  public String storedNameOf(Class<?> type) {
+    return rules.storedNameOf(type);
+  }
+
+  @Override
   public void checkTyped(Class<?> type, Payload call) {
     rules.storedTaskName(type, call);
     TaskRules.encodeInput(call, null);
