@@ -32,9 +32,9 @@ import java.util.function.Consumer;
  * passed to their actions, so that each is converted once. An action writes before it returns. After a walk that has
  * left rows, the step converts nothing more, so walks and values keep their order.
  *
- * <p>Before a step that leaves rows is written, the code runs again on tables that seem to end soon. These runs write
- * nothing, and fail the step if its end would change the result. So keep sums in values, write outside of an action
- * only after a walk's last row, and leave effects outside of the turn to {@link Turn#onCommit} or a task.
+ * <p>Fields and local variables do not outlast a step, and code outside of an action runs in every step. So keep sums
+ * in values, and do what must happen once when a walk has completed with true. The test kit's strict mode checks that,
+ * and so does {@link io.borough.options.ActorOptions#setRehearseMigrations}.
  *
  * <p>Thread: the actor's context, until the step ends.
  */
@@ -178,6 +178,7 @@ public final class Migration {
       List<Entry> passed = rows.entries();
       progress.put(part, rows.more() ? TableRange.cursorOf(passed.get(passed.size() - 1).key()) : ENDED);
       hasLeftRows |= rows.more();
+      rows.onPassed().run();
       return !rows.more();
     });
   }

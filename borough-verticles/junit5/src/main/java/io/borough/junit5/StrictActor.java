@@ -77,7 +77,7 @@ final class StrictActor extends PartitionActor {
   protected Future<Boolean> migrateState(Migration migration) {
     ReadView view = (ReadView) migration.turn();
     if (mode.checks(view.partition())) {
-      ((StepRows) view.origin()).useFewRows();
+      ((StepRows) view.origin()).beStrict();
     }
     return kept.load(view,
         actor -> ActorCalls.migrate(actor, migration.turn(), migration.from(), ActorCalls.progressOf(migration)));

@@ -27,6 +27,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -118,6 +120,7 @@ class MigrationStepsTest {
     });
     return Future.all(
         node.deployActor("shop/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(1_500).setMaxOutbox(1_500)),
+        node.deployActor("rehearsed/*", Shop::new, new ActorOptions().setVersion(1).setRehearseMigrations(true)),
         node.deployActor("small/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(2)),
         node.deployActor("hasty/*", Shop::new, new ActorOptions().setVersion(1).setTurnTimeoutMs(1_000)));
   }
@@ -216,6 +219,7 @@ class MigrationStepsTest {
 
   @Test
   void codeThatIsRightInStepsIsAccepted() {
+    rehearse();
     fill(2_001, (step, shop) -> {
       step.setValue("currency", Codec.string(), "EUR");
       step.turn().setTimer("audit", Duration.ofDays(1), null);
@@ -234,6 +238,47 @@ class MigrationStepsTest {
   }
 
   @Test
+  void withoutARehearsalEachStepRunsOnceAndADoubtIsOnlyLogged() {
+    AtomicLong runs = new AtomicLong();
+    PrintStream err = System.err;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true));
+    try {
+      fill(2_001, (step, shop) -> shop.toCents(step).onSuccess(done -> runs.incrementAndGet()));
+      call();
+      assertThat(runs).hasValue(3);
+      assertThat(log.toString()).doesNotContain("may depend on the number of its steps");
+
+      fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> shop.total.set(shop.sum)));
+      assertThat(call()).isEqualTo("1");
+      assertThat(log.toString()).contains(name, "after a forEachRow that has completed with false");
+
+      fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> shop.orders.clear()));
+      call();
+      assertThat(log.toString()).contains(name, "changes rows that its forEachRow has not reached");
+
+      fill(1_001, (step, shop) -> {
+        shop.drafts.clear();
+        return shop.toCents(step);
+      });
+      call();
+      assertThat(log.toString()).contains(name, "writes again before a forEachRow");
+    } finally {
+      System.setErr(err);
+    }
+  }
+
+  @Test
+  void aRehearsalLeavesAMessageBehindTheWalkToTheLastStep() {
+    rehearse();
+    fill(2_001, (step, shop) -> shop.toCents(step)
+        .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(1), name, Payload.of("migrated"))));
+    call();
+
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(1L);
+  }
+
+  @Test
   void randomKeysAreAcceptedAndHideNoFault() {
     Code copy = (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.drafts.put(UUID.randomUUID().toString(), euros);
@@ -248,6 +293,7 @@ class MigrationStepsTest {
 
   @Test
   void eachRowStartsATaskWithARandomKey() {
+    rehearse();
     fill(1_001, (step, shop) -> step.forEachRow(shop.orders,
         (id, euros) -> step.turn().startTask(UUID.randomUUID().toString(), "endless", null)));
     call();
@@ -258,6 +304,7 @@ class MigrationStepsTest {
   /** As by chance, only the first run picks an order. */
   @Test
   void aMessageThatDependsOnChanceIsSentWithItsRow() {
+    rehearse();
     AtomicLong runs = new AtomicLong();
     fill(1_001, (step, shop) -> {
       boolean picks = runs.incrementAndGet() == 1;
@@ -275,6 +322,7 @@ class MigrationStepsTest {
   /** The coin shows 1 in one run alone, so a single repetition of the steps does not show that it is random. */
   @Test
   void aRandomValueThatRepeatsItselfIsAccepted() {
+    rehearse();
     AtomicLong tosses = new AtomicLong();
     fill(1_001, (step, shop) -> step.takeValue("rate", Codec.int64(),
         rate -> shop.total.set(tosses.incrementAndGet() == 2 ? 1L : 0L)).compose(taken -> shop.toCents(step)));
@@ -284,6 +332,7 @@ class MigrationStepsTest {
 
   @Test
   void aTimeACounterARowElsewhereAndACommitHandlerForEachRowAreAccepted() {
+    rehearse();
     AtomicLong committed = new AtomicLong();
     fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.orders.delete(id);
@@ -319,6 +368,7 @@ class MigrationStepsTest {
 
   @Test
   void aCallAtTheEndLeavesOnlyAtTheEnd() {
+    rehearse();
     String log = "log of " + name;
     fill(2_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> shop.total.update(was -> was + 1))
         .compose(done -> !done ? Future.succeededFuture(false) : step.turn().otherPartition(log)
@@ -420,7 +470,12 @@ class MigrationStepsTest {
     return !walks.list().contains(false);
   }
 
+  private void rehearse() {
+    name = name.replace("shop/", "rehearsed/");
+  }
+
   private void assertRefused(int orders, String cause, Code migration) {
+    rehearse();
     fill(orders, migration);
 
     assertThatThrownBy(this::call).hasMessageContaining(cause).isInstanceOfSatisfying(BoroughException.class,

@@ -258,6 +258,17 @@ class MigrationsTest {
   }
 
   @Test
+  void theStrictModeFindsAMessageThatProductionWouldSendInEachStep() {
+    String name = "hall/repeating";
+    Hall.MIGRATIONS.put(name, step -> step.forEachRow(table(step, "seats"), (seat, old) -> { })
+        .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(300), "plain/told", Payload.of("migrated"))));
+    Hall.fill(borough, name, 2);
+
+    assertFails(send(name, "a"), ErrorCode.ACTIVATION_FAILED, "each step would repeat the messages to plain/told");
+    repair(name);
+  }
+
+  @Test
   void theStrictModeAcceptsAMessageToARandomPartitionForEachRow() {
     String name = "hall/random";
     Hall.MIGRATIONS.put(name, step -> step.from() > 0 ? Future.succeededFuture(true)

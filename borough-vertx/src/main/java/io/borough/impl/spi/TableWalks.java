@@ -11,8 +11,9 @@ public interface TableWalks {
    * The rows of one step.
    *
    * @param more whether further rows follow; then there is at least one entry
+   * @param onPassed to be run when the action has had all entries
    */
-  record Rows(List<Entry> entries, boolean more) {}
+  record Rows(List<Entry> entries, boolean more, Runnable onPassed) {}
 
   /**
    * Reads the next rows of a table, as the turn's writes so far have left them.

@@ -14,6 +14,7 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.schema.OldForms;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
 import io.borough.verticles.handler.turn.version.MigrationCheck;
+import io.borough.verticles.handler.turn.version.StepOpening;
 import io.borough.verticles.handler.turn.version.StepRehearsal;
 import io.borough.verticles.handler.turn.version.StepRows;
 import io.borough.verticles.handler.turn.version.VersionTroubles;
@@ -34,7 +35,7 @@ import java.util.function.Predicate;
 /**
  * One step of a migration, which runs in the place of a request. Its write has the actor's writes and the partition's
  * next {@link StoredVersion}, and ends the chain. The next step reads that entry again, so each takes effect once. A
- * step that leaves rows is checked by a {@link StepRehearsal} first.
+ * step that leaves rows passes a {@link StepOpening} first, or on request a {@link StepRehearsal}.
  *
  * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
  */
@@ -105,9 +106,27 @@ final class MigrationTurn implements StepRehearsal.Actors {
     if (!ended && !view.hasWrites() && progress.equals(begun)) {
       throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
     }
-    next = new StoredVersion(from.version() + (ended ? 1 : 0), ended ? null : progress, origin);
-    return !rows.hasMore() ? Future.succeededFuture()
-        : new StepRehearsal(this, view, rows, begun, progress).check().map(repeated -> omitted = repeated).mapEmpty();
+    String doubt = shared.options().isRehearseMigrations() || rows.isStrict() ? null : rows.doubtOf(view);
+    if (doubt != null) {
+      troubles.doubt(describe() + " " + doubt);
+    }
+    return repeatedWork(progress).map(repeated -> {
+      omitted = repeated;
+      next = new StoredVersion(from.version() + (ended ? 1 : 0), ended ? null : progress, origin);
+      return null;
+    });
+  }
+
+  /** Returns the messages and tasks that the step leaves to the next one. Fails if a rehearsal refuses the step. */
+  private Future<Predicate<Mutation>> repeatedWork(Map<String, String> progress) {
+    if (!rows.hasMore()) {
+      return Future.succeededFuture(write -> false);
+    } else if (shared.options().isRehearseMigrations()) {
+      return new StepRehearsal(this, view, rows, begun, progress).check();
+    }
+    return new StepOpening(this, view, rows, progress).repeated().compose(repeated -> !rows.isStrict()
+        ? Future.succeededFuture(repeated)
+        : new StepRehearsal(this, view, rows, begun, progress).checkOmitting(repeated).map(repeated));
   }
 
   private <T> Future<T> withActor(Function<Activation, Future<T>> run) {

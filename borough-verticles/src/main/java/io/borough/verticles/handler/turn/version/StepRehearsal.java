@@ -24,6 +24,9 @@ import java.util.function.Predicate;
  * step. The two steps must leave what the one leaves. If they do not, all runs are repeated, and what differs
  * between repetitions is random, and does not count.
  *
+ * <p>These runs are told of an end that the table does not have, and a right migration may differ by its steps. So only
+ * the test kit's strict mode and {@code ActorOptions.setRehearseMigrations} ask for a rehearsal.
+ *
  * <p>Thread: the runner's context.
  */
 public final class StepRehearsal {
@@ -68,6 +71,20 @@ public final class StepRehearsal {
    */
   public Future<Predicate<Mutation>> check() {
     return lastAfter(step).compose(last -> asOne(step, last).compose(both -> judge(last, both)));
+  }
+
+  /**
+   * Runs the rehearsals for a test, whose step must write what it would write in production.
+   *
+   * @param omitted what the step leaves out without a rehearsal
+   */
+  public Future<Void> checkOmitting(Predicate<Mutation> omitted) {
+    return check().map(needless -> {
+      step.writes.stream().filter(needless.and(omitted.negate())).findFirst().ifPresent(write -> {
+        throw ErrorCode.TURN_FAILED.failure("each step would repeat " + StepEffects.subjectOf(write) + REMEDY);
+      });
+      return null;
+    });
   }
 
   private Future<Run> asOne(Run first, Run last) {

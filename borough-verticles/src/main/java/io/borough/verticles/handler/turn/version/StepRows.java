@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Chooses the rows that one run of a migration gets from each table, and remembers them for {@link StepRehearsal}. A
+ * Chooses the rows that one run of a migration gets from each table, and remembers them for the checks of a step. A
  * run is a step, or a rehearsal whose writes are discarded. Thread: the actor's context.
  */
 public final class StepRows implements TurnOrigin {
@@ -35,9 +35,17 @@ public final class StepRows implements TurnOrigin {
   private final Map<Buffer, Walk> walks = new LinkedHashMap<>(); // by table
   private int limit;
   private boolean hasCalledOthers;
+  private boolean strict;
+  private List<Mutation> opening; // the messages and tasks before the first walk that leaves rows; null without one
+  private boolean beginsOpenWalk; // whether no former step has had rows of that walk
+  private boolean writesBeforeResuming; // before a walk that a former step has begun
+  private int writesAfterActions; // how many puts, deletions, clears and timers there were after the last action
+  private int outgoingAfterActions; // likewise, how many messages and tasks
 
   private enum Run {
     STEP,
+    /** The next step, until it asks for rows. */
+    OPENING,
     /** A rehearsal of the same step. */
     REPEATED,
     /** A rehearsal of the next step, in which each table seems to end. */
@@ -65,6 +73,11 @@ public final class StepRows implements TurnOrigin {
     this.limit = size.rows();
     this.formerWrites = formerWrites;
     this.given = given;
+  }
+
+  /** Returns the rows of a run that is broken off at its first walk. */
+  StepRows none() {
+    return new StepRows(Run.OPENING, size, List.of(), Map.of());
   }
 
   StepRows repeated() {
@@ -98,16 +111,74 @@ public final class StepRows implements TurnOrigin {
     }
   }
 
+  /** Asks for few rows and for a {@link StepRehearsal}, as the test kit's strict mode does. */
+  public void beStrict() {
+    strict = true;
+    useFewRows();
+  }
+
+  public boolean isStrict() {
+    return strict;
+  }
+
   private boolean seemsToEnd() {
     return run == Run.LAST || run == Run.BOTH;
   }
 
   /** Lets the run's turn read its rows from here, and returns that turn. */
   public TurnView serve(TurnView turn) {
-    turn.walkBy((table, after) -> read(turn, table,
-        given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after))),
-        replays(table) ? 2 * StepSizes.MAX_ROWS : limit));
+    turn.walkBy((table, after) -> walk(turn, table, after));
     return turn;
+  }
+
+  private Future<Rows> walk(TurnView turn, Buffer table, Buffer after) {
+    List<Mutation> before = outgoingOf(turn);
+    if (run == Run.OPENING) {
+      opening = opening == null ? before : opening;
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("this step of the migration ends, and is run again"));
+    }
+    List<KeyRange> ranges = given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after)));
+    return read(turn, table, ranges, replays(table) ? 2 * StepSizes.MAX_ROWS : limit).map(rows -> {
+      writesBeforeResuming |= after != null && walks.size() == 1 && walks.get(table).seenWrites > 0;
+      if (rows.more() && opening == null) {
+        opening = before;
+        beginsOpenWalk = after == null;
+      }
+      return rows;
+    });
+  }
+
+  private static List<Mutation> outgoingOf(TurnView turn) {
+    return !turn.hasMessagesOrTasks() ? List.of()
+        : turn.command(1).mutations().stream().filter(write -> !StepEffects.subjectOf(write).isEmpty()).toList();
+  }
+
+  private void countAfterActions(TurnView turn) {
+    if (run == Run.STEP && hasMore()) {
+      outgoingAfterActions = outgoingOf(turn).size();
+      turn.collectWrites(writes -> writesAfterActions = writes.size());
+    }
+  }
+
+  List<Mutation> opening() {
+    return opening;
+  }
+
+  boolean beginsOpenWalk() {
+    return beginsOpenWalk;
+  }
+
+  /** Returns why the result of a step that has succeeded may depend on the number of steps, or null. It is a guess. */
+  public String doubtOf(TurnView turn) {
+    if (writesBeforeResuming) {
+      return "writes again before a forEachRow that an earlier step has begun";
+    } else if (!hasMore()) {
+      return null;
+    } else if (!writesAhead(turn.mutations()).isEmpty()) {
+      return "changes rows that its forEachRow has not reached";
+    }
+    return turn.mutations().size() > writesAfterActions || outgoingOf(turn).size() > outgoingAfterActions
+        ? "writes or sends after a forEachRow that has completed with false" : null;
   }
 
   /** Returns whether the run gets all rows that two other runs have got from a table. */
@@ -128,7 +199,8 @@ public final class StepRows implements TurnOrigin {
       Buffer end = more ? found.get(count - 1).key() : null;
       walks.put(table,
           new Walk(ranges.get(0).lte(end), count, more ? KeyRange.prefix(table).gt(end) : null, seen.size()));
-      return Future.succeededFuture(new Rows(withExpiries(turn, found.subList(0, count), seen), more && !seemsToEnd()));
+      return Future.succeededFuture(new Rows(withExpiries(turn, found.subList(0, count), seen), more && !seemsToEnd(),
+          () -> countAfterActions(turn)));
     }, cause -> most > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE && ranges.size() == 1
         ? read(turn, table, ranges, Math.max(1, most / 10)) : Future.failedFuture(cause));
   }

@@ -118,7 +118,8 @@ public final class MigrationSteps implements Workload {
 
   private Future<String> deployNew(Borough node) {
     return node.deployActor(PREFIX + "*", Actor::new,
-        new ActorOptions().setVersion(VERSION).setTurnTimeoutMs(TURN_MS).setMaxTasks(2).setMaxOutbox(2));
+        new ActorOptions().setVersion(VERSION).setTurnTimeoutMs(TURN_MS).setMaxTasks(2).setMaxOutbox(2)
+            .setRehearseMigrations(true));
   }
 
   @Override
