@@ -46,7 +46,7 @@ public record ViewPage(List<Row> rows, boolean more, String cursor) {
      * @param type the value's class
      * @param <V> the value's type
      * @return a new object
-     * @throws IllegalArgumentException when the bytes are not of this type, as after the renaming of a field
+     * @throws IllegalArgumentException when the bytes are not of this type
      */
     public <V> V valueAs(Class<V> type) {
       return ViewRow.valueAs(type, value);

@@ -116,13 +116,13 @@ class MigratedStateTest {
   }
 
   @Test
-  void aTypedFeedDoesNotReadAnUnmigratedEntryAsZero(Borough borough) {
+  void aTypedFeedWarnsOfAnUnmigratedEntryThatItReadsAsZero(Borough borough) {
     record Points(long points) {}
 
     store(borough, "order/1", PRICE);
 
-    assertThat(catchThrowableOfType(BoroughException.class, () -> first(borough, Renamed.class)))
-        .hasMessageContainingAll("order/1", "cents", "priceCents", "borough migrate");
+    assertThat(ViewChangesTest.warningsOf(() -> first(borough, Renamed.class)))
+        .contains("order", "cents", "priceCents", "borough migrate");
     assertThat(first(borough, Price.class)).isEqualTo(new Price(500));
     assertThat(first(borough, Points.class)).isEqualTo(new Points(0));
   }

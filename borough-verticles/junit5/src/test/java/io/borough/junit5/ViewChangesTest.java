@@ -12,6 +12,7 @@ import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.spi.ValueWarnings;
 import io.borough.junit5.Orders.Code;
 import io.borough.junit5.Orders.Price;
 import io.borough.junit5.Orders.Renamed;
@@ -56,6 +57,18 @@ class ViewChangesTest {
     cluster.awaitDrained(PATIENCE);
   }
 
+  /** Returns what the log and the strict mode are told during a read. */
+  static String warningsOf(Runnable read) {
+    StringBuffer warnings = new StringBuffer();
+    Runnable unwatch = ValueWarnings.watch(warnings::append);
+    try {
+      read.run();
+    } finally {
+      unwatch.run();
+    }
+    return warnings.toString();
+  }
+
   private static String stuck(Borough borough) {
     return Awaitility.await().atMost(PATIENCE)
         .until(() -> borough.view("prices").info().await().failure(), Objects::nonNull).message();
@@ -83,8 +96,7 @@ class ViewChangesTest {
 
     cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
 
-    assertThatThrownBy(() -> row(borough).valueAs(Renamed.class)).isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll("cents", "priceCents", "view's version");
+    assertThat(warningsOf(() -> row(borough).valueAs(Renamed.class))).contains("cents", "priceCents", "view's version");
     assertThat(stuck(borough)).contains("cents", "priceCents", "version above 1");
     cluster.roll(withView(FIRST, 2, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
     cluster.awaitDrained(PATIENCE);
@@ -115,10 +127,11 @@ class ViewChangesTest {
 
     assertThat(row.valueAs(Part.class)).isEqualTo(new Part(500, null));
     assertThat(row.valueAs(Lazy.class).priceCents).isEqualTo(500);
-    assertThatThrownBy(() -> row.valueAs(Amount.class)).hasMessageContainingAll("cents", "amount");
+    assertThat(warningsOf(() -> List.of(Part.class, Lazy.class).forEach(row::valueAs))).isEmpty();
+    assertThat(warningsOf(() -> row.valueAs(Amount.class))).contains("cents", "amount");
     cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Written(price.cents(), "Ann"))));
     assertThat(stuck(borough)).contains("buyer", "customer");
-    assertThatThrownBy(() -> row.valueAs(Written.class)).hasMessageContainingAll("buyer", "customer");
+    assertThat(warningsOf(() -> row.valueAs(Written.class))).contains("buyer", "customer");
   }
 
   @Test

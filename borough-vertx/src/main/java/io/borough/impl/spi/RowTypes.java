@@ -57,7 +57,7 @@ public final class RowTypes {
     readCheck = check;
   }
 
-  /** Throws {@link IllegalArgumentException} when a class misreads the value of a row. */
+  /** Warns when a class seems to misread the value of a row. */
   public static void checkRead(Class<?> type, Buffer value) {
     readCheck.accept(type, value);
   }

@@ -11,7 +11,9 @@ import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.RowShapes;
 import io.borough.impl.spi.RowTypes;
 import io.borough.impl.spi.RowTypes.Typed;
+import io.borough.impl.spi.ValueWarnings;
 import io.borough.info.ViewInfo;
+import io.borough.options.SchemaCheck;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -20,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Finds that the classes of a view's rows have changed while its version has not. No declaration names them, so the
@@ -42,11 +45,12 @@ final class RowCheck {
     this.store = new ViewStore(host, declared.name());
   }
 
-  /** Throws when a class loses a part of a row's value. */
-  static void requireRead(Class<?> type, Buffer value) {
+  /** Warns when a class loses a part of a row's value. It may have dropped that field on purpose. */
+  static void warnOfLoss(Class<?> type, Buffer value) {
     Loss loss = RowShapes.lossOf(type, value);
     if (loss != null) {
-      throw new Misread(type, loss);
+      ValueWarnings.report("a view's row was made of another form of " + type.getSimpleName() + ": " + loss + ". "
+          + loss.remedy() + ". Or raise the view's version, and read the view when that version is built.");
     }
   }
 
@@ -58,21 +62,24 @@ final class RowCheck {
   /**
    * Returns a row that the declared code misreads, or null. A row that cannot be read now proves nothing.
    *
-   * @param alsoTexts whether rows of plain text are made again too, which only an enum could misread
+   * @param changed whether the code is known to have changed. Rows of plain text, which only an enum could misread, are
+   *     then made again too, and a field of a similar name counts as renamed
    */
-  Future<ViewInfo.Failure> run(ViewHead head, boolean alsoTexts) {
+  Future<ViewInfo.Failure> run(ViewHead head, boolean changed) {
     if (head == null || head.isBuilding() || head.version() != declared.version()
         || !head.scope().equals(declared.scope()) || !host.options().getSchemaCheck().refuses()) {
       return Future.succeededFuture();
     }
+    Predicate<Loss> counts =
+        loss -> loss.merged() || changed && loss.isEvident() || host.options().getSchemaCheck() == SchemaCheck.STRICT;
     List<ViewPage.Row> rows = new ArrayList<>();
     return sample(head, false, rows).compose(first -> rows.size() < ROWS ? Future.succeededFuture()
             : sample(head, true, rows))
-        .map(sampled -> !alsoTexts && rows.removeIf(RowCheck::isText))
+        .map(sampled -> !changed && rows.removeIf(RowCheck::isText))
         .compose(typed -> Future.all(rows.stream()
             .map(row -> host.partitions().apply(row.partition()).getEntry(row.sourceKey()).otherwiseEmpty()).toList()))
         .compose(sources -> rows.isEmpty() ? Future.<ViewInfo.Failure>succeededFuture()
-            : context.executeBlocking(() -> compare(head, rows, sources.list()), false))
+            : context.executeBlocking(() -> compare(head, rows, sources.list(), counts), false))
         .otherwiseEmpty();
   }
 
@@ -88,12 +95,13 @@ final class RowCheck {
         stored -> into.add(ViewLayout.row(stored)));
   }
 
-  private ViewInfo.Failure compare(ViewHead head, List<ViewPage.Row> rows, List<Entry> sources) {
+  private ViewInfo.Failure compare(ViewHead head, List<ViewPage.Row> rows, List<Entry> sources,
+      Predicate<Loss> counts) {
     for (int i = 0; i < rows.size(); i++) {
       ViewPage.Row row = rows.get(i);
       Entry source = sources.get(i);
       String problem = source == null || !head.cursor().includes(row.partition(), source.revision()) ? null
-          : problemOf(row, madeOf(row.partition(), source));
+          : problemOf(row, madeOf(row.partition(), source), counts);
       if (problem != null) {
         return new ViewInfo.Failure(row.partition(), row.sourceKey(), "the view " + declared.name() + " has a row "
             + problem + ". Give the view a version above " + declared.version() + ", and run \"borough migrate\" for"
@@ -112,11 +120,11 @@ final class RowCheck {
     }
   }
 
-  private static String problemOf(ViewPage.Row stored, List<Typed> made) {
+  private static String problemOf(ViewPage.Row stored, List<Typed> made, Predicate<Loss> counts) {
     List<Typed> sameKey = made.stream().filter(each -> each.row().key().equals(stored.key())).toList();
     String ofKey = sameKey.isEmpty() ? ofAll(made, each -> keyProblem(each, stored.key())) : null;
     return ofKey != null ? ofKey
-        : ofAll(sameKey.isEmpty() ? made : sameKey, each -> valueProblem(each, stored));
+        : ofAll(sameKey.isEmpty() ? made : sameKey, each -> valueProblem(each, stored, counts));
   }
 
   /** An entry may have rows of several classes, so a row is misread only if each of them misreads it. */
@@ -143,31 +151,20 @@ final class RowCheck {
   }
 
   /** A class that cannot read its own rows is not meant for reading. */
-  private static String valueProblem(Typed made, ViewPage.Row stored) {
+  private static String valueProblem(Typed made, ViewPage.Row stored, Predicate<Loss> counts) {
     ViewPage.Row own = new ViewPage.Row(made.row().key(), made.row().value(), stored.partition(), stored.sourceKey());
-    String failure = failureOf(stored, made.value());
-    return failure == null || failureOf(own, made.value()) != null ? null : "that its code would misread: " + failure;
+    String failure = failureOf(stored, made, counts);
+    return failure == null || failureOf(own, made, counts) != null ? null : "that its code would misread: " + failure;
   }
 
-  private static String failureOf(ViewPage.Row row, Class<?> type) {
+  /** Any lost field counts if the function now has a value where the stored row is read as null or 0. */
+  private static String failureOf(ViewPage.Row row, Typed made, Predicate<Loss> counts) {
     try {
-      row.valueAs(type);
-      return null;
+      row.valueAs(made.value());
     } catch (IllegalArgumentException e) {
-      return e instanceof Misread misread ? misread.problem : Failures.messageOf(e);
+      return Failures.messageOf(e);
     }
-  }
-
-  /** The failure of a reader whose class loses a part of a row's value. */
-  private static final class Misread extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
-    private final String problem;
-
-    Misread(Class<?> type, Loss loss) {
-      super("the row was made of another form of " + type.getSimpleName() + ": " + loss + ". " + loss.remedy()
-          + ". Or raise the view's version, and read the view when that version is built.");
-      this.problem = loss.toString();
-    }
+    Loss loss = RowShapes.lossOf(made.value(), row.value());
+    return loss == null || !counts.test(loss) && loss.lastsIn(made.row().value(), true) ? null : loss.toString();
   }
 }

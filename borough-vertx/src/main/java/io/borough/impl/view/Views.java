@@ -39,7 +39,7 @@ public final class Views {
   private volatile SourceForms forms = SourceForms.NONE;
 
   static {
-    RowTypes.setReadCheck(RowCheck::requireRead);
+    RowTypes.setReadCheck(RowCheck::warnOfLoss);
   }
 
   private record Declared(ViewDeclaration view, Supplier<String> node, AtomicBoolean resigned) {

@@ -15,6 +15,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.RowShapes;
+import io.borough.impl.spi.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
@@ -112,7 +113,8 @@ public final class DeclaredFeed<K, V> {
       T decoded = Objects.requireNonNull(codec.decode(bytes), "the codec has returned null");
       Loss loss = RowShapes.lossOf(codec, bytes);
       if (loss != null) {
-        throw new IllegalArgumentException(loss + ". " + loss.remedy() + ". Or run \"borough migrate\" first.");
+        ValueWarnings.report("the feed of " + description + " may have met a renamed field: " + loss + ". "
+            + loss.remedy() + ". Or run \"borough migrate\" first.");
       }
       return decoded;
     } catch (RuntimeException e) { // also anything that a user's codec throws

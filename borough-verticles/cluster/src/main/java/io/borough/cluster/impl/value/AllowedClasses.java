@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.InvalidClassException;
 import java.io.InvalidObjectException;
+import java.io.ObjectStreamClass;
 import java.io.ObjectStreamException;
 import java.io.Serializable;
 import java.lang.reflect.Array;
@@ -35,9 +36,16 @@ public final class AllowedClasses {
   private final Map<String, Class<?>> classes = new HashMap<>();
   private final List<String> packagePrefixes;
   private final ClassLoader loader;
+  private final RenamedFields renamed;
 
   /** Allows the values of the JDK and Vert.x, classes with their serializable superclasses, and whole packages. */
   public AllowedClasses(Set<Class<?>> allowed, Set<String> packages) {
+    this(allowed, packages, false);
+  }
+
+  /** Allows the same, and says whether a class is refused in which a stored field seems renamed. */
+  public AllowedClasses(Set<Class<?>> allowed, Set<String> packages, boolean refuseRenamedFields) {
+    renamed = new RenamedFields(refuseRenamedFields);
     for (Class<?> type : allowed) {
       classes.put(type.getName(), type);
       for (Class<?> up = type; up != null && Serializable.class.isAssignableFrom(up); up = up.getSuperclass()) {
@@ -47,6 +55,13 @@ public final class AllowedClasses {
     packagePrefixes = packages.stream().map(name -> name + ".").toList();
     ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
     loader = ofThread != null ? ofThread : AllowedClasses.class.getClassLoader();
+  }
+
+  /** Returns the class that reads a stored one; throws unless it is allowed. */
+  Class<?> load(ObjectStreamClass stored) throws ObjectStreamException, ClassNotFoundException {
+    Class<?> type = load(stored.getName());
+    renamed.check(stored, type);
+    return type;
   }
 
   /** Returns the class or array class of a name, without initializing it; throws unless it is allowed. */

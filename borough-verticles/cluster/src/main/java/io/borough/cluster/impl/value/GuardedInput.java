@@ -8,16 +8,9 @@ import java.io.ObjectInputFilter;
 import java.io.ObjectInputFilter.Status;
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
-import java.io.ObjectStreamField;
-import java.lang.reflect.Member;
 import java.util.Collection;
 import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Deserializes bytes that anybody may have written: only allowed classes, and within bounds that their length sets. */
 final class GuardedInput extends ObjectInputStream {
@@ -49,37 +42,7 @@ final class GuardedInput extends ObjectInputStream {
 
   @Override
   protected Class<?> resolveClass(ObjectStreamClass described) throws IOException, ClassNotFoundException {
-    Class<?> type = allowed.load(described.getName());
-    requireNoRenaming(described, type);
-    return type;
-  }
-
-  /**
-   * Java reads a renamed field as null or 0. A class that reads its own form, or names the old field, knows better. One
-   * that keeps its {@code serialVersionUID} has declared its change compatible, so only a similar name counts there.
-   */
-  private static void requireNoRenaming(ObjectStreamClass stored, Class<?> type) throws IOException {
-    ObjectStreamClass local = ObjectStreamClass.lookup(type);
-    for (ObjectStreamField lost : stored.getFields()) {
-      if (local != null && local.getField(lost.getName()) == null) {
-        Optional<ObjectStreamField> heir = Stream.of(local.getFields())
-            .filter(each -> stored.getField(each.getName()) == null && each.getTypeCode() == lost.getTypeCode()
-                && Objects.equals(each.getTypeString(), lost.getTypeString()))
-            .filter(each -> type.isRecord() || areAlike(each.getName(), lost.getName())).findFirst();
-        if (heir.isPresent() && Stream.concat(Stream.of(type.getDeclaredFields()), Stream.of(type.getDeclaredMethods()))
-            .map(Member::getName).noneMatch(List.of(lost.getName(), "readObject", "readResolve")::contains)) {
-          throw new InvalidObjectException("it has the field " + lost.getName() + ", and " + heir.get().getName()
-              + " of " + type.getName() + " would be read as null or 0; keep the name, or confirm a removal by a"
-              + " static field " + lost.getName());
-        }
-      }
-    }
-  }
-
-  private static boolean areAlike(String one, String other) {
-    String first = one.toLowerCase(Locale.ROOT);
-    String second = other.toLowerCase(Locale.ROOT);
-    return Math.min(first.length(), second.length()) > 2 && (first.contains(second) || second.contains(first));
+    return allowed.load(described);
   }
 
   @Override

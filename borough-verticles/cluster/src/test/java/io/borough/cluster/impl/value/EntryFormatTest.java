@@ -307,9 +307,9 @@ class EntryFormatTest {
   }
 
   @Test
-  void aRenamedFieldIsNotReadAsZero() throws IOException, ReflectiveOperationException {
+  void onRequestARenamedFieldIsNotReadAsZero() throws IOException, ReflectiveOperationException {
     String stored = hex(ValueCodec.encode(new Before(500)));
-    AllowedClasses allowed = new AllowedClasses(Set.of(Priced.class, Points.class), Set.of());
+    AllowedClasses allowed = new AllowedClasses(Set.of(Priced.class, Points.class), Set.of(), true);
 
     assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("Before"), hex("Priced"))), allowed))
         .hasMessageContainingAll("cents", "priceCents");
@@ -336,7 +336,7 @@ class EntryFormatTest {
   void aClassThatKeepsItsSerialVersionMayReplaceAFieldByAnUnrelatedOne()
       throws IOException, ReflectiveOperationException {
     String stored = hex(ValueCodec.encode(new First()));
-    AllowedClasses allowed = new AllowedClasses(Set.of(Other.class, Alike.class), Set.of());
+    AllowedClasses allowed = new AllowedClasses(Set.of(Other.class, Alike.class), Set.of(), true);
 
     assertThat(ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Other"))), allowed)).isInstanceOf(Other.class);
     assertThatThrownBy(() -> ValueCodec.decode(bytes(stored.replace(hex("First"), hex("Alike"))), allowed))
