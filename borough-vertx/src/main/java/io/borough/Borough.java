@@ -207,7 +207,7 @@ public interface Borough {
    *
    * <p>First takes up to 9 s to transfer the leadership of its shards to other nodes, and serves each shard until its
    * transfer. Then it refuses requests, and waits up to 5 s for those that are still open in its handlers. On
-   * a Vert.x of the node's own, the handlers then have 15 s for their {@code stop()}.
+   * a Vert.x of the node's own, the handlers then have {@code stopTimeoutMs} for their {@code stop()}.
    *
    * <p>{@link Vertx#close()} of a Vert.x that the node was given first transfers the leaderships. It then undeploys the
    * application's verticles, which can use the node in their {@code stop()}, and waits up to 35 s for them. It then
@@ -220,7 +220,8 @@ public interface Borough {
    *
    * <p>Open calls fail: reads with {@code STOPPED}, writes that were already sent with {@code CONNECTION_LOST}.
    *
-   * @return completes when every port, file and thread of the node is closed; at once when it was not started
+   * @return completes when every port, file and thread of the node is closed; at once when it was not started. Fails
+   *     then with {@code TIMEOUT} if {@code stopTimeoutMs} has cut off the {@code stop()} of a handler
    */
   Future<Void> stop();
 

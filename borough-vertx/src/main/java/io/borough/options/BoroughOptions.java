@@ -89,6 +89,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public static final long DEFAULT_START_TIMEOUT_MS = 60_000;
 
+  /** A day: only the application knows how long its {@code stop()} needs, and one that is cut off may lose work. */
+  public static final long DEFAULT_STOP_TIMEOUT_MS = 86_400_000;
+
   private static final int ENTRY_FRAME_BYTES = 64 * Checks.KIB; // what frames a batch in the log, many times over
 
   /** Off: a tracer that lies on the class path for another purpose costs the node nothing. */
@@ -133,6 +136,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
       SCHEMA.int32("maxRequestsInFlight", DEFAULT_MAX_REQUESTS_IN_FLIGHT, 1, 1_000_000);
   private static final Option<Long> START_TIMEOUT_MS =
       SCHEMA.int64("startTimeoutMs", DEFAULT_START_TIMEOUT_MS, 100, 3_600_000);
+  private static final Option<Long> STOP_TIMEOUT_MS =
+      SCHEMA.int64("stopTimeoutMs", DEFAULT_STOP_TIMEOUT_MS, 100, 604_800_000);
   private static final Option<String> CLUSTER_NAME =
       SCHEMA.text("clusterName", DEFAULT_CLUSTER_NAME, name -> Checks.clusterName("clusterName", name));
   private static final Option<Transport> TRANSPORT = SCHEMA.constant("transport", DEFAULT_TRANSPORT);
@@ -631,6 +636,23 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   @Override
   public BoroughOptions setStartTimeoutMs(long startTimeoutMs) {
     return set(START_TIMEOUT_MS, startTimeoutMs);
+  }
+
+  /** {@return how long the handlers of a node that stops may take in their {@code stop()}; milliseconds} */
+  public long getStopTimeoutMs() {
+    return get(STOP_TIMEOUT_MS);
+  }
+
+  /**
+   * Sets how long the handlers of a node that stops may take in their {@code stop()}. Then they are cut off, and {@link
+   * io.borough.Borough#stop()} fails.
+   *
+   * @param stopTimeoutMs milliseconds, 100 to 604,800,000; a day by default
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public BoroughOptions setStopTimeoutMs(long stopTimeoutMs) {
+    return set(STOP_TIMEOUT_MS, stopTimeoutMs);
   }
 
   /** {@return the cluster's name; 1 to 64 of the characters A-Z a-z 0-9 . _ -} */

@@ -49,6 +49,7 @@ class OptionRangesTest {
         arguments("requestTimeoutMs", node, 1, 3_600_000), arguments("maxRequestsInFlight", node, 1, 1_000_000),
         arguments("maxKeyBytes", node, 1, 65_536), arguments("maxValueBytes", node, 1, 16 * MIB),
         arguments("maxBatchBytes", node, KIB, 16 * MIB), arguments("startTimeoutMs", node, 100, 3_600_000),
+        arguments("stopTimeoutMs", node, 100, 604_800_000),
         arguments("electionTimeoutMs", raft, 50, 60_000), arguments("maxEntriesInFlight", raft, 1, 64),
         arguments("maxEntryBytes", raft, 64 * KIB, 20 * MIB), arguments("maxEntryCommands", raft, 1, 65_536),
         arguments("maxQueuedCommands", raft, 1, 1_048_576), arguments("maxQueuedBytes", raft, 64 * KIB, GIB),

@@ -131,7 +131,8 @@ public interface BoroughSharedData extends SharedData {
   /**
    * Undeploys the singletons, releases the locks and stops the timers. Maps and counters keep their contents.
    *
-   * @return completes when that is done; closing again is no error
+   * @return completes when that is done; closing again is no error. Fails then with {@code TIMEOUT} if the {@linkplain
+   *     SharedDataOptions#setStopTimeout stop timeout} has cut a singleton off
    */
   Future<Void> close();
 }

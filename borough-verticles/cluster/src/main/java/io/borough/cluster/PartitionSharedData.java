@@ -132,6 +132,7 @@ final class PartitionSharedData implements BoroughSharedData {
 
   @Override
   public Future<Void> close() {
-    return singletons.close().compose(undeployed -> locks.close()).eventually(values::close);
+    Future<Void> undeployed = singletons.close();
+    return undeployed.transform(ended -> locks.close()).compose(released -> undeployed).eventually(values::close);
   }
 }

@@ -17,9 +17,13 @@ public final class SharedDataOptions {
   /** 10 seconds: a holder outlasts an election, and a dead one is replaced soon. */
   public static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
 
-  /** 15 seconds: time for a last call after an election, and less than a closing Vert.x gives its verticles. */
+  /**
+   * 15 seconds: time for a last call after an election, and less than a closing Vert.x gives its verticles. It applies
+   * only if it is passed to {@link #setStopTimeout}.
+   */
   public static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(15);
 
+  private static final Duration MAX_STOP_TIMEOUT = Duration.ofDays(1);
   private static final Duration MIN_LEASE = Duration.ofSeconds(1);
   private static final Duration MAX_LEASE = Duration.ofHours(1);
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -30,7 +34,7 @@ public final class SharedDataOptions {
   private final Set<String> allowedPackages = new LinkedHashSet<>();
   private String namespace = DEFAULT_NAMESPACE;
   private Duration lease = DEFAULT_LEASE;
-  private Duration stopTimeout = DEFAULT_STOP_TIMEOUT;
+  private Duration stopTimeout = MAX_STOP_TIMEOUT;
   private boolean refuseRenamedFields;
 
   /** Makes options with the defaults. */
@@ -93,14 +97,14 @@ public final class SharedDataOptions {
 
   /**
    * Sets how long a singleton that is withdrawn may take to stop. Then its timers, consumers, servers and clients are
-   * closed, and another node takes over.
+   * closed, another node takes over, and a {@link BoroughSharedData#close()} that waits for it fails.
    *
-   * @param stopTimeout from 100 milliseconds to a day
+   * @param stopTimeout from 100 milliseconds to a day, which applies unless another is set
    * @return this
    */
   public SharedDataOptions setStopTimeout(Duration stopTimeout) {
     check(stopTimeout != null && stopTimeout.compareTo(Duration.ofMillis(100)) >= 0
-        && stopTimeout.compareTo(Duration.ofDays(1)) <= 0, "stopTimeout must be from 100 ms to a day", stopTimeout);
+        && stopTimeout.compareTo(MAX_STOP_TIMEOUT) <= 0, "stopTimeout must be from 100 ms to a day", stopTimeout);
     this.stopTimeout = stopTimeout;
     return this;
   }

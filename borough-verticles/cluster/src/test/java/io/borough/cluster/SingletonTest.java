@@ -385,6 +385,7 @@ class SingletonTest {
           .onComplete(listening);
     }, SingletonTest::never)).with(vertx -> Future.succeededFuture())));
     int port = await(listening.future()).actualPort();
+    assertThat(failureCode(a.shared.close())).isEqualTo(ErrorCode.TIMEOUT);
     await(a.shared.close());
     assertThat(a.vertx.cancelTimer(periodic.get())).isFalse();
     Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() ->

@@ -136,7 +136,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     this.given = given;
     this.machine = machine;
     this.client = client;
-    this.resources = new ResourceStack(client.ticker().environment());
+    this.resources = new ResourceStack(client.ticker().environment(), options.getStopTimeoutMs());
     this.application = application;
     this.events = events;
     this.guards = new PortGuards(client.ticker());
@@ -167,6 +167,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
             .compose(ready -> resources.open(() -> declareSchedules(placing.front().data()))));
     return client.ticker().environment().timeout(steps, options.getStartTimeoutMs())
         .recover(cause -> Future.failedFuture(cause instanceof TimeoutException ? lateness() : failure(cause)))
+        .onFailure(cause -> resources.startFailed())
         .onSuccess(started::complete)
         .compose(up -> awaitLoneShards(deadline))
         .onSuccess(served -> member.front().dispatcher().started());

@@ -8,9 +8,10 @@ import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.node.VertxCloseHook;
 import io.borough.info.Health;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
@@ -103,12 +104,23 @@ class StartAndStopTest {
   @Test
   void vertxClosesAlthoughAHandlerNeverStops() {
     Vertx vertx = Vertx.vertx();
-    VertxCloseHook.of(vertx).setApplicationMs(500);
-    Borough node = Borough.create(vertx, options(1));
+    Borough node = Borough.create(vertx, options(1).setStopTimeoutMs(500));
     await(node.start(() -> node.deploy(Stuck::new, new DeploymentOptions())));
     Future<Void> closed = vertx.close();
     Awaitility.await().atMost(Futures.PATIENCE).until(closed::isComplete);
     assertThat(stopping).containsExactlyInAnyOrder("child", "handler");
+  }
+
+  @Test
+  void aStopThatCutsAHandlerOffFailsAndTheNodeStartsAgain() {
+    Borough node = Borough.create(options(1).setStopTimeoutMs(500));
+    await(node.start(() -> node.deploy(Stuck::new, new DeploymentOptions())));
+
+    BoroughException cutOff = failure(node.stop());
+
+    assertThat(cutOff.code()).isEqualTo(ErrorCode.TIMEOUT);
+    assertThat(cutOff).hasMessageContaining("stopTimeoutMs");
+    await(node.start().eventually(node::stop));
   }
 
   @Test

@@ -141,7 +141,7 @@ public final class ClientNode extends AbstractNode {
 
   /** The parts that run from a start to a stop. */
   private final class Following implements NodeLifecycle.Run {
-    private final ResourceStack closers = new ResourceStack(client.ticker().environment());
+    private final ResourceStack closers = new ResourceStack(client.ticker().environment(), options.getStopTimeoutMs());
     private volatile VertxCloseHook closeHook; // null on a Vert.x of the node's own
     private volatile RingFollower follower;
 
@@ -155,6 +155,7 @@ public final class ClientNode extends AbstractNode {
               .compose(opened -> closers.open(() -> onOwnContext(vertx, () -> follow(vertx)))))
           .compose(following -> closers.whileOpen(following.ready()));
       return client.ticker().environment().timeout(steps, options.getStartTimeoutMs())
+          .onFailure(cause -> closers.startFailed())
           .recover(cause -> Future.failedFuture(cause instanceof TimeoutException
               ? ErrorCode.NO_RING.failure("no data node of cluster " + options.getClusterName() + " answered within "
                   + options.getStartTimeoutMs() + " ms" + absent())

@@ -20,14 +20,20 @@ public final class ResourceStack {
   private static final EscapingLog LOG = new EscapingLog(ResourceStack.class);
   private static final long OPENING_MS = 15_000; // then the rest is closed although an opening hangs
   private static final long CLOSING_MS = 30_000; // a blocked thread hangs Vert.x's close; Hazelcast takes up to 27 s
+  private static final long FAILED_START_MS = 15_000; // for the verticles, while the caller waits for the failure
 
   private final Environment environment;
+  private final long stopTimeoutMs;
   private final Deque<Supplier<Future<?>>> closers = new ArrayDeque<>(); // guarded by this; one for each part
   private final Promise<Void> closing = Promise.promise();
   private Future<?> opening = Future.succeededFuture(); // guarded by this
   private Future<Void> closed; // guarded by this; null until the closing begins
+  private volatile boolean startFailed;
+  private volatile Throwable cutOff; // null unless a verticle has not stopped in time
 
-  public ResourceStack(Environment environment) {
+  /** Creates a stack whose closing gives the application's verticles that much time to stop. */
+  public ResourceStack(Environment environment, long stopTimeoutMs) {
+    this.stopTimeoutMs = stopTimeoutMs;
     this.environment = environment;
   }
 
@@ -88,8 +94,20 @@ public final class ResourceStack {
 
   /** Adds a Vert.x of the node's own. No code of the application that runs on it keeps the closing from ending. */
   public void addOwn(Vertx vertx, Supplier<Future<Void>> close) {
-    add(() -> new Undeployer(vertx, environment).undeployAll(Undeployer.LIMIT_MS)
-        .compose(undeployed -> environment.timeout(close.get(), CLOSING_MS)));
+    add(() -> new Undeployer(vertx, environment)
+        .undeployAll(startFailed ? Math.min(stopTimeoutMs, FAILED_START_MS) : stopTimeoutMs).transform(undeployed -> {
+          cutOff = startFailed ? null : undeployed.cause();
+          return environment.timeout(close.get(), CLOSING_MS);
+        }));
+  }
+
+  /** Notes that the start has failed, so that no verticle holds that failure up for long. */
+  public void startFailed() {
+    startFailed = true;
+  }
+
+  long stopTimeoutMs() {
+    return stopTimeoutMs;
   }
 
   /** Returns the environment whose timeouts bound the closing. */
@@ -102,7 +120,7 @@ public final class ResourceStack {
    * other parts from closing. Nothing is opened any more.
    *
    * @return a future without a context, because a part may be the Vert.x that has the contexts. The same future at
-   *     every call
+   *     every call. Fails with {@code TIMEOUT}, when all is closed, if the stop of a verticle was cut off
    */
   public Future<Void> closeAll() {
     Promise<Void> done = Promise.promise();
@@ -124,7 +142,7 @@ public final class ResourceStack {
     synchronized (this) {
       next = closers.poll();
       if (next == null) {
-        done.complete();
+        done.complete(null, cutOff);
         return;
       }
     }

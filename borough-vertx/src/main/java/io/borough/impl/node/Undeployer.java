@@ -1,5 +1,6 @@
 package io.borough.impl.node;
 
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
@@ -21,9 +22,7 @@ import java.util.Map;
  * which verticle is whose child. Thread: any.
  */
 final class Undeployer {
-  /** 15 s: the node has stopped by then, so its handlers have only their own resources to close. */
-  static final long LIMIT_MS = 15_000;
-
+  private static final long WARN_MS = 15_000;
   private static final EscapingLog LOG = new EscapingLog(Undeployer.class);
 
   private final VertxInternal vertx;
@@ -35,18 +34,37 @@ final class Undeployer {
     this.environment = environment;
   }
 
-  /** Stops every verticle after its children, and then closes what those that have not stopped hold. Never fails. */
+  /**
+   * Stops every verticle after its children, and then closes what those that have not stopped hold.
+   *
+   * @return fails with {@code TIMEOUT} if the limit has cut a stop off
+   */
   Future<Void> undeployAll(long limitMs) {
     Collection<DeploymentContext> all = vertx.deploymentManager().deployments();
     List<DeploymentContext> roots = new ArrayList<>(all);
     all.forEach(parent -> children.put(parent, all.stream().filter(parent::removeChild).toList()));
     children.values().forEach(roots::removeAll);
-    return within(limitMs, undeploy(roots, limitMs)).andThen(ended -> {
+    Future<?> stopped = undeploy(roots, limitMs);
+    if (limitMs > WARN_MS) {
+      within(WARN_MS, stopped).onSuccess(waited -> {
+        if (!stopped.isComplete()) {
+          LOG.warn("The stop waits up to stopTimeoutMs = " + limitMs + " ms for the verticles " + remaining());
+        }
+      });
+    }
+    return within(limitMs, stopped).compose(ended -> {
+      List<String> cutOff = stopped.isComplete() ? List.of() : remaining();
       for (DeploymentContext late : vertx.deploymentManager().deployments()) {
         LOG.warn("The verticle " + nameOf(late) + " has not stopped in time, and ends with its Vert.x");
         late.deployment().cleanup(); // which also interrupts the threads of its worker pool
       }
+      return cutOff.isEmpty() ? Future.succeededFuture() : Future.failedFuture(ErrorCode.TIMEOUT.failure(
+          "the node has stopped, but stopTimeoutMs = " + limitMs + " ms has cut off the stop() of " + cutOff));
     });
+  }
+
+  private List<String> remaining() {
+    return vertx.deploymentManager().deployments().stream().map(Undeployer::nameOf).sorted().toList();
   }
 
   /** A parent waits for its children for half of its time. */

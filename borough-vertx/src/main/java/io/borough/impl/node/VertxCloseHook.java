@@ -37,7 +37,7 @@ public final class VertxCloseHook implements Shareable {
   private boolean hooked; // guarded by this
   private volatile long applicationMs = APPLICATION_MS;
 
-  private record Node(Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop, Environment environment) {}
+  private record Node(Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop, ResourceStack closers) {}
 
   private VertxCloseHook(Vertx vertx) {
     this.vertx = (VertxInternal) vertx;
@@ -61,7 +61,7 @@ public final class VertxCloseHook implements Shareable {
    * @return fails with {@code STOPPED} when the Vert.x is closed or being closed
    */
   public Future<Void> open(ResourceStack closers, Supplier<Future<Void>> prepare, Supplier<Future<Void>> stop) {
-    Node node = new Node(prepare, stop, closers.environment());
+    Node node = new Node(prepare, stop, closers);
     if (!add(node)) {
       return Future.failedFuture(closed(null));
     }
@@ -96,10 +96,11 @@ public final class VertxCloseHook implements Shareable {
     List<Node> running = nodes();
     return running.isEmpty() ? Future.succeededFuture()
         : Future.join(running.stream().map(node -> node.prepare().get()).toList())
-            .transform(prepared -> undeployAndStop(running.get(0).environment()));
+            .transform(prepared -> undeployAndStop(running.get(0).closers().environment(),
+                running.stream().mapToLong(node -> node.closers().stopTimeoutMs()).max().orElseThrow()));
   }
 
-  private Future<Void> undeployAndStop(Environment environment) {
+  private Future<Void> undeployAndStop(Environment environment, long stopTimeoutMs) {
     Collection<DeploymentContext> all = vertx.deploymentManager().deployments();
     List<DeploymentContext> ofNodes = all.stream().filter(VertxCloseHook::isOfANode).toList();
     List<DeploymentContext> ofApplication = all.stream().filter(each -> !isOfANode(each)).toList();
@@ -111,8 +112,8 @@ public final class VertxCloseHook implements Shareable {
         .onFailure(late -> LOG.warn("The application's verticles have not stopped within " + applicationMs
             + " ms after Vert.x began to close; the node stops now"))
         .transform(undeployed -> Future.join(nodes().stream().map(node -> node.stop().get()).toList()))
-        .transform(stopped -> new Undeployer(vertx, environment)
-            .undeployAll(Math.min(applicationMs, Undeployer.LIMIT_MS)));
+        .transform(stopped -> new Undeployer(vertx, environment).undeployAll(stopTimeoutMs))
+        .otherwiseEmpty(); // the log has each verticle that was cut off, and Vert.x must go on closing
   }
 
   private static boolean isOfANode(DeploymentContext deployed) {

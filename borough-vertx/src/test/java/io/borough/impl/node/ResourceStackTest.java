@@ -13,7 +13,7 @@ class ResourceStackTest {
   /** A native library or a class that is missing is an Error: a node that waited for that part never stopped. */
   @Test
   void anErrorWhileAPartOpensIsAFailureAndClosingGoesOn() {
-    ResourceStack closers = new ResourceStack(Environment.SYSTEM);
+    ResourceStack closers = new ResourceStack(Environment.SYSTEM, 1_000);
     Future<Void> opened = closers.open(() -> {
       throw new NoClassDefFoundError("missing");
     });

@@ -3,6 +3,7 @@ package io.borough.cluster.impl.lock;
 import io.borough.Borough;
 import io.borough.cluster.FencedLock;
 import io.borough.cluster.impl.Deployed;
+import io.borough.cluster.impl.RefusalLog;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -32,6 +33,8 @@ import java.util.function.LongFunction;
 final class Candidate extends VerticleBase {
   private static final long FIRST_PAUSE_MS = 1_000; // in which another node takes the lock
   private static final long LONGEST_PAUSE_MS = 30_000;
+  private static final long WARN_MS = 15_000; // after which a stop that has not ended is logged
+  private static final long LOOKOUT_MS = 7_500;
 
   private final Borough borough;
   private final Locks locks;
@@ -41,10 +44,12 @@ final class Candidate extends VerticleBase {
   private final long stopMs;
   private final long lostMs;
   private final Consumer<Candidate> onRetired;
+  private final RefusalLog log = new RefusalLog();
   private Future<Void> round = Future.succeededFuture();
   private Promise<Void> ending = Promise.promise(); // completes when the present round is to end
   private long pauseMs = FIRST_PAUSE_MS;
   private boolean retired;
+  private boolean cutOff; // whether the verticle of the last round has not stopped in time
 
   Candidate(Borough borough, Locks locks, String name, LongFunction<? extends Deployable> verticle,
       DeploymentOptions options, Duration stopTimeout, Consumer<Candidate> onRetired) {
@@ -66,10 +71,10 @@ final class Candidate extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    return retire();
+    return retire().otherwiseEmpty(); // Vert.x would not stop the parent of a verticle whose stop has failed
   }
 
-  /** Ends the present round, and begins no other. Thread: any. */
+  /** Ends the present round, and begins no other. Fails if that has cut the verticle off. Thread: any. */
   Future<Void> retire() {
     Promise<Void> done = Promise.promise();
     context.runOnContext(now -> {
@@ -77,7 +82,8 @@ final class Candidate extends VerticleBase {
       ending.tryComplete();
       round.onComplete(ended -> {
         onRetired.accept(this);
-        done.complete();
+        done.complete(null, !cutOff ? null : ErrorCode.TIMEOUT.failure(
+            "the singleton " + Json.encode(name) + " has not stopped in time, and was cut off"));
       });
     });
     return done.future();
@@ -131,10 +137,21 @@ final class Candidate extends VerticleBase {
           .onSuccess(all -> context.runOnContext(now -> pauseMs = FIRST_PAUSE_MS));
       Teardown teardown = new Teardown(vertx, root, started, this::report);
       lock.lost().onSuccess(lost -> teardown.endWithin(lostMs));
-      end.future().onComplete(now -> teardown.endWithin(stopMs));
-      return LockLoop.onCaller(teardown.ended());
+      end.future().onComplete(now -> {
+        teardown.endWithin(stopMs);
+        context.runOnContext(begun -> warnIfSlow(teardown));
+      });
+      return LockLoop.onCaller(teardown.ended()).andThen(inTime -> cutOff = retired && !inTime.result());
     }).compose(ended -> instances.stream().map(each -> each.started.future()).filter(Future::failed).findFirst()
         .orElseGet(Future::succeededFuture));
+  }
+
+  private void warnIfSlow(Teardown teardown) {
+    if (stopMs > WARN_MS && !teardown.ended().isComplete()) {
+      long timer = vertx.setTimer(WARN_MS, due -> log.warn("The singleton " + Json.encode(name),
+          "has not stopped yet, and keeps its lock for up to " + stopMs + " ms; see SharedDataOptions.setStopTimeout"));
+      teardown.ended().onComplete(ended -> vertx.cancelTimer(timer));
+    }
   }
 
   /** Passes a failure to the exception handler of Vert.x, which logs it by default. */
@@ -164,7 +181,7 @@ final class Candidate extends VerticleBase {
     @Override
     public Future<?> deploy(Context given) {
       own = given;
-      return vertx.deployVerticle(new Lookout(end, stopMs / 2));
+      return vertx.deployVerticle(new Lookout(end, Math.min(stopMs / 2, LOOKOUT_MS)));
     }
 
     /** Makes and starts the verticle on its own context, to which the timers of its constructor then belong. */

@@ -55,7 +55,7 @@ public final class Singletons {
     candidates.remove(candidate);
   }
 
-  /** Undeploys the singletons, and gives their locks back. Never fails. */
+  /** Undeploys the singletons, and gives their locks back. Fails afterwards if one of them was cut off. */
   public Future<Void> close() {
     Map<Candidate, Future<String>> open;
     synchronized (this) {
@@ -64,7 +64,9 @@ public final class Singletons {
     }
     // An undeployment fails at once if another one is under way, so it alone would not wait for the verticle.
     Future<?> undeployed = Future.join(open.entrySet().stream().map(each -> each.getValue()
-        .compose(id -> each.getKey().retire().compose(retired -> vertx.undeploy(id)))).toList());
-    return LockLoop.onCaller(undeployed.<Void>mapEmpty().otherwiseEmpty());
+        .compose(id -> each.getKey().retire().eventually(() -> vertx.undeploy(id)))
+        .recover(cause -> Claim.has(cause, ErrorCode.TIMEOUT) ? Future.failedFuture(cause) : Future.succeededFuture()))
+        .toList());
+    return LockLoop.onCaller(undeployed.mapEmpty());
   }
 }

@@ -35,7 +35,7 @@ final class Teardown {
   private final Map<Deployed, Deployed> parents = new LinkedHashMap<>(); // of the verticles that have not ended
   private final Set<Deployed> told = new HashSet<>(); // those among them that have been told to stop
   private final List<Long> limits = new ArrayList<>(); // timers
-  private final Promise<Void> ended = Promise.promise();
+  private final Promise<Boolean> ended = Promise.promise();
   private boolean hurried;
   private boolean overdue;
   private long poll = -1;
@@ -54,8 +54,8 @@ final class Teardown {
     parents.put(root, null);
   }
 
-  /** Completes when all verticles have stopped, or what they hold has been closed at the limit. Never fails. */
-  Future<Void> ended() {
+  /** Completes with true when all verticles have stopped, or with false when the limit has closed what they hold. */
+  Future<Boolean> ended() {
     return ended.future();
   }
 
@@ -94,7 +94,7 @@ final class Teardown {
         report.accept("has not stopped in time, so its timers, consumers, servers and clients are closed", null);
       }
       limits.forEach(vertx::cancelTimer);
-      ended.complete();
+      ended.complete(parents.isEmpty());
     }
     if (!parents.isEmpty()) {
       poll = vertx.setTimer(overdue ? OVERDUE_POLL_MS : POLL_MS, timer -> advance());
