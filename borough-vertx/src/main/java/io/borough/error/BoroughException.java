@@ -41,9 +41,12 @@ public abstract sealed class BoroughException extends VertxException
   private final String call; // null when it is not known
 
   BoroughException(ErrorCode code, String message, Throwable cause) {
-    super(cut(message), cause, !isMistakeOfCaller(code)); // see the package
+    super(cut(message), cause, false);
     this.code = code;
     this.call = null;
+    if (isMistakeOfCaller(code)) { // see the package
+      fillInStackTrace();
+    }
   }
 
   /** Copies a failure, with the stack trace of the current thread. */
@@ -51,6 +54,13 @@ public abstract sealed class BoroughException extends VertxException
     super(made.getMessage(), made.getCause(), false);
     this.code = made.code;
     this.call = cut(call);
+    fillInStackTrace();
+  }
+
+  /** Gives this failure the stack trace of the current thread, as {@code await()} does before it throws it. */
+  @Override
+  public final Throwable fillInStackTrace() {
+    return code == null ? this : super.fillInStackTrace(); // null in the constructor of Throwable
   }
 
   /**

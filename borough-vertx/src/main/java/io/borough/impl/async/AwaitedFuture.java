@@ -1,7 +1,6 @@
 package io.borough.impl.async;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -81,7 +80,8 @@ final class AwaitedFuture<T> extends FutureImpl<T> implements Promise<T> {
     try {
       return super.await();
     } catch (BoroughException e) {
-      throw Failures.thrownHere(e);
+      e.fillInStackTrace();
+      throw e;
     }
   }
 
@@ -90,7 +90,8 @@ final class AwaitedFuture<T> extends FutureImpl<T> implements Promise<T> {
     try {
       return super.await(timeout, unit);
     } catch (BoroughException e) {
-      throw Failures.thrownHere(e);
+      e.fillInStackTrace();
+      throw e;
     }
   }
 

@@ -1,7 +1,6 @@
 package io.borough.cluster.impl.lock;
 
 import io.borough.error.BoroughException;
-import io.borough.error.Failures;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -122,7 +121,8 @@ final class LockWait<T extends Lock> extends FutureImpl<T> {
     try {
       return super.await();
     } catch (BoroughException e) {
-      throw Failures.thrownHere(e);
+      e.fillInStackTrace();
+      throw e;
     }
   }
 
@@ -131,7 +131,8 @@ final class LockWait<T extends Lock> extends FutureImpl<T> {
     try {
       return super.await(timeout, unit);
     } catch (BoroughException e) {
-      throw Failures.thrownHere(e);
+      e.fillInStackTrace();
+      throw e;
     } catch (TimeoutException e) {
       if (expire()) {
         throw e;
