@@ -59,7 +59,7 @@ class InternalsDocTest {
 
   @BeforeAll
   static void readSources() throws IOException {
-    for (String module : modulesWith("src")) {
+    for (String module : modulesWith("src").stream().filter(each -> !each.equals(".ci")).toList()) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
         for (Path file : files.toList()) {
           Matcher path = SOURCE.matcher(file.toString().replace('\\', '/'));
@@ -122,7 +122,7 @@ class InternalsDocTest {
   @Test
   void theDesignHasExactlyTheModulesOfTheProduct() throws IOException {
     assertThat(listed(DESIGN, "Modules")).containsExactlyInAnyOrderElementsOf(
-        modulesWith("src/main/java").stream().filter(module -> !module.startsWith("examples"))
+        modulesWith("src/main/java").stream().filter(module -> module.startsWith("borough-"))
             .map(module -> module.replace("borough-verticles/", "borough-")).toList());
   }
 

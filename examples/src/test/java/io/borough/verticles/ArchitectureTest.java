@@ -51,7 +51,7 @@ class ArchitectureTest {
   static void load() {
     classes = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
         .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/io/borough/examples/"))
-        .importPackages("io.borough");
+        .withImportOption(location -> !location.contains("/io/borough/ci/")).importPackages("io.borough");
     assertThat(classes.size()).as("the modules are on the class path").isGreaterThan(150);
     assertThat(List.of(Borough.class, OwnVertx.class, BoroughCommand.class, BoroughTest.class))
         .as("a class of each module").allMatch(classes::contain);
