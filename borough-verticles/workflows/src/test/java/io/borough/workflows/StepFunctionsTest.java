@@ -3,9 +3,11 @@ package io.borough.workflows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.borough.impl.spi.ValueWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Logic in the function of a step or an undo blocks the run until the code is corrected. */
@@ -13,6 +15,8 @@ import org.junit.jupiter.api.Test;
 class StepFunctionsTest {
   interface Bank {
     String pay();
+
+    boolean payBack(String receipt);
 
     Future<String> find();
 
@@ -66,6 +70,24 @@ class StepFunctionsTest {
 
     assertEquals(WorkflowState.SUCCEEDED, memory.state());
     assertEquals(List.of("pay"), methods(memory));
+  }
+
+  // The replay's own catch lies around the undo's function, and is read with it.
+  @Test
+  void anUndoMayUseItsStepsOutcomeWithoutAWarning() {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Runnable unwatch = ValueWarnings.watch(warnings::add);
+    try {
+      RunInMemory memory = new RunInMemory((flow, input) -> flow.callBlockingTask("pay", Bank.class, Bank::pay)
+          .undo((bank, receipt) -> bank.payBack(receipt == null ? "" : receipt.trim())).await());
+      memory.cancel();
+      memory.succeed(memory.underWay.get(0));
+
+      assertEquals(List.of("pay", "payBack"), methods(memory));
+      assertEquals(List.of(), warnings.stream().filter(each -> each.contains("Bank.payBack")).toList());
+    } finally {
+      unwatch.run();
+    }
   }
 
   @Test

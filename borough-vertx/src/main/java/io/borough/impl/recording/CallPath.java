@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The way on which a function has reached the call that it records. Equal paths have the same verdict.
@@ -64,14 +65,20 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
   }
 
   private Verdict judge(List<Link> links) {
-    MethodCode function = links.get(0).code;
-    Verdict verdict = ResultFlow.judge(this, function, links, operands(function, false));
-    if (verdict.isClean()) {
-      verdict.holdsForClass = isBodyOfLambda(function)
-          && IntStream.range(0, links.size()).allMatch(i -> hasNoOtherWay(links, i));
-    } else { // a captured boolean may switch the logic off
-      verdict = ResultFlow.judge(this, function, links, operands(function, true));
+    Verdict verdict = follow(links, false);
+    if (!verdict.isClean()) {
+      return follow(links, true); // a captured boolean may switch the logic off
     }
+    int last = links.size() - 1;
+    verdict.holdsForClass = isBodyOfLambda(links.get(0).code)
+        && IntStream.range(0, last).allMatch(i -> alwaysLeadsTo(links.get(i), links.get(i + 1).code))
+        && allCallsAgree(links.subList(0, last), links.get(last), verdict);
+    return verdict;
+  }
+
+  private Verdict follow(List<Link> links, boolean withCaptured) {
+    MethodCode function = links.get(0).code;
+    Verdict verdict = ResultFlow.judge(this, function, links, operands(function, withCaptured));
     for (Link link : links) {
       if (called.getReturnType() != Future.class && !MethodCode.isOfJdk(link.code.type())) {
         for (MethodCode.Catch block : link.code.catchesAround(link.sites.get(0))) {
@@ -131,19 +138,32 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
             .equals(operands.subList(0, captured.size()));
   }
 
-  /** Returns whether a method uses the recorder only at its site, and the site always leads to the same method. */
-  private boolean hasNoOtherWay(List<Link> links, int index) {
-    MethodCode code = links.get(index).code;
-    Instruction site = links.get(index).sites.get(0);
-    MethodCode callee = index + 1 < links.size() ? links.get(index + 1).code : null;
+  private boolean alwaysLeadsTo(Link link, MethodCode callee) {
+    return link.sites.size() == 1 && !callee.canBeOverridden() && callee.method().equals(link.sites.get(0).member)
+        && usesRecorderOnlyAt(link.code, link.sites);
+  }
+
+  /** Returns whether each call that the last method may choose has the clean verdict of the one that it has made. */
+  private boolean allCallsAgree(List<Link> before, Link last, Verdict verdict) {
+    List<Instruction> sites = last.code.instructions().values().stream()
+        .filter(each -> last.code.calls(each, service)).toList();
+    return sites.containsAll(last.sites) && usesRecorderOnlyAt(last.code, sites) && sites.stream().allMatch(site -> {
+      List<Link> links = new ArrayList<>(before);
+      links.add(new Link(last.code, List.of(site)));
+      return Stream.of(service.getMethods()).filter(method -> !method.isDefault() && site.member.names(method))
+          .map(method -> new CallPath(service, method, role, frames, captured).follow(links, false))
+          .anyMatch(other -> other.isClean() && other.ignoresResult == verdict.ignoresResult);
+    });
+  }
+
+  private boolean usesRecorderOnlyAt(MethodCode code, List<Instruction> sites) {
     int recorder = code.operands().lastIndexOf(service.descriptorString());
-    if (recorder < 0 || !(callee == null ? code.calls(site, service)
-        : !callee.canBeOverridden() && callee.method().equals(site.member))) {
+    if (recorder < 0) {
       return false;
     }
     int slot = code.slotOf(recorder);
-    return code.instructions().values().stream().filter(each -> each.local == slot).count() == 1
-        && code.instructions().values().stream().noneMatch(each -> each != site && each.member != null
+    return code.instructions().values().stream().filter(each -> each.local == slot).count() == sites.size()
+        && code.instructions().values().stream().noneMatch(each -> !sites.contains(each) && each.member != null
             && (code.calls(each, service) || each.member.descriptor().contains(service.descriptorString())));
   }
 }

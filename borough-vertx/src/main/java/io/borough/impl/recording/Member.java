@@ -2,6 +2,8 @@ package io.borough.impl.recording;
 
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -32,6 +34,11 @@ record Member(String owner, String name, String descriptor) {
 
   boolean logs() {
     return LOGS.matcher(toString()).matches();
+  }
+
+  boolean names(Method method) {
+    return name.equals(method.getName()) && descriptor.equals(
+        MethodType.methodType(method.getReturnType(), method.getParameterTypes()).descriptorString());
   }
 
   boolean isConstructor() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The bytecode of a method. The keys of its maps are offsets. */
 record MethodCode(Class<?> type, Member method, int modifiers, int localSlots,
@@ -61,8 +62,13 @@ record MethodCode(Class<?> type, Member method, int modifiers, int localSlots,
     if (at.kind != Kind.INVOKE || at.opcode == Instruction.INVOKESTATIC) {
       return false;
     }
-    Class<?> owner = resolve(at.member.owner());
-    return owner.isInterface() && owner.isAssignableFrom(service);
+    return isOrExtends(service, at.member.owner());
+  }
+
+  /** Compares names, because code on another branch may name a class that is absent. */
+  private static boolean isOrExtends(Class<?> service, String name) {
+    return service.getName().equals(name)
+        || Stream.of(service.getInterfaces()).anyMatch(each -> isOrExtends(each, name));
   }
 
   /** Loads a class that this method names, and does not initialize it. */

@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Checks the functions of one class that record calls, and remembers the verdicts. A function with only one way to its
- * call is looked at once. For any other, each call walks the top of the stack to learn the way.
+ * Checks the functions of one class that record calls, and remembers the verdicts. A lambda whose possible calls are
+ * all known and right is looked at once. For any other function, each call walks the top of the stack to learn its way.
  *
  * <p>Thread: any.
  */

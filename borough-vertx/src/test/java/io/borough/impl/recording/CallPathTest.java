@@ -55,6 +55,10 @@ class CallPathTest {
     return service.getAsLong();
   }
 
+  static long chooses(LongSupplier service) {
+    return Boolean.getBoolean("first") ? service.getAsLong() : service.getAsLong();
+  }
+
   static long capped(LongSupplier service) {
     return Math.min(service.getAsLong(), 100);
   }
@@ -71,7 +75,8 @@ class CallPathTest {
   }
 
   @Test
-  void aFunctionWithOneWayIsJudgedOnce() {
+  void aFunctionWhoseCallsAreAllRightIsJudgedOnce() {
+    assertThat(judge(CallPathTest.class, "chooses").holdsForClass()).isTrue();
     assertThat(judge(CallPathTest.class, "right").holdsForClass()).isTrue();
   }
 
