@@ -18,6 +18,7 @@ import io.borough.verticles.simulation.workload.history.Rewinds;
 import io.borough.verticles.simulation.workload.lock.Locks;
 import io.borough.verticles.simulation.workload.migration.MigrationSteps;
 import io.borough.verticles.simulation.workload.migration.Migrations;
+import io.borough.verticles.simulation.workload.script.Scripts;
 import io.borough.verticles.simulation.workload.state.Blobs;
 import io.borough.verticles.simulation.workload.state.Expiries;
 import io.borough.verticles.simulation.workload.state.KeyValues;
@@ -69,6 +70,7 @@ public final class Workloads {
         new Repeats(),
         new Rewinds(),
         new Schedules(),
+        new Scripts(),
         new Sleepers(),
         new Subscriptions(),
         new Tasks(),

@@ -1,0 +1,190 @@
+package io.borough.verticles.simulation.workload.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Page;
+import io.borough.error.HandlerException;
+import io.borough.options.ActorOptions;
+import io.borough.options.TaskOptions;
+import io.borough.verticles.simulation.workload.Restored;
+import io.borough.verticles.simulation.workload.Users;
+import io.borough.verticles.simulation.workload.Workload;
+import io.borough.workflows.WorkflowDeclaration;
+import io.borough.workflows.WorkflowState;
+import io.borough.workflows.WorkflowStatus;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Random workflows have the effects and the ends of a plain interpreter. They have loops, repeated names, several
+ * signals, steps side by side, catches, commits and undos. Meanwhile their actors are reloaded, some are cancelled, and
+ * the hash order and a fee change between replays. A restored cluster ends its runs without a second effect outside.
+ */
+public final class Scripts implements Workload {
+  private static final int MAX_SCRIPTS = 30; // the calm phase may be long
+  private static final Set<String> REFUSALS = Set.of("NO_RUN", "RUN_ENDED", "RUN_COMMITTED");
+
+  private final List<Script> scripts = new ArrayList<>(); // by their numbers
+  private final Set<Script> cancelled = new HashSet<>(); // perhaps
+  private final BitSet descending = new BitSet(); // by the scripts' numbers
+  private boolean changesOrders = true;
+  private Users users;
+  private OutsideBooks outside;
+  private long ticks;
+
+  @Override
+  public void prepare(Users own) {
+    users = own;
+    outside = new OutsideBooks(own, () -> ++ticks);
+  }
+
+  @Override
+  public Future<?> deploy(Borough node, Vertx vertx) {
+    int idleMs = users.cluster().world().choices().oneOf("idle scripts", List.of(100, 100, 60_000));
+    WorkflowDeclaration<Script, Integer> declaration = FlowSteps.declare(this::releaseFor);
+    node.tasks(Books.class, outside::attempt, new TaskOptions().setFirstPauseMs(20));
+    return Future.all(
+        node.deployService(LedgerActor.PREFIX + "*", Ledger.class, () -> new LedgerActor(users, () -> ++ticks),
+            new ActorOptions()),
+        node.deployService(Script.PREFIX + "*", ScriptRun.class, () -> new ScriptActor(declaration),
+            new ActorOptions().setIdleMs(idleMs)));
+  }
+
+  private Release releaseFor(Script script) {
+    if (changesOrders && hasUnstableOrder(script) && users.random().nextInt(4) == 0) {
+      descending.flip(script.number());
+    }
+    return new Release(users.random().nextInt(1, 1_000), descending.get(script.number()));
+  }
+
+  private static boolean hasUnstableOrder(Script script) {
+    return script.number() % 2 == 1;
+  }
+
+  @Override
+  public void start(Users own) {
+    Random random = users.random();
+    scripts.add(Script.random(0, random));
+    users.repeat("script", 700, (node, id) -> {
+      Script script = scripts.get(scripts.size() - 1);
+      if (scripts.size() < MAX_SCRIPTS) {
+        scripts.add(Script.random(scripts.size(), random));
+      }
+      return runOf(node, script).start(script).compose(started -> random.nextInt(4) > 0 ? Future.succeededFuture()
+          : Vertx.currentContext().owner().timer(1L << random.nextInt(10)).compose(passed -> cancel(node, script)));
+    });
+    users.repeat("script's signal", 200, (node, id) -> {
+      Script script = users.recent(scripts);
+      return signal(runOf(node, script), script, random.nextInt(2));
+    });
+  }
+
+  private ScriptRun runOf(Borough node, Script script) {
+    return node.service(ScriptRun.class, script.partition(), users.deadline());
+  }
+
+  private Future<Void> cancel(Borough node, Script script) {
+    cancelled.add(script);
+    return orNull(runOf(node, script).cancel());
+  }
+
+  private static Future<Void> signal(ScriptRun run, Script script, int variant) {
+    return orNull(run.signal(variant, new PlainRun(script).signals(variant)));
+  }
+
+  /** Gives null for the refusal of a call that comes too early or too late. */
+  private static <T> Future<T> orNull(Future<T> call) {
+    return call.recover(cause -> cause instanceof HandlerException refusal && REFUSALS.contains(refusal.reason())
+        ? Future.succeededFuture() : Future.failedFuture(cause));
+  }
+
+  /** Repeats every start, so that none arrives after the check. */
+  @Override
+  public String verify(Users own) {
+    changesOrders = false;
+    scripts.forEach(script -> users.await(node -> node.service(ScriptRun.class, script.partition()).start(script)));
+    Map<Script, WorkflowStatus<Integer>> ends = awaitEnds(users);
+    assertThat(ends).as("the runs").hasSameSizeAs(scripts);
+    List<Line> journal = journal(users);
+    ends.forEach((script, last) -> {
+      assertThat(last.state() != WorkflowState.CANCELLED || cancelled.contains(script)).as("%s", last).isTrue();
+      PlainRun model = new PlainRun(script);
+      model.checkEffects(last, linesOf(script, journal, false));
+      model.checkOrder(linesOf(script, journal, false));
+      model.checkFee(last, linesOf(script, journal, true));
+    });
+    return journal.size() + " effects of runs with the ends " + ends.values().stream()
+        .collect(Collectors.groupingBy(WorkflowStatus::state, TreeMap::new, Collectors.counting()));
+  }
+
+  /** The outside is not restored, and keeps the reversals of a run whose cancellation the restore takes back. */
+  @Override
+  public void verifyResumed(Restored restored) {
+    scripts.stream().filter(Scripts::hasUnstableOrder).forEach(script -> descending.flip(script.number()));
+    Map<Script, WorkflowStatus<Integer>> ends = awaitEnds(restored.users());
+    List<Line> journal = journal(restored.users());
+    ends.keySet().removeIf(cancelled::contains);
+    ends.forEach((script, last) -> new PlainRun(script).checkEffects(last, linesOf(script, journal, false)));
+  }
+
+  /** Sends the missing signals until every run has ended, and returns the last statuses of the runs that exist. */
+  private Map<Script, WorkflowStatus<Integer>> awaitEnds(Users at) {
+    Map<Script, WorkflowStatus<Integer>> ends = new LinkedHashMap<>();
+    for (Script script : scripts) {
+      at.eventually(() -> {
+        WorkflowStatus<Integer> status = at.await(node -> {
+          ScriptRun run = node.service(ScriptRun.class, script.partition());
+          return signal(run, script, 0).compose(sent -> signal(run, script, 1)).compose(sent -> orNull(run.status()));
+        });
+        if (status != null) {
+          unblock(at, script, status);
+          assertThat(status.state().hasEnded()).as("%s is the end of %s", status, script).isTrue();
+          ends.put(script, status);
+        }
+      });
+    }
+    return ends;
+  }
+
+  /** Only another order may block a run, and the former order must let it go on. */
+  private void unblock(Users at, Script script, WorkflowStatus<Integer> status) {
+    if (status.blockedBy() == null) {
+      return;
+    } else if (!hasUnstableOrder(script) || !status.blockedBy().reason().equals("CHANGED_CODE")) {
+      throw new IllegalStateException(status.blockedBy() + " blocks " + script);
+    }
+    descending.flip(script.number());
+    at.await(node -> orNull(node.service(ScriptRun.class, script.partition()).replay()));
+  }
+
+  private List<Line> journal(Users at) {
+    List<Line> lines = new ArrayList<>(outside.journal());
+    for (String ledger : LedgerActor.ALL) {
+      Page<Long, Line> page = new Page<>(List.of(), true, null);
+      while (page.more()) {
+        String cursor = page.cursor();
+        page = at.await(node -> node.service(Ledger.class, ledger).journal(cursor));
+        page.rows().forEach(row -> lines.add(row.value()));
+      }
+    }
+    lines.sort(Comparator.comparingLong(Line::tick));
+    return lines;
+  }
+
+  private static List<Line> linesOf(Script script, List<Line> journal, boolean fees) {
+    return journal.stream().filter(line -> line.booking().script() == script.number()
+        && (line.booking().action() == Booking.FEE) == fees).toList();
+  }
+}
