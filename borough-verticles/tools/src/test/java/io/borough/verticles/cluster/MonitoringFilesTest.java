@@ -50,13 +50,14 @@ class MonitoringFilesTest {
   private static LocalCluster cluster;
   @AutoClose
   private static Prometheus prometheus;
+  private static Borough node;
   private static int port;
 
   /** A share or a percentile needs calls, so the node first has one of each outcome. */
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     cluster = new LocalCluster(folder.resolve("nodes")).withShards(1).withRequestTimeoutMs(60_000);
-    Borough node = cluster.add(cluster.options(0).setHttpPort(0));
+    node = cluster.add(cluster.options(0).setHttpPort(0));
     cluster.awaitSettled();
     port = await(node.ring()).nodes().get(0).httpPort();
     prometheus = new Prometheus(folder.resolve("prometheus"),
@@ -103,8 +104,7 @@ class MonitoringFilesTest {
 
   @Test
   void eachPanelAndVariableOfTheDashboardHasData() throws IOException {
-    JsonObject dashboard = new JsonObject(Files.readString(KubernetesManifest.FOLDER.resolve("grafana/borough.json"))
-        .replace("$job", "borough").replace("$pattern", ".*").replace("$__rate_interval", "5m"));
+    JsonObject dashboard = dashboard(".*");
 
     assertThat(objects(dashboard, "panels").filter(panel -> !panel.getString("type").equals("row"))).isNotEmpty()
         .allSatisfy(panel -> {
@@ -118,6 +118,18 @@ class MonitoringFilesTest {
     assertThat(objects(dashboard.getJsonObject("templating"), "list").filter(each -> each.containsKey("datasource")))
         .isNotEmpty().allSatisfy(variable -> assertNamesExist(
             variable.getString("query").replaceFirst("label_values\\((.*), (\\w+)\\)", "count by ($2) ($1)")));
+  }
+
+  @Test
+  void theDashboardShowsTheFailureOfAFirstCall() throws IOException {
+    node.turns("new/*", turn -> Future.failedFuture(new IllegalStateException("a bug")));
+    String query = objects(dashboard("new/.*"), "panels")
+        .filter(panel -> panel.getString("title").equals("Failed calls")).flatMap(panel -> objects(panel, "targets"))
+        .findFirst().orElseThrow().getString("expr");
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !prometheus.query(query + " == 0").isEmpty());
+
+    failure(PatientCalls.of(node).request("new/1", Payload.of(null)));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !prometheus.query(query + " > 0").isEmpty());
   }
 
   @Test
@@ -155,6 +167,11 @@ class MonitoringFilesTest {
         }
       });
     }
+  }
+
+  private static JsonObject dashboard(String pattern) throws IOException {
+    return new JsonObject(Files.readString(KubernetesManifest.FOLDER.resolve("grafana/borough.json"))
+        .replace("$job", "borough").replace("$pattern", pattern).replace("$__rate_interval", "5m"));
   }
 
   private static Stream<JsonObject> alerts() throws IOException {

@@ -190,6 +190,18 @@ class SimulatedPacingTest {
     assertThat(beginsMs.get("slow")).hasSize(1 + 3);
   }
 
+  /** The messages between the nodes must not become the limit. */
+  @Test
+  void aBacklogReachesAFastRateWithFewSlots() {
+    register("fast", new TaskOptions().setClusterRate(300, Duration.ofSeconds(1)).setClusterRunning(20),
+        task -> Future.succeededFuture());
+    start(3);
+    scenario.await(Future.all(IntStream.range(0, 100).mapToObj(each -> startTasks("paced/" + each, "fast", 12))
+        .toList()));
+    run(2_000);
+    assertThat(beginsMs.get("fast").size()).isBetween(800, 1_000);
+  }
+
   private void startOnEachShard(String name, int count) {
     Map<ShardId, String> partitions = new LinkedHashMap<>();
     IntStream.range(0, 100).forEach(number -> partitions.put(cluster.shardOf("paced/" + number), "paced/" + number));
