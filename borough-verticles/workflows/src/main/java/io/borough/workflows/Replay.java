@@ -11,6 +11,7 @@ import static io.borough.workflows.Blockage.UNREADABLE_STATE;
 import io.borough.BlockingCall;
 import io.borough.BlockingRun;
 import io.borough.ServiceCall;
+import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.workflows.StepRow.Kind;
@@ -184,7 +185,7 @@ final class Replay<I, R> implements Flow {
     try {
       result = run.declaration.method.apply(this, read(null, run.input));
     } catch (Throwable e) { // the suspension, or anything that the application's code throws
-      thrown = e;
+      thrown = BoroughException.unwrap(e);
     }
     if (isParallel) {
       blockage = FAULTY_CODE.at(null, "the method begins or awaits a step in a parallel stream or on another thread."

@@ -15,6 +15,7 @@ import io.borough.Turn;
 import io.borough.Value;
 import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
+import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
 import io.borough.workflows.Replay.NewStep;
 import io.borough.workflows.StepRow.Kind;
@@ -393,8 +394,9 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     WorkflowStatus<R> status = currentStatus();
     try {
       advanced(status);
-    } catch (HandlerException refusal) { // a refused outcome would not come again, and its step would stay open
-      throw new IllegalStateException("advanced() cannot refuse an event", refusal);
+    } catch (RuntimeException e) { // a refused outcome would not come again, and its step would stay open
+      throw BoroughException.unwrap(e) instanceof HandlerException refusal
+          ? new IllegalStateException("advanced() cannot refuse an event", refusal) : e;
     }
     if (watchers.count() > 0) {
       turn.onCommit(revision -> publish(status));
