@@ -3,19 +3,26 @@ package io.borough.verticles.offline.history;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.impl.text.Escapes;
 import io.borough.verticles.storage.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
+import java.util.HexFormat;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Chooses the writes that have an event and, if asked, one that changes a key or puts a text. It holds bytes in strings
  * with a character for each byte, which compare as keys do. One thread.
  */
 public final class WriteFilter implements Predicate<AppliedWrite>, EntryVisitor {
+  private static final Pattern KEY_ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})|" + SoughtText.PRINTED_ESCAPE);
+
   private final boolean takesAll;
   private final String key;
+  private final String unescapedKey;
   private final boolean isPrefix;
-  private final String text;
+  private final SoughtText text;
   private byte[] command; // that is being visited
   private boolean found;
 
@@ -29,7 +36,14 @@ public final class WriteFilter implements Predicate<AppliedWrite>, EntryVisitor 
     takesAll = key == null && text == null;
     isPrefix = key == null || key.endsWith("*");
     this.key = key == null ? "" : bytesOf(key.substring(0, key.length() - (isPrefix ? 1 : 0)));
-    this.text = text == null ? null : bytesOf(text);
+    unescapedKey = unescape(this.key);
+    this.text = text == null ? null : new SoughtText(text);
+  }
+
+  /** Returns the bytes that a history prints in this way. */
+  private static String unescape(String printed) {
+    return KEY_ESCAPE.matcher(printed).replaceAll(escape -> Matcher.quoteReplacement(escape.group(1) == null
+        ? bytesOf(SoughtText.unescape(escape.group())) : Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
   }
 
   private static String bytesOf(String text) {
@@ -56,12 +70,18 @@ public final class WriteFilter implements Predicate<AppliedWrite>, EntryVisitor 
   }
 
   private boolean isKey(String stored) {
-    return matches(stored) || namesRow() && stored.startsWith(table())
-        && matches(bytesOf(ShownBytes.key(Buffer.buffer(stored.getBytes(ISO_8859_1)))));
+    if (matches(stored)) {
+      return true;
+    } else if (!stored.isEmpty() && key.equals(unescapedKey) && !(namesRow() && stored.startsWith(table()))) {
+      return false; // without the cost of printing each key
+    }
+    String shown = ShownBytes.key(Buffer.buffer(stored.getBytes(ISO_8859_1)));
+    return matches(bytesOf(shown)) || matches(bytesOf(Escapes.line(shown)));
   }
 
   private boolean matches(String other) {
-    return isPrefix ? other.startsWith(key) : other.equals(key);
+    return isPrefix ? other.startsWith(key) || other.startsWith(unescapedKey)
+        : other.equals(key) || other.equals(unescapedKey);
   }
 
   private boolean namesRow() {
@@ -74,7 +94,8 @@ public final class WriteFilter implements Predicate<AppliedWrite>, EntryVisitor 
 
   @Override
   public void put(int at, int keyLength, int value, int valueLength) {
-    found = found || isKey(bytes(at, keyLength)) && (text == null || bytes(value, valueLength).contains(text));
+    found = found || isKey(bytes(at, keyLength))
+        && (text == null || text.isIn(new String(command, value, valueLength, UTF_8)));
   }
 
   @Override
@@ -85,9 +106,14 @@ public final class WriteFilter implements Predicate<AppliedWrite>, EntryVisitor 
   /** The stored form of a row's key is not known, so any range that reaches into its table may have it. */
   @Override
   public void clear(int from, int fromLength, int to, int toLength) {
-    String least = namesRow() ? table() : key;
     String first = bytes(from, fromLength);
-    found = found || text == null && (toLength < 0 || bytes(to, toLength).compareTo(least) > 0)
+    String end = toLength < 0 ? null : bytes(to, toLength);
+    found = found || text == null && (namesRow() ? mayCover(first, end, table())
+        : mayCover(first, end, key) || mayCover(first, end, unescapedKey));
+  }
+
+  private boolean mayCover(String first, String end, String least) {
+    return (end == null || end.compareTo(least) > 0)
         && (first.compareTo(least) <= 0 || (isPrefix || namesRow()) && first.startsWith(least));
   }
 

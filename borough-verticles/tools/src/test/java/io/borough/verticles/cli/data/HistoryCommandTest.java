@@ -20,6 +20,7 @@ import io.borough.verticles.cli.Run;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.offline.ScriptedLog;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -230,6 +231,42 @@ class HistoryCommandTest {
         {"partition":"o/expired","first":"04.000Z","last":"04.000Z","writes":1}
         """);
     assertThat(historyOf("o/a\nb", "--contains=good").out()).hasLineCount(1).endsWith("put k = good\n");
+  }
+
+  @Test
+  void aTextIsFoundAlthoughJsonOrThePrintingEscapesIt() throws IOException {
+    String text = "12\" pizza from C:\\new\tcafé 🍕";
+    JsonObject json = JsonObject.of("item", text);
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, put("o/plain", "k", text), put("o/json", "k", json.toBuffer().toString()),
+          put("o/nested", "k", JsonObject.of("body", json.encode()).encode()),
+          put("o/ascii", "k", json.encode().replace("é", "\\u00E9")), put("o/shared", "k", "\1\"O" + json.encode()),
+          put("o/other", "k", "{\"12\":\" pizza\",\"url\":\"a\\/b\",\"broken\":\"\\u00\\"));
+      log.moment(3_000);
+    }
+
+    for (String part : List.of("12\" pizza", text, "\\tcafé")) {
+      assertThat(historyOf("o/*", "--contains", part).out().lines()).as(part)
+          .containsExactly("o/ascii", "o/json", "o/nested", "o/plain", "o/shared");
+    }
+    assertThat(historyOf("o/*", "--contains", "\"url\":\"a/b\"").out().lines()).containsExactly("o/other");
+    assertThat(historyOf("o/*", "--contains", "C:\new").out()).isEmpty();
+    assertThat(historyOf("o/json", "--contains", "12\\\" pizza").out()).hasLineCount(1);
+  }
+
+  @Test
+  void aKeyIsFoundAsItIsPrinted() throws IOException {
+    try (ScriptedLog log = new ScriptedLog(folder)) {
+      log.backup(1_000);
+      log.write(2_000, put("o/binary", "\1Té", "v"), put("o/tab", "a\tb", "v"), put("o/slash", "a\\tb", "v"),
+          put("o/row", ":t/a\nb\0\0c\0\0", "v"), Command.of("o/clear", new Mutation.Clear(buffer("\1"), buffer("\2"))));
+      log.moment(3_000);
+    }
+
+    assertThat(historyOf("o/*", "--of-key", "\\x01T\\xc3*").out().lines()).containsExactly("o/binary", "o/clear");
+    assertThat(historyOf("o/*", "--of-key", "a\\tb").out().lines()).containsExactly("o/slash", "o/tab");
+    assertThat(historyOf("o/*", "--of-key", ":t/(a\\nb, c)").out().lines()).containsExactly("o/row");
   }
 
   @Test
