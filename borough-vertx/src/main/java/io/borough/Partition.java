@@ -566,9 +566,9 @@ public interface Partition {
    * drop the partition, and import again.
    *
    * <p><b>A rewind's undo file</b> also sets the principals of timers, so import only files that you trust. It
-   * writes only what differs, leaves open tasks alone, and needs no empty partition. It fails with {@code
-   * REVISION_MISMATCH} if an entry changes meanwhile; beyond the first 1,000 entries it misses a change that comes
-   * just before its write.
+   * writes only what differs, and needs no empty partition. It cancels only the tasks that began after the file was
+   * made, and none if the rewind has kept all tasks. It fails with {@code REVISION_MISMATCH} if an entry changes
+   * meanwhile; beyond the first 1,000 entries it misses a change that comes just before its write.
    *
    * <p>Fails also with {@link io.borough.error.RejectedException}: {@code INVALID_ARGUMENT}, {@code KEY_TOO_LARGE},
    * {@code VALUE_TOO_LARGE} or {@code PAYLOAD_TOO_LARGE} with the number of the line; {@code INVALID_ARGUMENT} when

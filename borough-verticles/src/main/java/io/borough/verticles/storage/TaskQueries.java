@@ -69,16 +69,20 @@ final class TaskQueries {
 
   /** Returns the next tasks of a partition, as many as fit into a page. */
   static StoredTasks list(RocksStore store, TasksRequest request) {
+    return list(store, request.partition(), request.after(), request.limit());
+  }
+
+  static StoredTasks list(RocksStore store, String partition, String after, int limit) {
     store.settle(JournalLayout.TASKS);
-    byte[] prefix = KeyLayout.prefix(request.partition());
-    byte[] first = KeyLayout.after(TaskLayout.task(prefix, request.after() == null ? "" : request.after()));
+    byte[] prefix = KeyLayout.prefix(partition);
+    byte[] first = KeyLayout.after(TaskLayout.task(prefix, after == null ? "" : after));
     byte[] end = KeyLayout.afterAll(TaskLayout.count(prefix));
     StoredTasks page = store.onCurrent(current -> current.use("read tasks", db -> {
       List<StoredTask> found = new ArrayList<>();
       long bytes = 0;
       try (RangeIterator range = new RangeIterator(db, first, end, null)) {
         RocksIterator tasks = range.first();
-        for (; tasks.isValid() && found.size() < request.limit() && bytes < PAGE_BYTES; tasks.next()) {
+        for (; tasks.isValid() && found.size() < limit && bytes < PAGE_BYTES; tasks.next()) {
           byte[] value = tasks.value();
           found.add(TaskLayout.taskOf(tasks.key(), value));
           bytes += first.length + value.length;

@@ -35,7 +35,8 @@ public enum Feature {
   ANSWERS(FeatureLevel.LEVEL_12, "an answer to a message"),
   TASK_SETTINGS(FeatureLevel.LEVEL_12, "an operator's setting for tasks"),
   VIEW_TOTALS(FeatureLevel.LEVEL_12, "a view with totals"),
-  RECENT_WRITES(FeatureLevel.LEVEL_12, "a list of recent writes");
+  RECENT_WRITES(FeatureLevel.LEVEL_12, "a list of recent writes"),
+  EXPORTS_WITH_TASKS(FeatureLevel.LEVEL_13, "an export that names tasks");
 
   private final int firstLevel;
   private final String description;

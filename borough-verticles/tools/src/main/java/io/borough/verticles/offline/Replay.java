@@ -15,6 +15,7 @@ import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ErasureRecord;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.SeedTasks;
 import io.vertx.core.buffer.Buffer;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -143,6 +144,11 @@ public final class Replay implements AutoCloseable {
   /** Returns a key's value after the last entry that was applied, or null. It may have been erased later. */
   public Buffer get(Buffer key) {
     return shard.store().get(partition, key);
+  }
+
+  /** Returns a page of the tasks that were open at the time reached, behind a key or for null from the first. */
+  public List<ExportLine.Task> tasks(String after) {
+    return SeedTasks.list(shard.store(), partition, after);
   }
 
   /** Lets the replay advance into the moments that the target has got since, and returns its new route. */

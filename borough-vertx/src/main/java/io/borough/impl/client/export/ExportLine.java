@@ -17,21 +17,22 @@ public sealed interface ExportLine {
   /** The version of ordinary exports. */
   int VERSION = 1;
 
-  /**
-   * The version of a rewind's states, and the newest that is read. Its timers are whole, and its import writes only
-   * what differs.
-   */
+  /** The first version of a rewind's states. Its timers are whole, and its import writes only what differs. */
   int EXACT_VERSION = 2;
+
+  /** The newest version. It is exact too, and names the open tasks, so that its import cancels all others. */
+  int TASKS_VERSION = 3;
 
   /** The order of the lines behind the header. */
   Comparator<ExportLine> ORDER = Comparator
-      .<ExportLine>comparingInt(line -> line instanceof End ? 2 : line instanceof Timer ? 1 : 0)
+      .<ExportLine>comparingInt(
+          line -> line instanceof End ? 2 : line instanceof Timer ? 1 : line instanceof Task ? -1 : 0)
       .thenComparing(line -> line.key().getBytes(), Arrays::compareUnsigned);
 
   /** The names of the kinds of a timer's body, at the numbers that {@link io.borough.codec.BodyCodec} gives them. */
   List<String> BODY_KINDS = List.of("none", "bytes", "text", "object", "array", "typed");
 
-  /** Returns the key of an entry or a lease, or the id of a timer; empty for other lines. */
+  /** Returns the key of an entry, a lease or a task, or the id of a timer; empty for other lines. */
   default Buffer key() {
     return Buffer.buffer(this instanceof Timer timer ? timer.id() : "");
   }
@@ -41,6 +42,13 @@ public sealed interface ExportLine {
     /** Returns the description of an export with this header. */
     public ExportInfo toInfo(long entries, long timers) {
       return new ExportInfo(partition, entries, timers, omittedMessages, omittedTasks);
+    }
+  }
+
+  /** An open task, which no import can start. Its id tells it from later tasks with the same key. */
+  record Task(Buffer key, String id) implements ExportLine {
+    public Task(String key, String id) {
+      this(Buffer.buffer(key), id);
     }
   }
 

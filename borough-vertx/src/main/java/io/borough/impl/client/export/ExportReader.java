@@ -9,6 +9,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredTimer.CronText;
+import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.info.ExportInfo;
@@ -33,7 +34,8 @@ public final class ExportReader {
   private final TextLines lines;
   private ExportLine.Header header; // null before the first line
   private long version;
-  private byte[] lastKey; // of the last entry, lease or timer; null before the first entry and the first timer
+  private byte[] lastKey; // of the last line; null before the first task, the first entry and the first timer
+  private long tasks;
   private long entries;
   private long timers;
   private boolean hadEnd;
@@ -64,9 +66,14 @@ public final class ExportReader {
     return lines.number();
   }
 
-  /** Returns whether the header has {@link ExportLine#EXACT_VERSION}. */
+  /** Returns whether the header has {@link ExportLine#EXACT_VERSION} or a later one. */
   boolean isExact() {
-    return version == ExportLine.EXACT_VERSION;
+    return version >= ExportLine.EXACT_VERSION;
+  }
+
+  /** Returns whether the header has {@link ExportLine#TASKS_VERSION}. */
+  public boolean namesTasks() {
+    return version == ExportLine.TASKS_VERSION;
   }
 
   /** Returns what the lines so far hold; there must have been a header. */
@@ -107,6 +114,7 @@ public final class ExportReader {
     }
     ExportLine line = switch (type) {
       case "header" -> header(fields);
+      case "task" -> task(fields);
       case "entry" -> entry(fields);
       case "lease" -> new ExportLine.Lease(key(fields), fields.time("expires"));
       case "timer" -> timer(fields);
@@ -122,13 +130,23 @@ public final class ExportReader {
     require(fields.text("format").equals(ExportLine.FORMAT), "its format is not " + ExportLine.FORMAT);
     version = fields.number("version");
     require(version >= 1, "there is no version 0");
-    if (version > ExportLine.EXACT_VERSION) {
+    if (version > ExportLine.TASKS_VERSION) {
       throw ErrorCode.FORMAT_TOO_NEW.failure("the export has version " + version
-          + ", and this release reads those up to " + ExportLine.EXACT_VERSION);
+          + ", and this release reads those up to " + ExportLine.TASKS_VERSION);
     }
     header = new ExportLine.Header(SizeLimits.name(fields.text("partition")), fields.number("omittedMessages"),
         fields.number("omittedTasks"));
     return header;
+  }
+
+  private ExportLine task(LineFields fields) {
+    require(namesTasks(), "the type \"task\" is unknown in version " + version);
+    require(entries + timers == 0, "tasks must come before the entries, leases and timers");
+    String key = fields.text("key");
+    refuse(TaskRules.refusalOfKey(key));
+    follow("key", Buffer.buffer(key));
+    tasks++;
+    return new ExportLine.Task(key, fields.text("id"));
   }
 
   private ExportLine entry(LineFields fields) {
@@ -142,8 +160,10 @@ public final class ExportReader {
     require(timers == 0, "entries and leases must come before the timers");
     Buffer key = fields.bytes("key");
     refuse(limits.ofKey(key));
+    if (entries++ == 0) {
+      lastKey = null;
+    }
     follow("key", key);
-    entries++;
     return key;
   }
 
@@ -204,8 +224,8 @@ public final class ExportReader {
 
   private ExportLine end(LineFields fields) {
     long count = fields.number("count");
-    require(count == entries + timers,
-        "it counts " + count + " entries, leases and timers, but the export has " + (entries + timers));
+    require(count == tasks + entries + timers, "it counts " + count + (namesTasks() ? " tasks," : "")
+        + " entries, leases and timers, but the export has " + (tasks + entries + timers));
     hadEnd = true;
     return new ExportLine.End(count);
   }

@@ -33,7 +33,7 @@ public final class ExportWriter {
     return text.getBytes();
   }
 
-  /** Returns a line that this class has written in any version as an ordinary export has it. */
+  /** Returns a line of an ordinary or an exact export from a node as an ordinary export has it. */
   public static String ordinary(String line) {
     return line.startsWith("{\"type\":\"header\"")
         ? line.replace("\"version\":" + ExportLine.EXACT_VERSION + ",", "\"version\":" + ExportLine.VERSION + ",")
@@ -57,10 +57,14 @@ public final class ExportWriter {
       time(out, "expires", lease.expiresMs());
     } else if (line instanceof ExportLine.Timer timer) {
       timer(out.appendString("{\"type\":\"timer\""), timer);
-      if (version == ExportLine.EXACT_VERSION && timer.stored() != null) {
+      if (version >= ExportLine.EXACT_VERSION && timer.stored() != null) {
         time(out, "next", timer.nextMs());
         bytes(out, "stored", timer.stored());
       }
+    } else if (line instanceof ExportLine.Task task) {
+      out.appendString("{\"type\":\"task\"");
+      text(out, "key", task.key().toString());
+      text(out, "id", task.id());
     } else if (line instanceof ExportLine.Header header) {
       out.appendString("{\"type\":\"header\"");
       text(out, "format", ExportLine.FORMAT);

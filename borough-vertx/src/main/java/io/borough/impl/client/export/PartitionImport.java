@@ -135,7 +135,8 @@ public final class PartitionImport {
       }
       ExportLine line = reader.next();
       if (line instanceof ExportLine.Header && reader.isExact()) {
-        await(writes.exact(permit), guarded -> difference = new ImportDifference(partition, writes));
+        await(writes.exact(permit),
+            guarded -> difference = new ImportDifference(partition, writes, reader.namesTasks()));
       } else if (line != null && difference != null) {
         difference.add(line, reader.lineNumber());
       } else if (line != null) {

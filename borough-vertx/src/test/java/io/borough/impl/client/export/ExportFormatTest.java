@@ -101,6 +101,25 @@ class ExportFormatTest {
   }
 
   @Test
+  void version3NamesTasksAheadOfItsEntries() {
+    String header = HEADER.replace("\"version\":1", "\"version\":3");
+    String task = "{\"type\":\"task\",\"key\":\"pay\",\"id\":\"0a\"}\n";
+    String entry = "{\"type\":\"entry\",\"key\":\"a\",\"value\":\"b\"}\n";
+    String end = "{\"type\":\"end\",\"count\":2}\n";
+
+    List<ExportLine> lines = read(header + task + entry + end);
+    Buffer written = Buffer.buffer();
+    lines.forEach(line -> ExportWriter.append(written, line, ExportLine.TASKS_VERSION));
+
+    assertThat(lines.get(1)).isEqualTo(new ExportLine.Task("pay", "0a"));
+    assertThat(written).hasToString(header + task + entry + end);
+    assertThatThrownBy(() -> read(header + entry + task + end)).hasMessageContaining("tasks must come before");
+    assertThatThrownBy(() -> read(header + task + task + end)).hasMessageContaining("that of the line before");
+    assertThatThrownBy(() -> read(header + entry + end)).hasMessageContaining("it counts 2");
+    assertThatThrownBy(() -> read(HEADER + task + entry + end)).hasMessageContaining("unknown in version 1");
+  }
+
+  @Test
   void version1IsThisText() {
     Buffer written = Buffer.buffer();
     LINES.forEach(line -> ExportWriter.append(written, line));
@@ -194,7 +213,7 @@ class ExportFormatTest {
 
   @Test
   void otherBytesAndLaterVersionsAreRefusedByName() {
-    assertThatThrownBy(() -> read(VERSION_1.replace("\"version\":1", "\"version\":3,\"new\":0")))
+    assertThatThrownBy(() -> read(VERSION_1.replace("\"version\":1", "\"version\":4,\"new\":0")))
         .isInstanceOfSatisfying(RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FORMAT_TOO_NEW));
     assertThatThrownBy(() -> read("{\"key\":\"a\"}")).hasMessageStartingWith("line 1 is not the header of an export");
     assertThatThrownBy(() -> read(VERSION_1.replace("\\u00fc", "ü").getBytes(ISO_8859_1), 100_000))

@@ -34,7 +34,7 @@ public abstract class ApplyRewindsCommand extends RewindsCommand {
   @Option(names = "--rate", paramLabel = "N", description = "Partitions a second; 20 by default.")
   private int rate = 20;
 
-  @Option(names = "--no-log", description = "Compares only exports.")
+  @Option(names = "--no-log", description = "Compares only exports and revisions.")
   private boolean noLog;
 
   private final boolean undo;
@@ -119,7 +119,7 @@ public abstract class ApplyRewindsCommand extends RewindsCommand {
       return readLog(target, scratch);
     } catch (CommandException | BoroughException e) {
       throw failure("nothing was changed, because the log since the plan cannot be read: " + e.getMessage()
-          + ". --no-log goes on without it, and then misses writes that have left an export as it was");
+          + ". --no-log goes on without it, and then misses writes that have left no entry, such as messages");
     }
   }
 
@@ -159,6 +159,9 @@ public abstract class ApplyRewindsCommand extends RewindsCommand {
           report(item, write.run(log.of(item), !noLog, cluster.nowMs()));
         } catch (CommandException | IOException e) {
           throw failure("stopped at " + item.partition() + ": " + e.getMessage() + ". The same command continues");
+        }
+        for (String warning : write.warnings()) {
+          console().warn(name, NameList.lineOf(item.partition()) + " " + warning);
         }
         hasWritten |= write.hasWritten();
         gateway.pause((1_000 + rate - 1) / rate);

@@ -97,8 +97,12 @@ public final class ExportCommands {
     reader.add(Buffer.buffer(beginning));
     reader.end();
     try {
-      return reader.next() != null && reader.next() instanceof ExportLine.End ? reader.info() : null;
-    } catch (BoroughException e) { // the second line goes on, or this is no export
+      ExportLine line = reader.next();
+      while (line instanceof ExportLine.Header || line instanceof ExportLine.Task) {
+        line = reader.next();
+      }
+      return line instanceof ExportLine.End ? reader.info() : null;
+    } catch (BoroughException e) { // a line goes on, or this is no export
       return null;
     }
   }

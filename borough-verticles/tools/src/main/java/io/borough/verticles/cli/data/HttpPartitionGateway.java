@@ -1,6 +1,8 @@
 package io.borough.verticles.cli.data;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.export.ExportLine;
+import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.topology.Feature;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.cli.http.ClientCommand;
@@ -14,11 +16,14 @@ import io.borough.verticles.cli.shell.TextTable;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Asks the node of {@code --url} about a command's partition. */
 final class HttpPartitionGateway implements PartitionGateway {
@@ -92,6 +97,31 @@ final class HttpPartitionGateway implements PartitionGateway {
   public InputStream export(boolean exact) throws IOException, CommandException {
     RequestUri uri = exact ? route("export").parameter("exact", "true") : route("export");
     return command.send(gateway, GatewayRequest.get(uri)).orFail().body().setMaxSilenceMs(2 * command.timeoutMs());
+  }
+
+  @Override
+  public boolean importsTasks() {
+    return Feature.EXPORTS_WITH_TASKS.isAvailable(ring.getInteger("featureLevel", 0));
+  }
+
+  @Override
+  public List<ExportLine.Task> tasks(String after) throws IOException, CommandException {
+    RequestUri uri = route("tasks").parameter("after", after).parameter("limit", SizeLimits.MAX_LISTED);
+    return TextTable.objects(command.send(gateway, GatewayRequest.get(uri)).orFail().array()).stream()
+        .map(task -> new ExportLine.Task(task.getString("key"), task.getString("id"))).toList();
+  }
+
+  @Override
+  public long newestRevision() throws IOException, CommandException {
+    RequestUri uri = route("entries").parameter("values", false).parameter("encoding", TextEncoding.BASE64.parameter());
+    BufferedReader lines = new BufferedReader(new InputStreamReader(
+        command.send(gateway, GatewayRequest.get(uri)).orFail().body().setMaxSilenceMs(2 * command.timeoutMs()),
+        StandardCharsets.UTF_8));
+    long newest = 0;
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      newest = Math.max(newest, GatewayResponse.objectOf(line).getLong("revision"));
+    }
+    return newest;
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.borough.verticles.cli.data;
 
+import io.borough.impl.client.export.ExportLine;
 import io.borough.verticles.cli.shell.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * All that {@code history} and {@code rewind} ask of a node about one partition, and of the machine's clock. A
@@ -25,6 +27,15 @@ public interface PartitionGateway {
   String whyNotExact() throws IOException, CommandException;
 
   InputStream export(boolean exact) throws IOException, CommandException;
+
+  /** Returns whether every node reads exports that name tasks. */
+  boolean importsTasks();
+
+  /** Returns a page of the open tasks behind a key, or for null the first page. */
+  List<ExportLine.Task> tasks(String after) throws IOException, CommandException;
+
+  /** Returns the highest revision of the partition's entries; 0 without any. */
+  long newestRevision() throws IOException, CommandException;
 
   /** Imports a file if the partition's ordinary export still has this SHA-256, and returns whether it had. */
   boolean replace(String sha256, Path file) throws IOException, CommandException;

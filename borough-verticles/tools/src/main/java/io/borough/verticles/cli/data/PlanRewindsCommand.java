@@ -51,6 +51,9 @@ public final class PlanRewindsCommand extends RewindsCommand {
   @Option(names = "--no-timers", description = "As for 'rewind'.")
   private boolean noTimers;
 
+  @Option(names = "--keep-tasks", description = "As for 'rewind'.")
+  private boolean keepTasks;
+
   private final Set<String> names = new HashSet<>();
 
   @Override
@@ -117,10 +120,14 @@ public final class PlanRewindsCommand extends RewindsCommand {
     }
     long moment = route.moments().isEmpty() ? route.base().number()
         : route.moments().get(route.moments().size() - 1).number();
+    boolean cancelsTasks = !keepTasks && node.importsTasks();
+    if (force && !keepTasks) {
+      cluster.warnIfTasksStay(NAME);
+    }
     requireNewFolder(); // once more, since a list may take long, and a failure deletes the folder
     PrivateFiles.makeFolder(planFolder());
     try {
-      new RewindsPlanner(new RewindsPlanner.Request(pattern, names, !noTimers, force, cluster.nowMs()),
+      new RewindsPlanner(new RewindsPlanner.Request(pattern, names, !noTimers, cancelsTasks, force, cluster.nowMs()),
           target.erasures().list(route.base().id()), planFolder(), scratch)
           .write(new PlanFolder.Header(node.clusterId(), timeMs, moment), replay(target, route, scratch));
     } catch (IOException | RuntimeException e) {

@@ -6,11 +6,15 @@ import io.borough.verticles.offline.history.PartitionState;
 import io.borough.verticles.offline.history.PlanFolder;
 import io.borough.verticles.offline.history.PlanFolder.Item;
 import io.borough.verticles.offline.history.PlanFolder.Step;
+import io.borough.verticles.offline.history.RewindPlan;
+import io.borough.verticles.offline.history.TaskLines;
 import io.borough.verticles.offline.history.WritesSincePlan.Writes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Rewinds one partition of a plan, or undoes that. The plan notes the step before the write and after it. If a command
@@ -23,6 +27,7 @@ final class PlannedWrite {
   private final PartitionGateway gateway;
   private final ServingCluster cluster;
   private final Path scratch;
+  private final List<String> warnings = new ArrayList<>();
   private String sha256; // of the last export
   private boolean hasWritten;
 
@@ -74,6 +79,10 @@ final class PlannedWrite {
     if (!obstacles.isEmpty()) {
       return new Problem("outdated", "was left alone: its plan lacks " + String.join(", ", obstacles));
     }
+    OptionalLong known = hasLog ? OptionalLong.empty() : knownRevision();
+    if (known.isPresent() && gateway.newestRevision() > known.getAsLong()) {
+      return written(); // with the values that it had
+    }
     plan.note(item, undo ? Step.UNDOING : Step.REWINDING);
     hasWritten = true;
     if (!gateway.replace(sha256, wanted.file())) {
@@ -84,8 +93,27 @@ final class PlannedWrite {
       return inDoubt && export(nowMs).isSameAs(wanted) ? arrive() : written(); // the stopped command's write came late
     } else if (!found.hasEntries() && isErased()) { // the import misses an erasure that is complete already
       return takeBack(export(nowMs), log, hasLog, nowMs);
+    } else if (!undo) {
+      plan.noteRewound(item, gateway.newestRevision());
+    }
+    RewindPlan made = wanted.compare(found, nowMs);
+    if (!hasLog && (known.isEmpty() || made.changesWhatHasNoRevision())) {
+      warnings.add("may have lost a write that left its export as it was, which only the log can tell");
+    }
+    if (undo && made.lacksTasks()) {
+      warnings.add("may wait for tasks that its rewind has cancelled, since no undo starts a task");
     }
     return arrive();
+  }
+
+  /** Returns the revision above which an entry was written by others. */
+  private OptionalLong knownRevision() throws IOException {
+    return undo ? plan.rewoundRevision(item) : OptionalLong.of(item.change().revision());
+  }
+
+  /** Returns what the operator should know of a partition that has arrived. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /** Returns whether a write was sent. */
@@ -138,6 +166,7 @@ final class PlannedWrite {
     Path file = scratch.resolve("export");
     Files.deleteIfExists(file);
     sha256 = cluster.exportTo(file, true);
+    TaskLines.addTo(file, gateway::tasks);
     return state(file, "found", nowMs);
   }
 

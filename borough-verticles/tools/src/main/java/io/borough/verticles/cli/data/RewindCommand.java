@@ -18,6 +18,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.offline.Replay;
 import io.borough.verticles.offline.ScratchFolder;
 import io.borough.verticles.offline.history.RewindPlan;
+import io.borough.verticles.offline.history.TaskLines;
 import io.borough.verticles.offline.history.UnplannedWrites;
 import io.borough.verticles.storage.AppliedWrite;
 import io.vertx.core.json.JsonObject;
@@ -76,6 +77,9 @@ public final class RewindCommand extends PartitionCommand {
   @Option(names = "--no-timers", description = "Leaves the partition without any timer, so that no overdue one runs.")
   private boolean noTimers;
 
+  @Option(names = "--keep-tasks", description = "Keeps the open tasks that began since that time, which otherwise end.")
+  private boolean keepTasks;
+
   @Option(names = "--limit", paramLabel = "N", description = "Shows so many lines of each kind; 20 by default.")
   private int limit = 20;
 
@@ -95,6 +99,7 @@ public final class RewindCommand extends PartitionCommand {
   protected boolean runWithoutNode() throws CommandException {
     requireTyped("--dry-run", dryRun);
     requireTyped("--no-timers", noTimers);
+    requireTyped("--keep-tasks", keepTasks);
     checkFlags();
     return false;
   }
@@ -165,12 +170,19 @@ public final class RewindCommand extends PartitionCommand {
     String time = TimeFlag.text(replay.timeMs());
     long revision = replay.revision();
     String notExact = gateway.whyNotExact();
+    boolean namesTasks = namesTasks(notExact);
     RewindPlan plan = new RewindPlan(limit, notExact == null);
     plan.save(replay, past);
+    if (namesTasks) {
+      TaskLines.addTo(past, replay::tasks);
+    }
     readLog(target, replay, plan::add); // the long part, during which the partition may still change
     plan.select(past, selected, !noTimers, cluster.nowMs());
 
     String sha256 = cluster.exportTo(present, notExact == null);
+    if (namesTasks) {
+      TaskLines.addTo(present, gateway::tasks);
+    }
     readNewLog(target, replay, plan::add);
     if (unread != null) {
       plan.addUnknown(replay.timeMs(), unread);
@@ -183,6 +195,9 @@ public final class RewindCommand extends PartitionCommand {
       console().warn(NAME, notExact + " a rewind also writes what its plan does not list: feeds see a drop, all entries"
           + " get new revisions, and all timers lose their principals and failures, which the undo file lacks too");
     }
+    if (notExact == null && !keepTasks && plan.hasOpenTasks()) {
+      cluster.warnIfTasksStay(NAME);
+    }
     if (show(plan, time)) {
       saveUndo(present, revision);
       replace(sha256, selected);
@@ -190,6 +205,14 @@ public final class RewindCommand extends PartitionCommand {
           Escapes.line("rewound; " + undo + " has the former state"));
       reportUnplannedWrites(target, replay);
     }
+  }
+
+  /** Returns whether both states name their open tasks, so that the import of either cancels those that it lacks. */
+  private boolean namesTasks(String notExact) throws CommandException {
+    if (keepTasks && notExact != null) {
+      throw failure("--keep-tasks: " + notExact + " a rewind cancels all tasks, so nothing was changed");
+    }
+    return !keepTasks && notExact == null && gateway.importsTasks();
   }
 
   private void readLog(BackupTarget target, Replay replay, Consumer<AppliedWrite> writes) {

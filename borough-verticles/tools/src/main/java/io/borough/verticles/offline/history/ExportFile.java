@@ -34,6 +34,11 @@ final class ExportFile implements AutoCloseable {
     return line;
   }
 
+  /** Returns whether the export names its open tasks, once its header is read. */
+  boolean namesTasks() {
+    return reader.namesTasks();
+  }
+
   @Override
   public void close() throws IOException {
     in.close();

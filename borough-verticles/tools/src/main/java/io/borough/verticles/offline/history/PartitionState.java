@@ -25,7 +25,7 @@ public record PartitionState(Path file, boolean isPartial, boolean isEmpty, bool
         if (line instanceof ExportLine.Timer timer && RewindPlan.isImportMark(timer)) {
           return new PartitionState(export, true, false, hasEntries);
         }
-        isEmpty = false;
+        isEmpty &= line instanceof ExportLine.Task;
         hasEntries |= line instanceof ExportLine.Entry;
       }
     }
@@ -39,9 +39,9 @@ public record PartitionState(Path file, boolean isPartial, boolean isEmpty, bool
     return Files.write(file, ExportWriter.bytesOf(new ExportLine.End(0)), StandardOpenOption.APPEND);
   }
 
-  /** Returns whether two states have the same entries and timers. */
+  /** Returns whether an import of another state would leave this one as it is. */
   public boolean isSameAs(PartitionState other) throws IOException {
-    return !isPartial && !other.isPartial && !compare(other, 0).hasChanges();
+    return !isPartial && !other.isPartial && !other.compare(this, 0).hasChanges();
   }
 
   /** Returns the kinds of what stands against a rewind to this state, as far as two whole states show it. */
@@ -49,7 +49,8 @@ public record PartitionState(Path file, boolean isPartial, boolean isEmpty, bool
     return compare(present, nowMs).kindsNotUndone().stream().map(Event.Kind::word).toList();
   }
 
-  private RewindPlan compare(PartitionState present, long nowMs) throws IOException {
+  /** Returns the plan of a rewind to this state, without its lines. */
+  public RewindPlan compare(PartitionState present, long nowMs) throws IOException {
     RewindPlan plan = new RewindPlan(0, true);
     plan.compare(file, present.file, nowMs);
     return plan;

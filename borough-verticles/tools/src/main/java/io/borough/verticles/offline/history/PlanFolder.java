@@ -17,12 +17,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>{@code plan.jsonl} has the {@link Header}, and then an {@link Item} for each partition.
  *   <li>{@code N.past} and {@code N.present} are the exact exports of the item with the number N.
+ *   <li>{@code N.rewound} has the newest revision of the partition's entries just after its rewind, if that is known.
  *   <li>{@code progress} is written last. Its first line has the format and the SHA-256 of {@code plan.jsonl}. A byte
  *       follows that says whether the undo has begun, and then a {@link Step} for each numbered item. Each is changed
  *       in place, so that no crash tears it.
@@ -257,6 +260,26 @@ public final class PlanFolder implements AutoCloseable {
   /** Returns a partition's export when the plan was made. */
   public Path present(Item item) {
     return present(folder, item.change().number());
+  }
+
+  /** Notes the newest revision of a partition's entries just after its rewind. */
+  public void noteRewound(Item item, long revision) throws IOException {
+    DurableFiles.replace(rewound(item), Long.toString(revision).getBytes(US_ASCII));
+  }
+
+  /** Returns that revision, unless the rewind was interrupted, or made by a release that did not note it. */
+  public OptionalLong rewoundRevision(Item item) throws IOException {
+    try {
+      return OptionalLong.of(Long.parseLong(new String(Files.readAllBytes(rewound(item)), US_ASCII)));
+    } catch (NoSuchFileException e) {
+      return OptionalLong.empty();
+    } catch (NumberFormatException e) {
+      throw damaged(rewound(item), "is damaged, or was edited");
+    }
+  }
+
+  private Path rewound(Item item) {
+    return folder.resolve(item.change().number() + ".rewound");
   }
 
   public Header header() {

@@ -31,6 +31,8 @@ public final class RewindPlan {
   private final EventList omitted;
   private final EventList notUndone;
   private long changedBytes; // at least those of an exact import's writes
+  private boolean lacksTasks;
+  private boolean changesWhatHasNoRevision;
 
   /**
    * Begins a plan that lists so many events of each kind.
@@ -89,7 +91,8 @@ public final class RewindPlan {
   public void select(Path past, Path selected, boolean timers, long nowMs) throws IOException {
     try (ExportFile in = new ExportFile(past);
         OutputStream out = new BufferedOutputStream(Files.newOutputStream(selected))) {
-      out.write(ExportWriter.bytesOf(in.next(), version));
+      ExportLine header = in.next();
+      out.write(ExportWriter.bytesOf(header, in.namesTasks() ? ExportLine.TASKS_VERSION : version));
       long count = 0;
       KeyRange leased = null; // by the last lease that has expired
       for (ExportLine line = in.next(); !(line instanceof ExportLine.End); line = in.next()) {
@@ -128,16 +131,20 @@ public final class RewindPlan {
     try (ExportFile wanted = new ExportFile(selected); ExportFile found = new ExportFile(present)) {
       addTasks(Kind.LOST_TASKS, wanted.next(), "open at that time, which would not "
           + (exact ? "run again if they have ended" : "run again"));
-      addTasks(Kind.OPEN_TASKS, found.next(), "open now, which "
-          + (exact ? "stay open, so that the earlier state would get their results"
-              : "would be cancelled, and which the undo file lacks") + "; 'borough tasks' lists them");
+      addTasks(Kind.OPEN_TASKS, found.next(), "open now, " + fateOfOpenTasks(wanted)
+          + "; 'borough tasks' lists them");
       ExportLine then = wanted.next();
       ExportLine now = found.next();
       long deletes = 0; // in a row
       while (!(then instanceof ExportLine.End && now instanceof ExportLine.End)) {
         int order = ExportLine.ORDER.compare(then, now);
-        deletes = order > 0 && !(now instanceof ExportLine.Timer) ? deletes + 1 : 0;
-        if (order > 0) {
+        deletes = order > 0 && hasRevision(now) ? deletes + 1 : 0;
+        if (then instanceof ExportLine.Task || now instanceof ExportLine.Task) {
+          if (wanted.namesTasks() && !then.equals(now)) {
+            addDifferentTask(order <= 0, order >= 0 ? now : null);
+          }
+        } else if (order > 0) {
+          changesWhatHasNoRevision |= !hasRevision(now);
           if (deletes <= ImportDifference.MAX_DELETES_IN_A_ROW + 3) { // the rest takes three keys
             changedBytes += now.key().length() + REMOVAL_BYTES;
           }
@@ -157,6 +164,27 @@ public final class RewindPlan {
     }
   }
 
+  private static boolean hasRevision(ExportLine line) {
+    return line instanceof ExportLine.Entry || line instanceof ExportLine.Lease;
+  }
+
+  private String fateOfOpenTasks(ExportFile wanted) {
+    if (wanted.namesTasks()) {
+      return "of which those that began since would be cancelled for good, unless you give --keep-tasks";
+    }
+    return exact ? "which stay open, so that the earlier state would get their results"
+        : "which would be cancelled, and which the undo file lacks";
+  }
+
+  /** Notes a key whose earlier task has ended, or that has a task which began since, or both. */
+  private void addDifferentTask(boolean hasEnded, ExportLine begun) {
+    lacksTasks |= hasEnded;
+    if (begun != null) {
+      changedBytes += begun.key().length() + REMOVAL_BYTES;
+      changes.add(new Event(Kind.CANCEL_TASK).text("key", begun.key().toString()));
+    }
+  }
+
   private void addTasks(Kind kind, ExportLine first, String fate) {
     if (first instanceof ExportLine.Header header && header.omittedTasks() > 0) {
       notUndone.add(new Event(kind).number("count", header.omittedTasks()).say(fate));
@@ -168,6 +196,7 @@ public final class RewindPlan {
       notUndone.add(new Event(Kind.OVERDUE_TIMER).timer(timer).say("would run at once"));
     }
     if (!then.equals(now)) {
+      changesWhatHasNoRevision |= !hasRevision(now);
       changedBytes += ExportWriter.bytesOf(then, version).length;
       changes.add(then instanceof ExportLine.Timer timer ? new Event(Kind.SET_TIMER).timer(timer)
           : withPresent(new Event(Kind.PUT).key("key", then.key()).say("=").text("value", shown(then, now))
@@ -199,6 +228,20 @@ public final class RewindPlan {
 
   public boolean needsForce() {
     return !notUndone.isEmpty();
+  }
+
+  public boolean hasOpenTasks() {
+    return notUndone.kinds().contains(Kind.OPEN_TASKS);
+  }
+
+  /** Returns whether the selected export names a task that has ended since. */
+  public boolean lacksTasks() {
+    return lacksTasks;
+  }
+
+  /** Returns whether a timer or an absent key would change, whose last write no scan can date. */
+  public boolean changesWhatHasNoRevision() {
+    return changesWhatHasNoRevision;
   }
 
   Set<Kind> kindsNotUndone() {

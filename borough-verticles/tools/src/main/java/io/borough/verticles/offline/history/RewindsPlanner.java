@@ -12,6 +12,7 @@ import io.borough.verticles.offline.history.PlanFolder.Change;
 import io.borough.verticles.offline.history.PlanFolder.Item;
 import io.borough.verticles.offline.history.PlanFolder.Verdict;
 import io.borough.verticles.storage.AppliedWrite;
+import io.borough.verticles.storage.SeedTasks;
 import io.borough.verticles.storage.StoreSeed;
 import java.io.IOException;
 import java.io.Writer;
@@ -46,8 +47,10 @@ public final class RewindsPlanner implements ReplayOfMany.Reader {
    *
    * @param pattern chooses the partitions that were written since the time; null when they are named
    * @param timers whether the partitions get their timers back
+   * @param cancelsTasks whether the tasks that began since the time are cancelled
    */
-  public record Request(String pattern, Set<String> names, boolean timers, boolean force, long nowMs) {}
+  public record Request(String pattern, Set<String> names, boolean timers, boolean cancelsTasks, boolean force,
+      long nowMs) {}
 
   /** Prepares a plan in an empty folder, with the erasures that the target knows. */
   public RewindsPlanner(Request request, List<ErasureRecord> erasures, Path folder, Path scratch) {
@@ -129,6 +132,9 @@ public final class RewindsPlanner implements ReplayOfMany.Reader {
   private PartitionState stateOf(String partition, StoreSeed store, String name, boolean timers) throws IOException {
     Path export = scratch.resolve(name);
     new RewindPlan(0, true).save(each -> store.export(partition, each), export);
+    if (request.cancelsTasks()) {
+      TaskLines.addTo(export, after -> SeedTasks.list(store, partition, after));
+    }
     return PartitionState.of(export, scratch.resolve(name + ".live"), timers, request.nowMs());
   }
 

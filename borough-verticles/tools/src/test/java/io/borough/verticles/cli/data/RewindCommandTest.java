@@ -34,6 +34,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.BufferSink;
+import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.access.Grant;
@@ -64,7 +65,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -237,7 +240,7 @@ class RewindCommandTest {
     assertThat(await(node.view("values").list(new ScanOptions())).rows()).extracting(row -> row.key().toString())
         .containsExactly("good");
     assertThat(failed("rewind", "seen/1", "--at", time)).contains("no file is overwritten");
-    assertThat(undo()).hasContent(former.replace("\"version\":1", "\"version\":2"));
+    assertThat(undo()).hasContent(former.replace("\"version\":1", "\"version\":3"));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(undo()))).isEqualTo("rw-------");
     Files.delete(undo());
     assertThat(done("rewind", "seen/1", "--at", time)).endsWith("changes nothing\n");
@@ -374,11 +377,11 @@ class RewindCommandTest {
     put("sink", "changed");
     await(node.request("busy/1", Payload.of("b")));
     await(node.request("busy/1", Payload.of("c")));
-    Awaitility.await().atMost(PATIENCE).until(() -> await(node.partition("busy/1").outbox(null, 1)).isEmpty());
+    awaitEmptyOutbox("busy/1");
 
     assertThat(failed("rewind", "sink", "--at", time)).contains("receive from busy/1");
     assertThat(failed("rewind", "busy/1", "--at", time, "--limit", "1")).contains("send to sink with hi",
-        "start-task b running hangs", "and 1 more of the kind send", "which stay open", "--force")
+        "start-task b running hangs", "and 1 more of the kind send", "cancel-task b", "--force")
         .doesNotContain("start-task c");
     assertThat(done("get", "busy/1", "k")).isEqualTo("bad");
     List<JsonObject> forced =
@@ -388,7 +391,108 @@ class RewindCommandTest {
         .isEqualTo(JsonObject.of("send", 2, "start-task", 2, "open-tasks", 1, "lost-tasks", 1));
     assertThat(forced.get(1).getString("undo")).isEqualTo(undo().toString());
     assertThat(done("get", "busy/1", "k")).isEqualTo("good");
-    assertThat(await(node.partition("busy/1").tasks(null, 9))).extracting(TaskInfo::key).containsExactly("a", "b", "c");
+    assertThat(await(node.partition("busy/1").tasks(null, 9))).extracting(TaskInfo::key).containsExactly("a");
+  }
+
+  @Test
+  void aChargeThatABugHasStartedIsNotMadeAfterARewind() {
+    AtomicBoolean bankIsUp = new AtomicBoolean();
+    Set<String> charged = ConcurrentHashMap.newKeySet();
+    node.task("bank", new TaskOptions(), task -> {
+      if (!bankIsUp.get()) {
+        return Future.failedFuture("the bank is down");
+      }
+      charged.add(task.payload().body());
+      return Future.succeededFuture();
+    });
+    await(node.deployActor("charging/*", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        turn.startTask(turn.payload().body(), "bank", turn.payload());
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Void> taskEnded(Turn turn, TaskResult result) {
+        return Future.succeededFuture();
+      }
+    }, new ActorOptions()));
+    await(node.request("charging/1", Payload.of("right")));
+    String time = spoil("charging/1");
+    await(node.request("charging/1", Payload.of("wrong")));
+
+    done("rewind", "charging/1", "--at", time, "--force");
+    bankIsUp.set(true);
+
+    Awaitility.await().atMost(PATIENCE).until(() -> taskKeys("charging/1").isEmpty());
+    assertThat(charged).containsExactly("right");
+  }
+
+  private static List<String> taskKeys(String partition) {
+    return await(node.partition(partition).tasks(null, 9)).stream().map(TaskInfo::key).toList();
+  }
+
+  @Test
+  void aTaskThatHasReplacedAnotherIsCancelledAlthoughNoEntryHasChanged() {
+    await(node.request("busy/2", Payload.of("kept")));
+    await(node.request("busy/2", Payload.of("replaced")));
+    String backup = await(node.admin().backup()).id();
+    await(node.request("busy/2", Payload.of("replaced")));
+    awaitEmptyOutbox("busy/2");
+
+    assertThat(done("rewind", "busy/2", "--backup", backup, "--dry-run")).contains("changes:\n  cancel-task replaced");
+    failed("rewind", "busy/2", "--backup", backup);
+    assertThat(taskKeys("busy/2")).hasSize(2);
+    done("rewind", "busy/2", "--backup", backup, "--force");
+
+    assertThat(taskKeys("busy/2")).containsExactly("kept");
+  }
+
+  private static void awaitEmptyOutbox(String partition) {
+    Awaitility.await().atMost(PATIENCE).until(() -> await(node.partition(partition).outbox(null, 1)).isEmpty());
+  }
+
+  @Test
+  void aRewindThatAWriteStopsCancelsNoTask() {
+    String time = spoil("busy/3");
+    await(node.request("busy/3", Payload.of("a")));
+    afterPlan = () -> put("busy/3", "late");
+
+    assertThat(failed("rewind", "busy/3", "--at", time, "--force")).contains("was written meanwhile");
+    done("import", "busy/3", undo().toString());
+
+    assertThat(taskKeys("busy/3")).containsExactly("a");
+  }
+
+  @Test
+  void anUndoCancelsOnlyTheTasksThatBeganAfterItsRewind() throws IOException {
+    await(node.request("busy/4", Payload.of("old")));
+    awaitEmptyOutbox("busy/4");
+    done("rewind", "busy/4", "--at", spoil("busy/4"), "--force");
+
+    await(node.request("busy/4", Payload.of("new")));
+    done("import", "busy/4", undo().toString());
+    assertThat(taskKeys("busy/4")).containsExactly("old");
+
+    await(node.request("busy/4", Payload.of("young")));
+    await(node.partition("busy/4").importFrom(new ListStream<>(List.of(buffer(Files.readAllBytes(undo()))), null)));
+    assertThat(taskKeys("busy/4")).containsExactly("old");
+  }
+
+  @Test
+  void tasksAreComparedBeyondTheirFirstPage() {
+    node.turns("crowded", turn -> {
+      IntStream.range(0, 100).forEach(i -> turn.startTask(i + "é" + turn.payload().body(), "hangs", null));
+      return Future.succeededFuture();
+    });
+    IntStream.range(0, 11).forEach(i -> await(node.request("crowded", Payload.of("old" + i))));
+    String time = spoil("crowded");
+    await(node.request("crowded", Payload.of("new")));
+
+    assertThat(done("rewind", "crowded", "--at", time, "--force")).contains("and 80 more of the kind cancel-task");
+
+    assertThat(done("tasks", "crowded", "--limit", "2000")).hasLineCount(1_101).doesNotContain("new");
+    await(node.partition("crowded").drop());
   }
 
   private static List<List<?>> pendingWork(Partition partition) {
@@ -398,7 +502,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void tasksMessagesAndDeadLettersOutlastARewindAndItsUndo() {
+  void keptTasksAndAllMessagesAndDeadLettersOutlastARewindAndItsUndo() {
     CompletableFuture<Void> held = new CompletableFuture<>();
     List<String> results = new CopyOnWriteArrayList<>();
     node.task("echo", new TaskOptions(),
@@ -425,7 +529,7 @@ class RewindCommandTest {
     Awaitility.await().atMost(PATIENCE).until(() -> pendingWork(working).stream().allMatch(each -> each.size() == 1));
     List<List<?>> pending = pendingWork(working);
 
-    done("rewind", "working/1", "--at", time, "--force");
+    assertThat(done("rewind", "working/1", "--at", time, "--force", "--keep-tasks")).contains("which stay open");
     assertThat(pendingWork(working)).isEqualTo(pending);
     done("import", "working/1", undo().toString());
     assertThat(pendingWork(working)).isEqualTo(pending);
@@ -481,6 +585,34 @@ class RewindCommandTest {
   }
 
   @Test
+  void atLevel12ARewindWarnsThatTasksStayAndItsUndoFileSuitsEveryNode() throws IOException {
+    try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
+      BoroughOptions options = other.options(0).setHttpPort(0);
+      target = folder.resolve("backups");
+      options.getBackup().setTo(target.toString()).setLogEveryMs(3_600_000);
+      HeldLevel.seed(options, FeatureLevel.LEVEL_12);
+      serving = other.add(options);
+      serving.task("hangs", new TaskOptions(), task -> Promise.<Payload>promise().future());
+      serving.turns("p", turn -> {
+        turn.startTask("t", "hangs", null);
+        return Future.succeededFuture();
+      });
+      await(serving.admin().backupLog());
+      put("p", "good");
+      String time = await(serving.admin().backupLog()).toString();
+      put("p", "bad");
+      await(serving.request("p", Payload.of(null)));
+
+      Run rewind = run("rewind", "p", "--at", time, "--force");
+
+      assertThat(rewind.out()).contains("which stay open", "rewound");
+      assertThat(rewind.err()).contains("below feature level 13 a rewind cancels no task");
+      assertThat(undo()).content().contains("\"version\":2");
+      assertThat(await(serving.partition("p").tasks(null, 9))).hasSize(1);
+    }
+  }
+
+  @Test
   void atLevel11ARewindAndItsUndoReplaceThePartitionAndAnExactFileIsRefused() throws IOException {
     done("rewind", "exact", "--at", spoil("exact"), "--undo", folder + "/exact");
     try (LocalCluster other = new LocalCluster(folder.resolve("other")).withShards(1)) {
@@ -498,6 +630,7 @@ class RewindCommandTest {
       await(serving.partition("p").cancelTimer("far"));
       String present = done("export", "p");
 
+      assertThat(failed("rewind", "p", "--at", time, "--keep-tasks")).contains("cancels all tasks");
       Run rewind = run("rewind", "p", "--at", time);
       assertThat(rewind.exitCode()).as(rewind.err()).isZero();
       assertThat(rewind.err()).contains("below feature level 12 a rewind also writes");

@@ -182,14 +182,17 @@ class RewindsCommandTest {
     String[] names = IntStream.range(0, 24).mapToObj(number -> "b/" + number).toArray(String[]::new);
     split();
     put("good", names);
+    await(node.request("b/0", Payload.of("task")));
     String time = now();
     Awaitility.await().until(() -> Instant.now().minusSeconds(1).isAfter(Instant.parse(time)));
     put("bad", names);
+    await(node.request("b/1", Payload.of("task")));
     split();
-    assertThat(rewinds(0, "plan", "b/*", "--at", time)).contains("safe: 24", "and 4 more");
+    assertThat(rewinds(0, "plan", "b/*", "--at", time, "--force")).contains("safe: 22", "and 2 more", "forced: 2");
     split();
     assertThat(rewinds(0, "apply", "--rate", "1000")).contains("rewound: 24 of 24");
     assertThat(values(names)).containsOnly("good");
+    assertThat(taskCounts("b/0", "b/1")).containsExactly(1, 0);
     split();
     await(node.admin().backup());
     assertThat(rewinds(0, "undo", "--rate", "1000")).contains("undone: 24 of 24");
@@ -232,6 +235,76 @@ class RewindsCommandTest {
     assertThat(rewinds(ExitCodes.LEFT_ALONE, "apply", "--from", folder.toString(), "--no-log"))
         .contains("d/put was left alone", "d/emptied was left alone: it is empty");
     assertThat(values("d/put", "d/emptied", "d/calm")).containsExactly("other", "", "good");
+  }
+
+  @Test
+  void withoutTheLogAWriteThatLeavesTheExportAsItWasIsKeptAndNamed() {
+    rewinds(0, "plan", "l/*", "--at", spoil("l/same", "l/back", "l/later", "l/calm"));
+    put("other", "l/back");
+    put("bad", "l/same", "l/back");
+
+    assertThat(rewinds(ExitCodes.LEFT_ALONE, "apply", "--no-log"))
+        .contains("l/same was left alone: it was written", "l/back was left alone", "rewound: 2 of 4");
+    put("good", "l/later");
+    assertThat(rewinds(ExitCodes.LEFT_ALONE, "undo", "--no-log")).contains("l/later was left alone: it was written");
+
+    assertThat(values("l/same", "l/back", "l/later", "l/calm")).containsExactly("bad", "bad", "good", "bad");
+  }
+
+  @Test
+  void withoutTheLogAKilledRewindIsNotRepeatedOverALaterWrite() throws IOException {
+    rewinds(0, "plan", "m/*", "--at", spoil("m/again", "m/calm"));
+    rewinds(0, "apply");
+    forget('R', 'r');
+    Files.deleteIfExists(plan().resolve("0.rewound"));
+    Files.deleteIfExists(plan().resolve("1.rewound"));
+    put("bad", "m/again");
+
+    assertThat(rewinds(ExitCodes.LEFT_ALONE, "apply", "--no-log")).contains("m/again was left alone");
+    assertThat(values("m/again", "m/calm")).containsExactly("bad", "good");
+    assertThat(rewinds(0, "undo", "--no-log")).contains("m/calm may have lost a write");
+  }
+
+  @Test
+  void withoutTheLogAPartitionWhoseDeletedKeysReturnIsNamed() {
+    await(node.partition("n/deleted").put(buffer("gone"), KEY));
+    String time = spoil("n/deleted", "n/calm");
+    await(node.partition("n/deleted").delete(buffer("gone")));
+    rewinds(0, "plan", "n/*", "--at", time);
+
+    assertThat(rewinds(0, "apply", "--no-log")).contains("n/deleted may have lost a write").doesNotContain("n/calm");
+  }
+
+  private static List<Integer> taskCounts(String... partitions) {
+    return Stream.of(partitions).map(name -> await(node.partition(name).tasks(null, 9)).size()).toList();
+  }
+
+  @Test
+  void aForcedPlanCancelsTheTasksThatBeganSinceItsTime() throws IOException {
+    await(node.request("o/old", Payload.of("task")));
+    String time = spoil("o/old", "o/new", "o/later");
+    Stream.of("o/new", "o/only", "o/later").forEach(name -> await(node.request(name, Payload.of("task"))));
+    rewinds(0, "plan", "o/*", "--at", time, "--force");
+    await(node.request("o/later", Payload.of("task")));
+    forget('.', 'r');
+
+    assertThat(rewinds(ExitCodes.LEFT_ALONE, "apply")).contains("o/later was left alone");
+    assertThat(taskCounts("o/old", "o/new", "o/only", "o/later")).containsExactly(1, 0, 0, 1);
+    assertThat(rewinds(ExitCodes.LEFT_ALONE, "apply", "--no-log")).contains("o/later was left alone");
+
+    assertThat(rewinds(0, "undo")).contains("o/new may wait for tasks").doesNotContain("o/old");
+    assertThat(values("o/old", "o/new")).containsOnly("bad");
+    assertThat(taskCounts("o/old", "o/new", "o/only", "o/later")).containsExactly(1, 0, 0, 1);
+  }
+
+  @Test
+  void aPlanKeepsTasksIfItIsAskedTo() {
+    String time = spoil("p");
+    await(node.request("p", Payload.of("task")));
+    rewinds(0, "plan", "p", "--at", time, "--force", "--keep-tasks");
+
+    assertThat(rewinds(0, "apply") + rewinds(0, "undo")).contains("rewound: 1", "undone: 1");
+    assertThat(taskCounts("p")).containsExactly(1);
   }
 
   @Test

@@ -41,7 +41,8 @@ import java.util.function.Predicate;
  * wrong write. The plan counts exactly what differs and what cannot be undone. The partition goes back whole or not at
  * all, and not without {@code --force} past a message, a task or an overdue timer, nor ever past an erasure. No write
  * that comes meanwhile is lost unnoticed, and the undo file takes the rewind back. Both keep timers whole, and leave an
- * equal entry its revision and an open task its id. Without faults a rewind succeeds. A view's totals follow it.
+ * equal entry its revision. A task that began since ends together with the rewind, or keeps its id by
+ * {@code --keep-tasks}. Without faults a rewind succeeds. A view's totals follow it.
  * Some runs also have the story of {@link ManyRewinds}.
  */
 public final class Rewinds implements Workload {
@@ -147,6 +148,7 @@ public final class Rewinds implements Workload {
       if (users.cluster().world().choices().isOn("calm rewinds with sequels", 0.3)) { // faults end most stories early
         repair(Sequel.LATE_WRITE);
         repair(Sequel.SENT_MESSAGE);
+        repair(Sequel.OPEN_TASK);
       }
       if (users.cluster().world().choices().isOn("calm rewinds of many", 0.2)) {
         repairMany();
@@ -187,7 +189,8 @@ public final class Rewinds implements Workload {
     to.keySet().stream().filter(key -> !to.get(key).equals(from.get(key)))
         .forEach(key -> counts.merge(key.startsWith(TIMER) ? "set-timer" : "put", 1, Integer::sum));
     from.keySet().stream().filter(key -> !to.containsKey(key))
-        .forEach(key -> counts.merge(key.startsWith(TIMER) ? "cancel-timer" : "delete", 1, Integer::sum));
+        .forEach(key -> counts.merge(
+            key.startsWith(TIMER) ? "cancel-timer" : key.equals(PENDING) ? "cancel-task" : "delete", 1, Integer::sum));
     return counts;
   }
 
@@ -202,6 +205,7 @@ public final class Rewinds implements Workload {
     private long keptRevision;
     private long wrongMs;
     private Future<?> late; // the write that has come after the plan; null for none
+    private boolean keepsTasks;
     private int requests;
 
     Repair(Sequel sequel) {
@@ -274,11 +278,19 @@ public final class Rewinds implements Workload {
       List<String> tasks = taskIds();
       boolean noTimers = users.random().nextInt(sequel == Sequel.FIRED_TIMER ? 2 : 5) == 0;
       boolean force = users.random().nextBoolean() && (noTimers || sequel != Sequel.FIRED_TIMER);
-      rewind(users.random().nextInt(10) == 0, force, noTimers);
+      keepsTasks = isOpen && users.random().nextInt(3) == 0;
+      boolean isCancelled = rewind(users.random().nextInt(10) == 0, force, noTimers) && isOpen && !keepsTasks;
+      if (isCancelled) {
+        present.remove(PENDING); // no undo starts a task
+      }
       if (Files.exists(undo) && !gateway.hasFailed()) {
         undo();
       }
-      if (isOpen) {
+      if (isCancelled) {
+        held = null;
+        operator.sleep(2_000); // so that an attempt that still runs can end
+        assertThat(state()).as("%s, whose task was cancelled", partition).doesNotContainKeys(PENDING, EFFECT);
+      } else if (isOpen && (keepsTasks || !gateway.hasFailed())) { // a failed import may yet take effect
         assertThat(taskIds()).as("the open tasks of %s", partition).isEqualTo(tasks);
         held = null;
         assertThat(stateWhen(state -> !state.containsKey(PENDING))).as("the task's result").containsKey(EFFECT);
@@ -299,14 +311,15 @@ public final class Rewinds implements Workload {
     /** Runs the command, checks its plan and its outcome, and returns whether the partition has gone back. */
     private boolean rewind(boolean dryRun, boolean force, boolean noTimers) {
       List<String> flags = new ArrayList<>(List.of(partition, "--before", TimeFlag.text(wrongMs), "--undo",
-          undo.toString(), "--dry-run=" + dryRun, "--force=" + force, "--no-timers=" + noTimers));
+          undo.toString(), "--dry-run=" + dryRun, "--force=" + force, "--no-timers=" + noTimers,
+          "--keep-tasks=" + keepsTasks));
       Terminal result = Terminal.run(users, new RewindCommand(), command -> command.rewindThrough(gateway), flags);
       users.cluster().world().trace().add("run", "a rewind of " + partition + " after " + sequel
           + (result.failure().isEmpty() ? " ends" : " fails") + " with " + result.lines().size() + " lines");
       assertThat(result.toString()).as("what a rewind says").doesNotContain("a shard was split");
       Map<String, String> wanted = new TreeMap<>(past);
       wanted.keySet().removeIf(key -> noTimers && key.startsWith(TIMER));
-      if (sequel == Sequel.OPEN_TASK) {
+      if (keepsTasks) {
         wanted.put(PENDING, "");
       }
       if (result.lines().isEmpty()) {

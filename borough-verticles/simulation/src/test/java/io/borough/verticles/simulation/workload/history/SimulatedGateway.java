@@ -3,9 +3,12 @@ package io.borough.verticles.simulation.workload.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.borough.Borough;
+import io.borough.Entry;
+import io.borough.ScanOptions;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.node.AbstractNode;
 import io.borough.info.ErasureInfo;
 import io.borough.testing.BufferSink;
@@ -97,6 +100,23 @@ class SimulatedGateway implements PartitionGateway {
   @Override
   public InputStream export(boolean exact) throws CommandException {
     return new ByteArrayInputStream(call(node -> exportOf(node, partition)).getBytes(UTF_8));
+  }
+
+  @Override
+  public boolean importsTasks() {
+    return true;
+  }
+
+  @Override
+  public List<ExportLine.Task> tasks(String after) throws CommandException {
+    return call(node -> node.partition(partition).tasks(after, 1)).stream()
+        .map(task -> new ExportLine.Task(task.key(), task.id())).toList();
+  }
+
+  @Override
+  public long newestRevision() throws CommandException {
+    return call(node -> node.partition(partition).list(new ScanOptions())).stream()
+        .mapToLong(Entry::revision).max().orElse(0);
   }
 
   @Override
