@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import io.borough.impl.spi.JsonMappers;
+import io.borough.impl.spi.PrivateFields;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,12 +61,21 @@ final class ValueFields extends ClassValue<List<ValueFields.StateField>> {
     ignored.addAll(listed == null ? Set.of() : listed.getIgnored());
     List<StateField> fields = new ArrayList<>();
     for (AnnotatedField each : writing.getClassInfo().fields()) { // also inherited; neither static nor synthetic
-      if (!isExcluded(each) && !ignored.contains(each.getName()) && each.getAnnotated().trySetAccessible()) {
+      if (!isExcluded(each) && !ignored.contains(each.getName()) && open(each.getAnnotated())) {
         fields.add(new StateField(each.getAnnotated(), type.getName() + "." + each.getName(),
             inJson.contains(each.getName())));
       }
     }
     return List.copyOf(fields);
+  }
+
+  private static boolean open(Field field) {
+    boolean isOpen = field.trySetAccessible();
+    if (!isOpen) {
+      PrivateFields.warn(ValueFields.class, field.getDeclaringClass(), field.getName(),
+          "it does not check that JSON keeps its value");
+    }
+    return isOpen;
   }
 
   private static boolean isExcluded(AnnotatedField field) {

@@ -1,6 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
+import io.borough.impl.spi.PrivateFields;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -55,10 +56,19 @@ final class FieldSnapshot {
     List<Field> fields = new ArrayList<>();
     for (Class<?> each = type; each != null && !isLibrary(each); each = each.getSuperclass()) {
       Stream.of(each.getDeclaredFields()).filter(field -> !field.isSynthetic()
-          && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && field.trySetAccessible())
+          && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && open(field))
           .forEach(fields::add);
     }
     return fields;
+  }
+
+  private static boolean open(Field field) {
+    boolean isOpen = field.trySetAccessible();
+    if (!isOpen) {
+      PrivateFields.warn(FieldSnapshot.class, field.getDeclaringClass(), field.getName(),
+          "the strict mode does not compare it");
+    }
+    return isOpen;
   }
 
   private static boolean isLibrary(Class<?> type) {

@@ -1,5 +1,7 @@
 package io.borough.verticles.metrics;
 
+import io.borough.impl.spi.PrivateFields;
+import io.borough.impl.text.EscapingLog;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -18,6 +20,11 @@ public final class ApplicationRegistry {
   public static MeterRegistry of(Vertx vertx) {
     try {
       return vertx == null ? null : Found.in(vertx);
+    } catch (IllegalAccessError e) {
+      new EscapingLog(ApplicationRegistry.class).warn("The node's metrics are not in the registry of Vert.x. Start Java"
+          + " with --add-exports=io.vertx.metrics.micrometer/io.vertx.micrometer.impl="
+          + PrivateFields.nameOf(ApplicationRegistry.class.getModule()));
+      return null;
     } catch (LinkageError e) { // the library is optional, and is not there
       return null;
     }

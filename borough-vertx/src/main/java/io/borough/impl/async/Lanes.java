@@ -1,5 +1,6 @@
 package io.borough.impl.async;
 
+import io.borough.impl.spi.PrivateFields;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -12,7 +13,6 @@ import io.vertx.core.internal.ContextInternal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,10 +25,9 @@ import java.util.stream.Stream;
  * takes a context that is no lane, which then stands for all lanes. Thread: any.
  */
 public final class Lanes {
-  /** Vert.x has no way to share these. On the module path they are closed, and each lane has its own. */
-  private static final List<Field> SHARED_FIELDS = Stream.of(ContextImpl.class.getDeclaredFields())
-      .filter(field -> Set.of("data", "executeBlockingTasks").contains(field.getName()) && field.trySetAccessible())
-      .toList();
+  private static final List<SharedField> SHARED_FIELDS = List.of(
+      SharedField.of("data", "actors on virtual threads do not share what Context.put stores"),
+      SharedField.of("executeBlockingTasks", "the ordered executeBlocking calls of actors on virtual threads overlap"));
 
   private final ContextInternal verticle;
   private final SharedThread thread;
@@ -113,14 +112,36 @@ public final class Lanes {
     ContextImpl context = ((VertxImpl) verticle.owner()).createContext(ThreadingModel.VIRTUAL_THREAD,
         (EventLoopExecutor) verticle.eventLoop(), new LaneExecutor(lane), verticle.workerPool(),
         verticle.closeFuture(), verticle.deploymentID(), verticle.classLoader());
-    try {
-      for (Field field : SHARED_FIELDS) {
-        field.set(context, field.get(verticle));
-      }
-    } catch (IllegalAccessException e) {
-      return context; // the JVM lets no final field be set: the lane has its own order of executeBlocking
-    }
+    SHARED_FIELDS.forEach(field -> field.copy(verticle, context));
     return context;
+  }
+
+  /**
+   * A field that Vert.x has no way to share between contexts.
+   *
+   * @param field null when it is closed or missing
+   * @param loss what is true without it
+   */
+  private record SharedField(String name, Field field, String loss) {
+    static SharedField of(String name, String loss) {
+      return new SharedField(name, Stream.of(ContextImpl.class.getDeclaredFields())
+          .filter(each -> each.getName().equals(name) && each.trySetAccessible()).findAny().orElse(null), loss);
+    }
+
+    void copy(Context from, Context to) {
+      if (field == null || !trySet(from, to)) {
+        PrivateFields.warn(Lanes.class, ContextImpl.class, name, loss);
+      }
+    }
+
+    private boolean trySet(Context from, Context to) {
+      try {
+        field.set(to, field.get(from));
+        return true;
+      } catch (IllegalAccessException e) { // the JVM lets no final field be set
+        return false;
+      }
+    }
   }
 
   /** Extends Vert.x's class, because {@code Future.await} casts the executor of its context to that. */

@@ -26,7 +26,7 @@ public final class BoroughFactory {
 
   public static Borough create(Vertx vertx, BoroughOptions options) {
     Objects.requireNonNull(vertx, "vertx");
-    LibraryVersions.check();
+    checkRuntime(options);
     BoroughOptions own = checkedCopy(options);
     if (own.getRole() == Role.CLIENT) {
       return new ClientNode(ClientNode.VertxSource.given(vertx), own);
@@ -37,12 +37,24 @@ public final class BoroughFactory {
   }
 
   public static Borough create(BoroughOptions options) {
-    LibraryVersions.check();
+    checkRuntime(options);
     BoroughOptions own = checkedCopy(options);
     if (own.getRole() == Role.CLIENT && SocketConfig.isWanted(own, true)) {
       return new ClientNode(new OwnPlainVertx().withTracing(own.isTracing()), own);
     }
-    return provider("a node that makes its own Vert.x").create(own);
+    try {
+      return provider("a node that makes its own Vert.x").create(own);
+    } catch (LinkageError e) {
+      throw JvmModules.explain(e).orElseThrow(() -> e);
+    }
+  }
+
+  private static void checkRuntime(BoroughOptions options) {
+    LibraryVersions.check();
+    JvmModules.checkVertx();
+    if (options.getRole() != Role.CLIENT) {
+      JvmModules.require("java.logging", "jdk.management");
+    }
   }
 
   private static BoroughProvider provider(String what) {

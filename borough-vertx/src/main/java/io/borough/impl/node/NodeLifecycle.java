@@ -48,10 +48,16 @@ public final class NodeLifecycle {
   /** Starts the node as {@link #start()} does, with the given run. Ignores the run when a start has begun. */
   public synchronized Future<Void> start(Supplier<Run> special) {
     if (started == null) {
-      Run next = special.get();
+      Run next;
+      try {
+        next = special.get();
+      } catch (LinkageError e) {
+        return CallerContext.returning(Future.failedFuture(JvmModules.explain(e).orElseThrow(() -> e)));
+      }
       run = next;
       started = CallerContext.awaited(stopped.transform(before -> next.start()).recover(cause -> next.stop()
-          .transform(undone -> Future.failedFuture(Failures.metIn("the start of the node", Failures.of(cause))))));
+          .transform(undone -> Future.failedFuture(Failures.metIn("the start of the node",
+              JvmModules.explain(cause).orElseGet(() -> Failures.of(cause)))))));
     }
     return CallerContext.returning(started);
   }

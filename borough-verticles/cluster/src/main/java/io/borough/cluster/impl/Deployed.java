@@ -1,5 +1,6 @@
 package io.borough.cluster.impl;
 
+import io.borough.impl.spi.PrivateFields;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -11,6 +12,7 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.internal.deployment.DeploymentManager;
 import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,7 @@ import java.util.Set;
  *
  * <p>Vert.x's public API shows neither the children of a verticle nor what it holds. Even its internal interfaces hide
  * the verticles that are starting, and can close a verticle's resources only once, so three private fields are read.
- * Without them, as on the module path, only children that run are found, and resources are closed once. Thread: any.
+ * Without them it warns, finds only children that run, and closes resources once. Thread: any.
  */
 public record Deployed(DeploymentManager manager, DeploymentContext deployment) {
   /** Returns the deployment of a verticle's context. */
@@ -100,8 +102,11 @@ public record Deployed(DeploymentManager manager, DeploymentContext deployment) 
   private static Object read(Object owner, String name, Object unreadable) {
     try {
       Field field = owner.getClass().getDeclaredField(name);
-      return field.trySetAccessible() ? field.get(owner) : unreadable;
-    } catch (ReflectiveOperationException otherVersion) {
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+      PrivateFields.warn(Deployed.class, owner.getClass(), name,
+          "a singleton that must stop may keep verticles that are starting, and resources that it opens late");
       return unreadable;
     }
   }

@@ -158,9 +158,12 @@ final class RatisPatches {
       Field flag = Class.forName("org.apache.ratis.server.impl.RaftServerImpl", false,
           RaftServer.class.getClassLoader()).getDeclaredField("startComplete");
       flag.setAccessible(true);
-      return flag.getType() == AtomicBoolean.class ? flag : null;
+      if (flag.getType() != AtomicBoolean.class) {
+        throw new NoSuchFieldException(flag + " is no AtomicBoolean");
+      }
+      return flag;
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.debug("This version of Ratis may log an error for a request to a replica that starts", e);
+      LOG.warn("This version of Ratis may log an error for a request to a replica that starts: {}", e.toString());
       return null;
     }
   }

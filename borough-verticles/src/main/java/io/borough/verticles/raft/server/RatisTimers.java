@@ -1,7 +1,10 @@
 package io.borough.verticles.raft.server;
 
+import io.borough.impl.spi.PrivateFields;
 import io.borough.verticles.logging.EscapingLogger;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.metrics.MetricRegistries;
@@ -22,16 +25,38 @@ final class RatisTimers {
   private static final Set<String> UNTIMED = ConcurrentHashMap.newKeySet(); // the peer ids of running servers
 
   static {
-    try {
-      Field factory = MetricRegistriesImpl.class.getDeclaredField("factory");
-      factory.setAccessible(true);
-      factory.set(MetricRegistries.global(), new Factory());
-    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) { // the application has other metrics
-      LOG.debug("Ratis keeps its timers", e);
+    Module own = RatisTimers.class.getModule();
+    if (setsFinalFieldsQuietly(Runtime.version().feature(), ManagementFactory.getRuntimeMXBean().getInputArguments(),
+        PrivateFields.nameOf(own))) {
+      replaceFactory();
+    } else {
+      LOG.info("Ratis keeps the timers of its metrics, which slow writes a little, unless Java is started with {}",
+          PrivateFields.flagToSetFinal(own));
     }
   }
 
   private RatisTimers() {}
+
+  /** Ratis has its factory in a final field. The saving is not worth the warning that Java gives from version 26 on. */
+  static boolean setsFinalFieldsQuietly(int javaVersion, List<String> jvmFlags, String module) {
+    return javaVersion < 26 || jvmFlags.contains("--illegal-final-field-mutation=allow")
+        || jvmFlags.stream().filter(flag -> flag.startsWith("--enable-final-field-mutation="))
+            .anyMatch(flag -> List.of(flag.split("[=,]")).contains(module));
+  }
+
+  private static void replaceFactory() {
+    try {
+      if (MetricRegistries.global() instanceof MetricRegistriesImpl registries) {
+        Field factory = MetricRegistriesImpl.class.getDeclaredField("factory");
+        factory.setAccessible(true);
+        factory.set(registries, new Factory());
+      }
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.warn("This version of Ratis keeps the timers of its metrics, which slow writes a little: {}", e.toString());
+    } catch (LinkageError e) { // the application has other metrics
+      LOG.debug("Ratis keeps its timers", e);
+    }
+  }
 
   /** Leaves the groups that a server opens from now on without timers. */
   static void switchOff(String peerId) {

@@ -3,6 +3,7 @@ package io.borough.verticles.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.borough.Borough;
+import io.borough.impl.node.JvmModules;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.cli.data.EntryCommands;
 import io.borough.verticles.cli.data.ExportCommands;
@@ -186,7 +187,12 @@ public final class BoroughCommand implements Supplier<Console> {
           UnusedFlags.of(parsed).forEach(warning -> console.warn(name, warning));
           LiteralStars.of(last).forEach(warning -> console.warn(name, warning));
           FlagValues.quotedPaths(last).forEach(warning -> console.warn(name, warning));
-          return new CommandLine.RunLast().execute(parsed);
+          try {
+            return new CommandLine.RunLast().execute(parsed);
+          } catch (LinkageError e) {
+            console.failed(name, JvmModules.explain(e).orElseThrow(() -> e));
+            return last.exitCodeOnExecutionException();
+          }
         })
         .setExpandAtFiles(false) // a key may begin with @ and is not the name of a file
         .setCaseInsensitiveEnumValuesAllowed(true)
@@ -206,7 +212,8 @@ public final class BoroughCommand implements Supplier<Console> {
   }
 
   private static int failed(Console console, Exception failure, CommandLine at, ParseResult parsed) {
-    console.failed(at.getCommandSpec().qualifiedName(), failure);
+    console.failed(at.getCommandSpec().qualifiedName(),
+        JvmModules.explain(failure).map(Exception.class::cast).orElse(failure));
     return failure instanceof CommandException known
         ? known.exitCode()
         : at.getCommandSpec().exitCodeOnExecutionException();

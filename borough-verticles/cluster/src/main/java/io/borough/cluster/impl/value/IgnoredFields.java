@@ -18,7 +18,7 @@ public final class IgnoredFields {
     try {
       for (Class<?> type = key.comparable().getClass(); type.getClassLoader() != null; type = type.getSuperclass()) {
         for (Field field : type.getDeclaredFields()) {
-          if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible() && isIgnored(field, key, format)) {
+          if (!Modifier.isStatic(field.getModifiers()) && PartCopies.open(field) && isIgnored(field, key, format)) {
             return field.getName();
           }
         }
@@ -40,7 +40,7 @@ public final class IgnoredFields {
       if (copy instanceof Record record) {
         copy = PartCopies.copyRecord(record, each -> each.equals(field) ? other : each.get(record));
       } else {
-        field.set(copy, other);
+        PartCopies.set(field, copy, other);
       }
       return original.equals(copy) && !format.key(copy).places().contains(key.stored());
     } catch (IOException | ReflectiveOperationException | RuntimeException | AssertionError e) {

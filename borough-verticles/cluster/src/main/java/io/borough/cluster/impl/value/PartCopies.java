@@ -1,5 +1,6 @@
 package io.borough.cluster.impl.value;
 
+import io.borough.impl.spi.PrivateFields;
 import java.io.IOException;
 import java.io.InvalidObjectException;
 import java.io.Serializable;
@@ -50,11 +51,39 @@ final class PartCopies {
   private void copyFields(Object owner, int depth) throws IOException, ReflectiveOperationException {
     for (Class<?> type = owner.getClass(); Serializable.class.isAssignableFrom(type); type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
-        if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive() && field.trySetAccessible()) {
-          field.set(owner, copy(field.get(owner), depth + 1));
+        if (!Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive() && open(field)) {
+          Object part = field.get(owner);
+          Object copy = copy(part, depth + 1);
+          if (copy != part) {
+            set(field, owner, copy);
+          }
         }
       }
     }
+  }
+
+  /** Opens a field of a key. Warns and returns false if its module keeps it closed. */
+  static boolean open(Field field) {
+    boolean isOpen = field.trySetAccessible();
+    if (!isOpen) {
+      warn(field);
+    }
+    return isOpen;
+  }
+
+  /** Sets an open field of a key's copy. Warns and throws if the JVM lets no final field be set. */
+  static void set(Field field, Object owner, Object value) throws IllegalAccessException {
+    try {
+      field.set(owner, value);
+    } catch (IllegalAccessException e) {
+      warn(field);
+      throw e;
+    }
+  }
+
+  private static void warn(Field field) {
+    PrivateFields.warn(PartCopies.class, field.getDeclaringClass(), field.getName(),
+        "equal keys that have it may get two entries of a shared map unnoticed");
   }
 
   /** Gives a component of a record's copy. */
@@ -69,7 +98,7 @@ final class PartCopies {
     Object[] values = new Object[components.length];
     for (int i = 0; i < components.length; i++) {
       Field field = record.getClass().getDeclaredField(components[i].getName());
-      field.trySetAccessible();
+      open(field);
       types[i] = field.getType();
       values[i] = component.of(field);
     }
