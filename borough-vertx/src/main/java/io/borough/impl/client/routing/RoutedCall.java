@@ -3,6 +3,7 @@ package io.borough.impl.client.routing;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.error.UnavailableException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.command.Command;
 import io.borough.impl.membership.Membership;
@@ -22,6 +23,7 @@ import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.BitSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -59,6 +61,8 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private volatile boolean onlyTurns = true; // every node that was asked answers the partition's requests by turns
   private volatile BoroughException last;
   private BoroughException unknown; // the failure of the first attempt with an unknown outcome
+  private boolean open; // the last attempt was sent, and has no answer yet
+  private BitSet overtaken; // the numbers of attempts that were open at a redirection and are not refused; or null
 
   /**
    * What the calls of one router share.
@@ -137,7 +141,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       message = request.apply(shard.shard(), busId);
       if (fence != null) {
         message = inOwnTerm((WriteRequest) message);
-      } else if (kind == RetryPolicy.TURN && unknown != null) {
+      } else if (kind == RetryPolicy.TURN && mayHaveEffect()) {
         message = new RepeatedRequest((HandlerRequest) message);
       }
       onlyTurns &= kind == RetryPolicy.TURN && shared.membership().hasTurns(busId, partition);
@@ -150,8 +154,10 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     }
     int number = attempts;
     asked = new Asked(number, shard.shard(), busId, shared.messenger().ticker().nanos());
+    open = true;
     shared.messenger().<R>request(busId, message, kind.attemptMs(remainingMs))
         .onComplete(answer -> {
+          open &= number != attempts;
           if (answer.succeeded() && number != attempts && mayBeRepeated(answer.result())) {
             return; // the last attempt's turn may write, and decides
           } else if (kind == RetryPolicy.IDEMPOTENT && unknown != null && answer.result() instanceof HandlerRefusal) {
@@ -234,7 +240,14 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       retryMoved(failure);
     } else if (number == attempts) {
       retry(shard, failure);
+    } else if (overtaken != null && failure instanceof UnavailableException) {
+      overtaken.clear(number);
     }
+  }
+
+  /** Returns whether an earlier attempt may have taken effect, or still may. */
+  private boolean mayHaveEffect() {
+    return unknown != null || overtaken != null && !overtaken.isEmpty();
   }
 
   /** Waits for a newer ring, or for the end of a split. The waits begin short again with each ring. */
@@ -242,6 +255,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     if (write != null) { // the log keeps this refusal with the id, so no attempt has taken effect, and none will
       write.beginAnew();
       unknown = null;
+      overtaken = null;
     }
     long epoch = shared.routes().ring().epoch();
     movedCount = epoch == movedEpoch ? movedCount + 1 : 1;
@@ -278,10 +292,11 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     }
     try {
       context.runOnContext(now -> {
-        boolean waits = awaited != null && shared.waiting().contains(awaited, this);
-        if (last.number == attempts && !waits && !promise.future().isComplete()) {
-          if (kind.changes() && unknown == null) {
-            unknown = ErrorCode.LEADERSHIP_LOST.failure("another node was asked before the first had answered");
+        if (last.number == attempts && open && !promise.future().isComplete()) {
+          open = false;
+          if (kind.changes()) {
+            overtaken = overtaken == null ? new BitSet() : overtaken;
+            overtaken.set(attempts);
           }
           attempt();
         }
@@ -296,12 +311,12 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
       end(failure); // only the leader of the fence may reply
       return;
     }
-    if (!kind.again(failure, unknown != null)) {
+    if (!kind.again(failure, mayHaveEffect())) {
       end(failure);
       return;
     }
-    unknown = unknown == null && RetryPolicy.isUnknown(failure) ? failure : unknown;
-    if (kind == RetryPolicy.TURN && unknown != null && !onlyTurns) {
+    unknown = unknown == null && RetryPolicy.isUnknown(failure) ? firstUnknownOr(failure) : unknown;
+    if (kind == RetryPolicy.TURN && mayHaveEffect() && !onlyTurns) {
       end(failure); // a handler of another kind may have written
       return;
     }
@@ -385,11 +400,20 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
    */
   private void end(BoroughException failure) {
     shared.forget().accept(this);
-    boolean open = unknown != null && kind.changes() && !kind.settles(failure);
+    BoroughException reported = kind.changes() && !kind.settles(failure) ? firstUnknownOr(failure) : failure;
     try {
-      promise.tryFail(Failures.metIn(describe(partition, kind), open ? unknown : failure));
+      promise.tryFail(Failures.metIn(describe(partition, kind), reported));
     } catch (RejectedExecutionException e) {
       return; // the caller's verticle is undeployed and its context takes no tasks
     }
+  }
+
+  /** Returns why the outcome of an earlier attempt is unknown, or the given failure if none is. */
+  private BoroughException firstUnknownOr(BoroughException failure) {
+    if (!mayHaveEffect()) {
+      return failure;
+    }
+    return unknown != null ? unknown
+        : ErrorCode.LEADERSHIP_LOST.failure("another node was asked before the first had answered");
   }
 }

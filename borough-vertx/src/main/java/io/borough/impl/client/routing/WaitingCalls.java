@@ -67,11 +67,6 @@ final class WaitingCalls {
     }
   }
 
-  boolean contains(ShardId shard, Waiter call) {
-    Group group = groups.get(shard);
-    return group != null && group.calls.containsKey(call);
-  }
-
   /** Removes a call; returns false when it does not wait. Of several threads one removes it. */
   boolean remove(ShardId shard, Waiter call) {
     Group group = groups.get(shard);
