@@ -15,8 +15,8 @@ import java.time.Instant;
  * @param value of a {@link Kind#PUT}, unless the options leave values out; otherwise null
  * @param range of a {@link Kind#CLEAR}, cut to the range of the options; otherwise null
  * @param revision of the write, which all its changes share; in a snapshot the entry's revision; 0 in a mark
- * @param time when the write was logged, by the clock of timers: within about a second of the nodes' clocks, and not
- *     always growing, so order changes by their revisions. Null in a snapshot and in a mark
+ * @param time when the write was logged, by the median of the nodes' clocks. It does not always grow, so
+ *     order changes by their revisions. Null in a snapshot and in a mark
  * @param expiresAt of a {@link Kind#PUT}, as {@link Entry#expiresAt()}; otherwise null
  * @param requestId the {@linkplain Call#id() id} of the request whose turn has written; null for every other write
  * @param last whether the feed has no further change of the same write. A batch, a transaction and a turn are one write

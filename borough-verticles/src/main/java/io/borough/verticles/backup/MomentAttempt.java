@@ -135,7 +135,7 @@ final class MomentAttempt {
   private Moment.Cut cutOf(RingShard shard, NodeId node, BackupFile file) {
     Position at = cut.atCut(shard.shard());
     // A checkpoint lies between the cut and the release, so a backup needs the later of their times. That is not always
-    // the release's, because the clock of timers goes back when the log's lag falls.
+    // the release's, because dates go back when the nodes' clocks do.
     long timeMs = ofBackup ? Math.max(at.timeMs(), cut.atRelease(shard.shard()).timeMs()) : at.timeMs();
     return new Moment.Cut(shard.shard(), shard.groupId(), node, at.term(), at.index(), at.revision(), at.digest(),
         timeMs, file);

@@ -64,7 +64,7 @@ public final class RaftControl {
   private static Led describe(Replica group) {
     Long lagMs = group.clockLagMs();
     return new Led(group.shard(), group.role().term(), group.appliedIndex(), group.clockMs(), group.timersMs(),
-        lagMs != null && lagMs != LogEntry.UNKNOWN_LAG_MS, group.store());
+        lagMs != null && !LogEntry.isUnknownLag(lagMs), group.store());
   }
 
   /** Sets the election timeout of groups without a first leader. While a group is open it may only be lowered. */

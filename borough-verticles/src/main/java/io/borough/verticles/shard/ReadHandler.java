@@ -22,7 +22,6 @@ import io.borough.verticles.shard.read.ReadIndexBarrier;
 import io.borough.verticles.shard.replica.PeerDirectory;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
-import io.borough.verticles.shard.time.ClockLagProposer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -116,7 +115,7 @@ final class ReadHandler {
     if (replica != null && !replica.clockAllows(Feature.EXPORTS.level())) {
       read.fail(ErrorCode.UNAVAILABLE.failure("the shard's new leader does not know the time of a majority yet"));
     } else if (replica != null) {
-      read.reply(new ClockLagReply(ClockLagProposer.safeLagMs(replica)));
+      read.reply(new ClockLagReply(replica.importLagMs()));
     }
     return true;
   }

@@ -86,7 +86,7 @@ final class ExportCursor extends SnapshotCursor {
 
     ExportItem.Summary summary() throws RocksDBException {
       byte[] lag = db.get(options, KeyLayout.CLOCK_LAG_KEY);
-      return new ExportItem.Summary(lag == null ? 0 : LogEntry.timersMs(0, KeyLayout.int64(lag)),
+      return new ExportItem.Summary(lag == null ? 0 : LogEntry.mostLagMs(KeyLayout.int64(lag)),
           OutboxLayout.numberOf(db.get(options, OutboxLayout.count(prefix()))),
           OutboxLayout.numberOf(db.get(options, TaskLayout.count(prefix()))));
     }

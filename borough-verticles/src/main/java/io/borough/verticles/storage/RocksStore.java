@@ -264,6 +264,11 @@ final class RocksStore implements ShardStore {
     return entries.clockLagMs();
   }
 
+  /** Returns the date that the store has kept of its last entry, or none. */
+  long dateMs() {
+    return entries.applied().dateMs();
+  }
+
   @Override
   public MessageHold.Position heldAt() {
     return entries.heldAt();

@@ -51,7 +51,7 @@ public final class StoreSeed implements AutoCloseable {
   private final RocksStores stores;
   private final RocksStore store;
   private boolean hasForeignBytes; // whether the files may have records that a split has removed
-  private long dateMs = EntryDate.NONE; // that the last entry of the log has of its own
+  private long dateMs = EntryDate.NONE; // of the last entry, since the store keeps none of feature level 12
 
   private StoreSeed(ShardId shard, RocksStores stores, RocksStore store) {
     this.shard = shard;
@@ -129,14 +129,14 @@ public final class StoreSeed implements AutoCloseable {
       if (result.status() == CommandResult.Status.APPLIED && result.revision() > revision) { // else it is a repetition
         revision = result.revision();
         if (isWanted.get(i)) {
-          writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision, decoded.commands().get(i), List.of()));
+          writes.add(written(revision, decoded.commands().get(i), List.of()));
         }
       }
     }
     if (!expired.isEmpty()) {
       expired.stream().filter(key -> partitions.test(key.partition()))
           .collect(Collectors.groupingBy(FeedRecord.Expired::partition, TreeMap::new, Collectors.toList())).values()
-          .forEach(keys -> writes.add(new AppliedWrite(timeMs(), store.timeMs(), revision(), null, keys)));
+          .forEach(keys -> writes.add(written(revision(), null, keys)));
     }
     return writes;
   }
@@ -156,7 +156,13 @@ public final class StoreSeed implements AutoCloseable {
 
   /** Returns the date of the last entry. */
   public long timeMs() {
-    return Math.max(dateMs, LogEntry.timersMs(store.timeMs(), store.clockLagMs()));
+    return store.dateMs() != EntryDate.NONE ? store.dateMs()
+        : Math.max(dateMs, LogEntry.timersMs(store.timeMs(), store.clockLagMs()));
+  }
+
+  private AppliedWrite written(long revision, CommandView command, List<FeedRecord.Expired> expired) {
+    long timersMs = LogEntry.isUnknownLag(store.clockLagMs()) ? timeMs() : store.timeMs() + store.clockLagMs();
+    return new AppliedWrite(timeMs(), timersMs, store.timeMs(), revision, command, expired);
   }
 
   /** Returns what {@link #timeMs} will be after the next entry, which is not one of Raft's own. */

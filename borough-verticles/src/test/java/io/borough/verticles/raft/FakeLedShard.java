@@ -73,6 +73,11 @@ public final class FakeLedShard implements LedShard {
   }
 
   @Override
+  public boolean mayTimersBeBehind() {
+    return false;
+  }
+
+  @Override
   public Long clockLagMs() {
     return lagMs;
   }

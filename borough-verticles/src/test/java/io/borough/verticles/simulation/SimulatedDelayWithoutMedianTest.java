@@ -11,6 +11,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.message.RaftMessages.TermsConfirmed;
 import io.borough.info.ExportInfo;
 import io.borough.options.RequestOptions;
+import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -19,6 +20,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -191,6 +193,28 @@ class SimulatedDelayWithoutMedianTest {
   void closeClocksOnlyLengthenTheLifeOfAnImportedEntry(int nodes, int skewSeconds) {
     restartTwoOf(nodes, Duration.ofSeconds(skewSeconds));
     checkImportBefore(() -> cluster.node(0).skew(0), Duration.ofSeconds(Math.max(0, -skewSeconds)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 70", "3, -70"})
+  void distantClocksDoNotLengthenTheLifeOfAnImportedEntryByTheOutage(int nodes, int skewSeconds) {
+    restartTwoOf(nodes, Duration.ofSeconds(skewSeconds));
+    checkImportBefore(() -> cluster.node(0).skew(0), Duration.ofSeconds(Math.max(0, -skewSeconds)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-600, 0", "0, -600", "120, 0", "0, 120"})
+  void anExportedExpiryIsNeverEarlyAndOnlyAsLateAsTheFastestClock(int leaderSeconds, int followerSeconds) {
+    SimulatedNode leader = restartWithSkews(Duration.ofSeconds(leaderSeconds), Duration.ofSeconds(followerSeconds));
+    cluster.runFor(Duration.ofSeconds(1));
+    Instant expires = scenario.now().plus(DELAY);
+    cluster.await(leader.call(node -> node.partition("a").put(Buffer.buffer("key"), Buffer.buffer("value"), DELAY)));
+    BufferSink export = new BufferSink();
+    cluster.await(leader.call(node -> node.partition("a").exportTo(export)));
+
+    JsonObject entry = new JsonObject(export.text().lines().toList().get(1));
+    assertThat(entry.getInstant("expires"))
+        .isBetween(expires.minusSeconds(1), expires.plusSeconds(Math.max(leaderSeconds, followerSeconds) + 2));
   }
 
   @Test

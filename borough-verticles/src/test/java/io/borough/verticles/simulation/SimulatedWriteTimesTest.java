@@ -84,6 +84,13 @@ class SimulatedWriteTimesTest {
     assertThat(kept).isEqualTo(KEY);
   }
 
+  @Test
+  void aLeaderWithAWrongClockDatesWritesByTheMedian() {
+    SimulatedNode leader = cluster.leaderOf("a");
+    leader.skew(3_600_000);
+    checkTimeOf(scenario.now(), put(leader));
+  }
+
   private void restartOnly(List<SimulatedNode> nodes) {
     cluster.nodes().forEach(SimulatedNode::crash);
     cluster.runFor(Duration.ofMinutes(1));

@@ -68,7 +68,7 @@ class CronStoreTest extends OpenStore {
     assertThat(failed).extracting(Timer::due, Timer::failures, Timer::lastFailure, Timer::cron)
         .containsExactly(Instant.ofEpochMilli(HOUR_MS), 1, "down", HOURLY.parse());
 
-    Timer ran = after(inOneEntry, timer(HOURLY, "c").succeeded(ID, HOUR_MS, HOUR_MS, null),
+    Timer ran = after(inOneEntry, timer(HOURLY, "c").succeeded(ID, HOUR_MS, HOUR_MS, false, null),
         set(HOURLY, "late", HOUR_MS));
     assertThat(ran.next().toEpochMilli()).as("a time that has run is not set again").isEqualTo(2 * HOUR_MS);
   }
@@ -105,7 +105,7 @@ class CronStoreTest extends OpenStore {
     CronText released = new CronText("0 0 30 2 */1", "UTC");
 
     assertThat(after(false, set(released, "a", HOUR_MS)).cron()).isNotNull();
-    assertThat(after(false, timer(released, "a").succeeded(ID, HOUR_MS, HOUR_MS, null)).next())
+    assertThat(after(false, timer(released, "a").succeeded(ID, HOUR_MS, HOUR_MS, false, null)).next())
         .isEqualTo("1970-02-01T00:00:00Z");
   }
 

@@ -50,11 +50,16 @@ public record CommandBatch(long timeMs, List<Item> commands) {
    * @param level the feature level of the cluster: every node must be able to read the entry
    */
   public byte[] toBytes(int level) {
+    return toBytes(level, EntryDate.NONE);
+  }
+
+  /** Returns the encoded entry with an {@link EntryDate}, if the level has dates. */
+  public byte[] toBytes(int level, long dateMs) {
     int size = Integer.BYTES;
     for (Item item : commands) {
       size += item.length();
     }
-    return EntryCodec.encode(LogEntry.Kind.COMMANDS, level, timeMs, size, this::writeCommands);
+    return EntryCodec.encode(LogEntry.Kind.COMMANDS, level, timeMs, dateMs, size, this::writeCommands);
   }
 
   private void writeCommands(WireWriter wire) {

@@ -31,10 +31,17 @@ final class EntryCodec {
    * @param contentBytes about as many as {@code content} writes
    */
   static byte[] encode(Kind kind, int level, long timeMs, int contentBytes, Consumer<WireWriter> content) {
+    return encode(kind, level, timeMs, EntryDate.NONE, contentBytes, content);
+  }
+
+  /** Returns the same bytes as {@link EntryDate#add} would, without copying the content again. */
+  static byte[] encode(Kind kind, int level, long timeMs, long dateMs, int contentBytes, Consumer<WireWriter> content) {
+    boolean isDated = dateMs != EntryDate.NONE && level >= FeatureLevel.LEVEL_12;
     boolean hasChecksum = level >= FeatureLevel.ENTRY_CHECKSUMS;
-    WireWriter wire = new WireWriter((hasChecksum ? HEADER_BYTES : EntryChecksum.AT) + contentBytes);
+    WireWriter wire =
+        new WireWriter((hasChecksum ? HEADER_BYTES : EntryChecksum.AT) + contentBytes + (isDated ? Long.BYTES : 0));
     if (level >= FeatureLevel.ENTRY_KINDS) {
-      wire.int8(VERSION).int8(kind.number()).int8(level).int64(timeMs);
+      wire.int8(VERSION).int8(kind.number() | (isDated ? EntryDate.BIT : 0)).int8(level).int64(timeMs);
     } else if (kind == Kind.COMMANDS) {
       wire.int8(COMMANDS_ALONE).int64(timeMs);
     } else {
@@ -42,7 +49,7 @@ final class EntryCodec {
           "at feature level " + level + " there are no entries of kind " + kind.number());
     }
     content.accept(hasChecksum ? wire.int32(0) : wire);
-    byte[] entry = wire.takeBytes();
+    byte[] entry = (isDated ? wire.int64(dateMs) : wire).takeBytes();
     if (hasChecksum) {
       EntryChecksum.write(entry);
     }

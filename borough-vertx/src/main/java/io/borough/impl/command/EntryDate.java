@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The date that a leader adds to a {@link LogEntry} when the log's clock would date the entry early. Feeds, histories,
- * erasures and backups use the date; timers and expiries never do, because it may come from one wrong clock.
+ * The time of day at which a leader has proposed a {@link LogEntry}. Feeds, histories, erasures and backups use the
+ * date; timers and expiries never do, because it may come from one wrong clock.
  *
  * <p>Format, from feature level 12 on: the kind has the bit 0x40, and the date (8) follows the content. Thread: any.
  */
@@ -36,10 +36,14 @@ public final class EntryDate {
   /**
    * Returns the date of an encoded entry.
    *
-   * @param timersMs see {@link LogEntry#timersMs}; the date is never earlier
+   * @param timersMs see {@link LogEntry#timersMs}; the date of an entry without one, and the least at level 12
    */
   public static long of(byte[] entry, long timersMs) {
-    return isIn(entry) ? Math.max(timersMs, ByteBuffer.wrap(entry).getLong(entry.length - Long.BYTES)) : timersMs;
+    if (!isIn(entry)) {
+      return timersMs;
+    }
+    long dateMs = ByteBuffer.wrap(entry).getLong(entry.length - Long.BYTES);
+    return entry[LEVEL_AT] >= FeatureLevel.LEVEL_13 ? dateMs : Math.max(timersMs, dateMs);
   }
 
   static boolean isIn(byte[] entry) {

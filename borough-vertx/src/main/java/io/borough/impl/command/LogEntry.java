@@ -30,6 +30,8 @@ public sealed interface LogEntry {
   /**
    * The lag that a leader logs when it does not know the voters' time. After an outage, the log's clock jumps to the
    * voters' time minus the lag; this lag is so large that the clock does not jump.
+   *
+   * <p>From feature level 13 on the leader adds how far the log's clock is behind the latest clock that it knows.
    */
   long UNKNOWN_LAG_MS = 1L << 50;
 
@@ -140,7 +142,17 @@ public sealed interface LogEntry {
    * @param lagMs how far it is behind the median of the voters' clocks, as the log has last said
    */
   static long timersMs(long timeMs, long lagMs) {
-    return lagMs == UNKNOWN_LAG_MS ? timeMs : timeMs + lagMs;
+    return isUnknownLag(lagMs) ? timeMs : timeMs + lagMs;
+  }
+
+  /** See {@link #UNKNOWN_LAG_MS}. */
+  static boolean isUnknownLag(long lagMs) {
+    return lagMs >= UNKNOWN_LAG_MS;
+  }
+
+  /** Returns a logged lag, or the most that it can be if it is unknown. */
+  static long mostLagMs(long lagMs) {
+    return isUnknownLag(lagMs) ? lagMs - UNKNOWN_LAG_MS : lagMs;
   }
 
   /**

@@ -237,8 +237,10 @@ public sealed interface HandlerMessages extends RecordMessage {
    *
    * @param timers one or more; a stored timer with another time has replaced the one that is named here
    * @param nowMs the time by which the shard's timers run
+   * @param mayBeBehind whether that time may lack an outage
    */
-  record FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs) implements HandlerMessages {}
+  record FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs, boolean mayBeBehind)
+      implements HandlerMessages {}
 
   /**
    * Tells what has become of each timer of a {@link FireTimer}.

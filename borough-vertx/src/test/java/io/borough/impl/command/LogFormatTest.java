@@ -176,6 +176,27 @@ class LogFormatTest {
   }
 
   @Test
+  void fromLevel13OnADateMayPrecedeTheTimeOfTimers() {
+    assertThat(EntryDate.of(EntryDate.add(LogEntry.setClockLag(13, 7, 2), 258), 300)).isEqualTo(258);
+    assertThat(EntryDate.of(LogEntry.setClockLag(13, 7, 2), 300)).isEqualTo(300);
+  }
+
+  @Test
+  void aBatchIsDatedLikeAnyEntryAtEachLevel() {
+    CommandBatch batch = new CommandBatch(7, List.of());
+    for (int level = FeatureLevel.BASE; level <= FeatureLevel.NEWEST; level++) {
+      assertThat(batch.toBytes(level, 258)).isEqualTo(EntryDate.add(batch.toBytes(level), 258));
+    }
+  }
+
+  @Test
+  void anUnknownLagHasItsUpperBoundInTheLowBitsAndMovesNoTimer() {
+    assertThat(LogEntry.mostLagMs(0x0004_0000_0000_0102L)).isEqualTo(258);
+    assertThat(LogEntry.timersMs(7, 0x0004_0000_0000_0102L)).isEqualTo(7);
+    assertThat(LogEntry.mostLagMs(-258)).isEqualTo(-258);
+  }
+
+  @Test
   void anEntryThatHoldsMessagesIsTheseBytes() {
     MessageHold hold = new MessageHold(9, 1, 10_000);
     byte[] bytes = LogEntry.hold(10, 7, hold);

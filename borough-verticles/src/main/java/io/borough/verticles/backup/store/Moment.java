@@ -33,7 +33,7 @@ public record Moment(String clusterId, long number, long previous, long timeMs, 
    *
    * @param node whose replica has uploaded the entries
    * @param index a backup of the same number has at least this entry
-   * @param timeMs by the clock of timers; neither that entry nor that backup's checkpoint is later
+   * @param timeMs a date; neither that entry nor that backup's checkpoint is later
    * @param log a {@link LogFile} with the entries after the previous cut; null for none
    */
   public record Cut(ShardId shard, UUID groupId, NodeId node, long term, long index, long revision, long digest,

@@ -111,7 +111,8 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
           + " cannot be read: " + Failures.messageOf(e), e);
     }
     view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
-    Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs(), views.clusterWithCauses());
+    Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs(), batched.batch().mayBeBehind(),
+        views.clusterWithCauses());
     return call.runTurn(active, view, () -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
         .onComplete(done -> view.end())
         .map(done -> {

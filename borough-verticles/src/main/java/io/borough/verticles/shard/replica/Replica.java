@@ -3,6 +3,7 @@ package io.borough.verticles.shard.replica;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.RaftMessages.GroupState;
 import io.borough.impl.message.RaftRole;
 import io.borough.impl.topology.FeatureLevel;
@@ -221,7 +222,22 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
 
   @Override
   public Long clockLagMs() {
-    return clock.lagMs(readyTerm());
+    Long lagMs = clock.lagMs(readyTerm());
+    if (lagMs == null || features.level() >= FeatureLevel.LEVEL_13) {
+      return lagMs;
+    }
+    return Math.min(lagMs, LogEntry.UNKNOWN_LAG_MS);
+  }
+
+  /** Returns the lag by which an import converts expiries, so that none is early. */
+  public long importLagMs() {
+    return LogEntry.isUnknownLag(appliedClockLagMs()) && features.level() >= FeatureLevel.LEVEL_13
+        ? clock.leastLagMs(readyTerm()) : ClockLagProposer.safeLagMs(this);
+  }
+
+  @Override
+  public boolean mayTimersBeBehind() {
+    return !clock.hasHadMedian(readyTerm()) || ClockLagProposer.isUnrecorded(this);
   }
 
   @Override

@@ -29,14 +29,29 @@ public final class VoterClocks {
   private static final long TIMEOUT_MS = 1_000; // the answer's way is an error of the clock
   private static final long MS = 1_000_000;
   private static final long MAX_DIFFERENCE_MS = 1_000; // healthy clocks differ by less
+  private static final long ROUNDING_MS = 2; // of two distances, each between two clocks in whole milliseconds
 
   private final Messenger messenger;
   private final PeerDirectory peers;
   private final NodeClock node;
   private final Map<String, Long> distances = new ConcurrentHashMap<>(); // in ms
+  private final Map<String, Bounds> bounds = new ConcurrentHashMap<>();
   private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
   private final Map<String, Long> roundTrips = new ConcurrentHashMap<>(); // the shortest, in nanoseconds
   private long retimedNanos;
+
+  /** The distances that a clock may have by its answers, each of which it gave at some time during a round trip. */
+  private record Bounds(long leastMs, long mostMs) {
+    /** Narrows the bounds by a later answer, or replaces them if the clock has moved. */
+    Bounds then(Bounds later) {
+      Bounds both = new Bounds(Math.max(leastMs, later.leastMs), Math.min(mostMs, later.mostMs));
+      return both.leastMs <= both.mostMs ? both : later;
+    }
+
+    boolean contain(long distanceMs) {
+      return leastMs - ROUNDING_MS <= distanceMs && distanceMs <= mostMs + ROUNDING_MS;
+    }
+  }
 
   public VoterClocks(Messenger messenger, PeerDirectory peers, NodeClock node) {
     this.messenger = messenger;
@@ -53,6 +68,7 @@ public final class VoterClocks {
       wanted.remove(replica.self());
     }
     distances.keySet().retainAll(wanted);
+    bounds.keySet().retainAll(wanted);
     askedNanos.keySet().retainAll(wanted);
     roundTrips.keySet().retainAll(wanted);
     wanted.forEach(this::ask);
@@ -72,6 +88,7 @@ public final class VoterClocks {
       if (reply.failed() || gotMs - sentMs > TIMEOUT_MS) { // a pause, or a test that has advanced the clock
         askedNanos.remove(peer, nanos);
       } else if (reply.result().nowMs() > 0) { // nodes of the former version do not say it
+        bounds.merge(peer, new Bounds(reply.result().nowMs() - gotMs, reply.result().nowMs() - sentMs), Bounds::then);
         distances.put(peer, distanceOf(distances.get(peer), reply.result().nowMs(), sentMs, gotMs));
         roundTrips.merge(peer, messenger.ticker().nanos() - nanos, Math::min);
       }
@@ -113,6 +130,9 @@ public final class VoterClocks {
     @Override
     public Long medianMs() {
       Collection<String> voters = replica.peers();
+      if (clocks.confirmOwnClock(voters, replica.self())) {
+        return clocks.node.wallMs(); // which has no error of measurement
+      }
       return medianOf(clocks.known(voters, replica.self()), voters.size());
     }
 
@@ -125,6 +145,19 @@ public final class VoterClocks {
     public int count() {
       return replica.peers().size();
     }
+  }
+
+  /** Returns whether a majority's clocks equal this node's, as exactly as they were measured. */
+  private boolean confirmOwnClock(Collection<String> voters, String self) {
+    long ownMs = node.wallMs() - node.nanos() / MS;
+    int confirming = 0;
+    for (String voter : voters) {
+      Bounds measured = bounds.get(voter);
+      if (voter.equals(self) || measured != null && measured.contain(ownMs)) {
+        confirming++;
+      }
+    }
+    return confirming > voters.size() / 2;
   }
 
   private List<Long> known(Collection<String> voters, String self) {

@@ -46,12 +46,13 @@ public final class ClockLagProposer {
   /**
    * Returns whether a shard's log has yet to be told that its clock is further behind the voters', or that nobody knows
    * how far. A timer that is set before would be early by the difference, and after a restart so would a time to live.
-   * A write would be dated early by as much.
+   * An export would give expiries early by as much.
    */
   public static boolean isUnrecorded(LedShard shard) {
     Long lagMs = shard.clockLagMs();
     long saidMs = shard.appliedClockLagMs();
-    return lagMs != null && lagMs != saidMs && lagMs >= LogEntry.timersMs(0, saidMs) + MAX_UNRECORDED_MS;
+    return lagMs != null
+        && lagMs - (LogEntry.isUnknownLag(lagMs) ? saidMs : LogEntry.timersMs(0, saidMs)) >= MAX_UNRECORDED_MS;
   }
 
   /**

@@ -49,6 +49,9 @@ public interface LedShard {
     return LogEntry.timersMs(clockMs(), lagMs == null ? saidMs : Math.min(saidMs, lagMs));
   }
 
+  /** Returns whether {@link #timersMs} may jump ahead, when a median of the clocks comes or its lag is recorded. */
+  boolean mayTimersBeBehind();
+
   /**
    * Proposes an entry.
    *

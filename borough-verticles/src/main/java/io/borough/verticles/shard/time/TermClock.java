@@ -4,6 +4,7 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.verticles.shard.time.ReplicaClock.Reading;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -30,7 +31,7 @@ import java.util.function.LongSupplier;
  *       {@link #START_ERROR_MS} if an entry could otherwise expire early.
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives
  *       longer by the time for which all replicas were down. A leader that has not obtained the time of day in its term
- *       says in the log that the lag is unknown, and gives its entries {@linkplain #dateMs dates} of their own.
+ *       says in the log that the lag is unknown, and how large it is at most.
  *   <li>If a majority's clocks are only seconds apart, the true time is between them. The log then says the lag behind
  *       the latest, from which delays begin, and timers run by the {@linkplain #earliestMs earliest}.
  * </ol>
@@ -75,7 +76,6 @@ public final class TermClock {
   private Long awaitedNanos; // when the last wait of writes for the voters began; null before the first
   private Reading reading; // null while the clock is not set
   private boolean blind; // whether nobody has told the time of day since the term began
-  private Long blindNanos; // when the leader last found that; null if it has not in this term
   private Long knownLagMs; // by the last median of this term; null before the first
   private LongSummaryStatistics guesses = new LongSummaryStatistics(); // of turnMs, as distances from the even clock
   private boolean alone; // whether writes have gone on without the voters' clocks in this term
@@ -107,7 +107,6 @@ public final class TermClock {
       term = leaderTerm;
       begunNanos = nanos;
       blind = true;
-      blindNanos = null;
       knownLagMs = null;
       alone = false;
       withheldMs = 0;
@@ -204,7 +203,7 @@ public final class TermClock {
     long nowMs = nowMs(leaderTerm);
     long timersMs = nowMs == 0 ? leastMs : comingTimersMs(nowMs);
     if (knownLagMs != null) {
-      return timersMs;
+      return Math.min(timersMs, dateMs(leaderTerm)); // or a rewind to before a turn's time would keep its write
     }
     long clockMs = nowMs == 0 || mayBeBehind(timersMs) ? voters.knownMs().stream().reduce(node.wallMs(), Math::min) : 0;
     long guessMs = Math.max(timersMs, Objects.requireNonNullElse(voters.medianMs(), clockMs));
@@ -264,30 +263,32 @@ public final class TermClock {
   }
 
   /**
-   * Returns the {@link EntryDate} of an entry that is proposed now, or none. It is the voters' median, or this node's
-   * clock once writes have stopped waiting for a median. Dates go on for {@link #PATIENCE_NANOS} after the voters have
-   * answered, because an entry that says that the lag is unknown may still be in flight.
+   * Returns the {@link EntryDate} of an entry that is proposed now: the voters' median. A leader that has had none
+   * gives no date while writes wait for one, and then takes the later of its own clock and the log's.
    */
   public synchronized long dateMs(long leaderTerm) {
-    if (leaderTerm != term || blindNanos == null || node.nanos() - blindNanos >= PATIENCE_NANOS) {
-      return EntryDate.NONE;
+    Long median = voters.medianMs();
+    if (median != null) {
+      return median;
     }
-    long dateMs = Objects.requireNonNullElse(voters.medianMs(), alone ? node.wallMs() : EntryDate.NONE);
-    return dateMs - nowMs(leaderTerm) < ClockLagProposer.MAX_UNRECORDED_MS ? EntryDate.NONE : dateMs;
+    Long presentLagMs = lagMs(leaderTerm);
+    long logMs = presentLagMs == null ? leastMs : LogEntry.timersMs(nowMs(leaderTerm), presentLagMs);
+    if (!blind) {
+      return logMs;
+    }
+    return alone ? Math.max(logMs, node.wallMs()) : EntryDate.NONE;
   }
 
   /**
    * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null while it is not set.
    * When they cease to agree, the clock runs evenly and so keeps its last lag, which the log may have yet to record.
-   * Before the term's first median it is the lag behind the latest of close clocks, or {@link LogEntry#UNKNOWN_LAG_MS}.
+   * Before the term's first median it is the lag behind the latest clock, which is marked as
+   * {@linkplain LogEntry#UNKNOWN_LAG_MS unknown} unless the clocks are close.
    */
   public synchronized Long lagMs(long leaderTerm) {
     long nowMs = nowMs(leaderTerm);
     Long median = voters.medianMs();
     blind &= median == null;
-    if (blind) {
-      blindNanos = node.nanos();
-    }
     if (nowMs == 0) {
       return null;
     }
@@ -297,7 +298,18 @@ public final class TermClock {
     if (!blind) {
       return knownLagMs;
     }
-    LongSummaryStatistics clocks = closeClocks();
-    return clocks == null ? LogEntry.UNKNOWN_LAG_MS : clocks.getMax() - nowMs;
+    long mostMs = voters.knownMs().stream().reduce(node.wallMs(), Math::max) - nowMs;
+    return closeClocks() == null ? LogEntry.UNKNOWN_LAG_MS + Math.max(0, mostMs) : mostMs;
+  }
+
+  /** Returns the least that an unknown lag can be. Any majority has a correct clock, so its earliest is not ahead. */
+  public synchronized long leastLagMs(long leaderTerm) {
+    List<Long> clocks = voters.knownMs();
+    return clocks.size() > voters.count() / 2 ? Math.max(0, Collections.min(clocks) - nowMs(leaderTerm)) : 0;
+  }
+
+  /** Returns whether the voters have told the time of day in a term. */
+  public synchronized boolean hasHadMedian(long leaderTerm) {
+    return lagMs(leaderTerm) != null && !blind;
   }
 }

@@ -151,13 +151,14 @@ public final class TimerDriver {
       if (over || !shard.mayWrite()) {
         return;
       }
+      boolean mayBeBehind = shard.mayTimersBeBehind(); // first, because another thread applies the lag
       long nowMs = shard.timersMs();
       while (batches > 0 && queue.hasReady() && nowMs >= queue.readUpToMs()) {
         int sharing = Math.max(1, queue.readyForMany());
         List<DueTimer> batch = queue.take(sharing > batches ? 1 : 1 + followers / sharing);
         batches--;
         followers -= batch.size() - 1;
-        fire(batch, nowMs);
+        fire(batch, nowMs, mayBeBehind);
       }
       if (!reading && !readFailed) {
         read(nextRead(nowMs));
@@ -190,8 +191,9 @@ public final class TimerDriver {
       });
     }
 
-    private void fire(List<DueTimer> batch, long nowMs) {
-      services.<TimerFired>request(new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs), FIRE_MS)
+    private void fire(List<DueTimer> batch, long nowMs, boolean mayBeBehind) {
+      FireTimer due = new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs, mayBeBehind);
+      services.<TimerFired>request(due, FIRE_MS)
           .onSuccess(fired -> fired(batch, fired.failures()))
           .onFailure(cause -> timer.after(AGAIN_MS, () -> refused(batch)));
     }

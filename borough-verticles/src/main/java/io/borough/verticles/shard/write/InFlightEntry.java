@@ -69,7 +69,7 @@ public final class InFlightEntry {
     this.sentNanos = sentNanos;
     this.writes = List.of();
     this.firstWrite = Long.MAX_VALUE;
-    this.encoder = encoder;
+    this.encoder = timeMs -> EntryDate.add(encoder.apply(timeMs), dateMs);
     this.ended = ended;
   }
 
@@ -118,7 +118,7 @@ public final class InFlightEntry {
     for (Inbound<WriteRequest> write : writes) {
       commands.add(new CommandBatch.Item(write.message().id(), commandOf(write.message())));
     }
-    return new CommandBatch(timeMs, commands).toBytes(level);
+    return new CommandBatch(timeMs, commands).toBytes(level, dateMs);
   }
 
   /**
@@ -127,7 +127,7 @@ public final class InFlightEntry {
    * @param timeMs the log's clock
    */
   public byte[] encode(long timeMs) {
-    return EntryDate.add(encoder.apply(timeMs), dateMs);
+    return encoder.apply(timeMs);
   }
 
   /** Notes that the log is about to append this entry. */

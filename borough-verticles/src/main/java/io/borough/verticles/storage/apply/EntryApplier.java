@@ -316,7 +316,8 @@ public final class EntryApplier {
       case MALFORMED -> only(Status.MALFORMED);
     };
     long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
-    AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest);
+    AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest,
+        decoded.level() >= FeatureLevel.LEVEL_13 ? EntryDate.of(entry, EntryDate.NONE) : EntryDate.NONE);
     boolean mayDefer = decoded.level() >= FeatureLevel.LEVEL_12 && !(decoded instanceof LogEntry.Trim);
     replies.finish(changes, decoded.level() >= FeatureLevel.LEVEL_12);
     applier.finish(mayDefer, mayDefer && !runsTasks);
@@ -425,7 +426,7 @@ public final class EntryApplier {
 
   /** Notes, in memory only, that an entry without content was committed. */
   public void passOver(long term, long index) {
-    applied = new AppliedState(term, index, applied.revision(), applied.timeMs(), applied.digest());
+    applied = new AppliedState(term, index, applied.revision(), applied.timeMs(), applied.digest(), applied.dateMs());
     passedOver = true;
   }
 
@@ -435,7 +436,7 @@ public final class EntryApplier {
    */
   public void leap(RocksDB db, long revisions) throws RocksDBException {
     applied = new AppliedState(applied.term(), applied.index(), Math.addExact(applied.revision(), revisions),
-        applied.timeMs(), applied.digest());
+        applied.timeMs(), applied.digest(), applied.dateMs());
     db.put(writes, KeyLayout.APPLIED_KEY, applied.toBytes());
     lastChange = applied.revision();
     db.delete(writes, KeyLayout.UNCHANGED_KEY);

@@ -1,6 +1,7 @@
 package io.borough.verticles.storage.format;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.command.EntryDate;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
@@ -15,12 +16,20 @@ import io.borough.impl.wire.WireWriter;
  * @param revision the last that a command was given, 0 when there was none
  * @param timeMs the log's clock: the latest time of any entry, 0 when there was none
  * @param digest of everything that was applied, see {@link AppliedDigestChain}
+ * @param dateMs the {@link EntryDate} of the last entry with content; none below feature level 13
  */
-public record AppliedState(long term, long index, long revision, long timeMs, long digest) implements WireMessage {
+public record AppliedState(long term, long index, long revision, long timeMs, long digest, long dateMs)
+    implements WireMessage {
   /** The state of a store before its first entry. */
   public static final AppliedState NOTHING = new AppliedState(-1, -1, 0, 0, AppliedDigestChain.FIRST);
 
   private static final int VERSION = 2; // 1 had neither clock nor digest
+  private static final int DATED_VERSION = 3;
+
+  /** Creates a state without a date. */
+  public AppliedState(long term, long index, long revision, long timeMs, long digest) {
+    this(term, index, revision, timeMs, digest, EntryDate.NONE);
+  }
 
   /**
    * Returns whether the store has applied an entry of the log already.
@@ -44,7 +53,11 @@ public record AppliedState(long term, long index, long revision, long timeMs, lo
 
   @Override
   public void writeTo(WireWriter wire) {
-    wire.int8(VERSION).int64(term).int64(index).int64(revision).int64(timeMs).int64(digest);
+    boolean isDated = dateMs != EntryDate.NONE;
+    wire.int8(isDated ? DATED_VERSION : VERSION).int64(term).int64(index).int64(revision).int64(timeMs).int64(digest);
+    if (isDated) {
+      wire.int64(dateMs);
+    }
   }
 
   public byte[] toBytes() {
@@ -54,10 +67,11 @@ public record AppliedState(long term, long index, long revision, long timeMs, lo
   public static AppliedState read(byte[] stored) {
     try {
       WireReader wire = new WireReader(stored);
-      int version = wire.version(VERSION);
+      int version = wire.version(DATED_VERSION);
       AppliedState applied = version == 1
           ? new AppliedState(wire.int64(), wire.int64(), wire.int64(), 0, AppliedDigestChain.NONE)
-          : new AppliedState(wire.int64(), wire.int64(), wire.int64(), wire.int64(), wire.int64());
+          : new AppliedState(wire.int64(), wire.int64(), wire.int64(), wire.int64(), wire.int64(),
+              version == DATED_VERSION ? wire.int64() : EntryDate.NONE);
       wire.end();
       return applied;
     } catch (WireFormatException e) {

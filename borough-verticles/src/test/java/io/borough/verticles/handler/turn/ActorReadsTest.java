@@ -126,7 +126,7 @@ class ActorReadsTest {
     await(messenger.handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredTimerRequest.class, gone -> gone.reply(new ReadReply(List.of(new ReadResult(null, 0)))))));
     messenger.request(messenger.busId(),
-        new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1), 60_000);
+        new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1, false), 60_000);
     assertThat(CommandView.checked(take(node.writes).message().command()).term()).isEqualTo(7);
   }
 

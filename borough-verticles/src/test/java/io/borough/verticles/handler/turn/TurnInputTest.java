@@ -194,7 +194,7 @@ class TurnInputTest {
     await(messenger.handle(new MessageDispatcher(Service.STORAGE)
         .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(timer, 1, 1)))))));
     node.client.budget().account(1).reserve(node.client.budget().maxBytes() - 100_000);
-    FireTimer due = new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1);
+    FireTimer due = new FireTimer(ShardId.of(1), "actor-a", List.of(new DueTimer("actor-a", KEY, 1)), 1, false);
     Throwable refusal = catchThrowable(() -> await(messenger.request(messenger.busId(), due, 60_000)));
     assertThat(Failures.of(refusal).code()).as("%s", refusal).isEqualTo(ErrorCode.OVERLOADED);
     Awaitility.await().until(() -> node.metrics.actors() == 0);

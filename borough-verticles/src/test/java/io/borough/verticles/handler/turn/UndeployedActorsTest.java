@@ -107,7 +107,8 @@ class UndeployedActorsTest {
       await(messenger.handle(new MessageDispatcher(Service.STORAGE)
           .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(null, 0)))))));
       List<DueTimer> due = List.of(new DueTimer("actor-a", Buffer.buffer("t"), 1));
-      Future<?> fired = messenger.request(messenger.busId(), new FireTimer(ShardId.of(1), "actor-a", due, 1), 60_000);
+      Future<?> fired =
+          messenger.request(messenger.busId(), new FireTimer(ShardId.of(1), "actor-a", due, 1, false), 60_000);
       take(node.writes);
       node.undeploy();
       assertThat(ActorNode.failureOf(fired)).isEqualTo(ErrorCode.UNAVAILABLE);

@@ -12,6 +12,8 @@ import io.borough.verticles.raft.ManualMessenger;
 import io.borough.verticles.raft.group.FakeReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which time of day a majority of clocks tells, and how far away that majority is. */
 @UnitTest
@@ -85,5 +87,31 @@ class VoterClocksTest {
     assertThat(VoterClocks.medianOf(List.of(NOON), 2)).isNull();
     assertThat(VoterClocks.medianOf(List.of(), 0)).isNull();
     assertThat(VoterClocks.medianOf(List.of(NOON), 1)).isEqualTo(NOON);
+  }
+
+  /** The middle of a slow answer's round trip makes an equal clock seem ahead, which must not date writes. */
+  @ParameterizedTest
+  @CsvSource({"0, 0", "20, 220", "-420, -220"})
+  void theOwnClockIsTheMedianUnlessTheAnswersContradictIt(long aheadMs, long medianAheadMs) {
+    ManualLoop loop = new ManualLoop();
+    ManualMessenger bus = new ManualMessenger(loop);
+    long begunNanos = loop.ticker().nanos();
+    VoterClocks clocks = new VoterClocks(bus, BusId::new, new NodeClock() {
+      @Override
+      public long wallMs() {
+        return NOON + nanos() / 1_000_000;
+      }
+
+      @Override
+      public long nanos() {
+        return loop.ticker().nanos() - begunNanos;
+      }
+    });
+    VoterClocks.OfReplica voters = new VoterClocks.OfReplica(clocks, new FakeReplica(loop, "abc").replica());
+    clocks.poll(List.of(voters.replica()));
+    loop.advanceMs(400);
+    assertThat(voters.medianMs()).isNull();
+    bus.calls(ConfirmTerms.class).forEach(call -> call.reply(new TermsConfirmed(List.of(), NOON + 400 + aheadMs)));
+    assertThat(voters.medianMs()).isEqualTo(NOON + 400 + medianAheadMs);
   }
 }

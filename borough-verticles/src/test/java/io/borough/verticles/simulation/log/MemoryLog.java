@@ -14,6 +14,7 @@ import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.RoleSnapshot;
 import io.borough.verticles.shard.replica.ShardLog;
+import io.borough.verticles.shard.time.ClockLagProposer;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.shard.write.AppendedEntries;
 import io.borough.verticles.shard.write.InFlightEntry;
@@ -108,8 +109,9 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
 
   private void noteIfMisdated(byte[] entry, Proposer proposer) {
     if (host.life.isSkewed() && proposer instanceof Replica replica && !replica.shard().isSystem()
-        && (LogEntry.of(entry).timeMs() == 0 || replica.appliedClockLagMs() == LogEntry.UNKNOWN_LAG_MS
-            || EntryDate.of(entry, EntryDate.NONE) != EntryDate.NONE)) {
+        && (LogEntry.of(entry).timeMs() == 0 || LogEntry.isUnknownLag(replica.appliedClockLagMs())
+            || EntryDate.of(entry, EntryDate.NONE) != EntryDate.NONE && replica.mayTimersBeBehind()
+                && !ClockLagProposer.isUnrecorded(replica))) {
       host.logs.noteMisdatedEntry();
     } else if (proposer instanceof Replica replica && isDatedByLaterClock(entry, replica)) {
       host.logs.noteMisdatedEntry();

@@ -90,6 +90,9 @@ class KeyLayoutTest {
     String first = "00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 02 00 00 00 00 00 00 00 03";
     assertThat(HEX.formatHex(new AppliedState(1, 2, 3, 4, 5).toBytes()))
         .isEqualTo("02 " + first + " 00 00 00 00 00 00 00 04 00 00 00 00 00 00 00 05");
+    String dated = "03 " + first + " 00 00 00 00 00 00 00 04 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 06";
+    assertThat(HEX.formatHex(new AppliedState(1, 2, 3, 4, 5, 6).toBytes())).isEqualTo(dated);
+    assertThat(AppliedState.read(HEX.parseHex(dated))).isEqualTo(new AppliedState(1, 2, 3, 4, 5, 6));
     assertThat(AppliedState.read(HEX.parseHex("01 " + first)))
         .isEqualTo(new AppliedState(1, 2, 3, 0, AppliedDigestChain.NONE));
     assertThat(AppliedState.read(new AppliedState(-1, -1, 0, 0, 1).toBytes())).isEqualTo(AppliedState.NOTHING);

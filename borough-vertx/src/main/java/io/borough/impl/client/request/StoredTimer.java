@@ -284,9 +284,11 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
    * of the former cluster, under the same ids, so that the outside world ignores it. Therefore the last missed time
    * gets a run of its own, after a pause.
    *
+   * @param mayBeBehind whether {@code nowMs} may lack an outage. Then the last missed time is not known yet, so the
+   *     next run counts as a first one too
    * @param clusterId null below feature level 12
    */
-  public Mutation succeeded(Buffer id, long atMs, long nowMs, String clusterId) {
+  public Mutation succeeded(Buffer id, long atMs, long nowMs, boolean mayBeBehind, String clusterId) {
     if (cron == null && everyMs == 0) {
       return new Mutation.RemoveTimer(id, atMs);
     }
@@ -298,7 +300,8 @@ public record StoredTimer(long dueMs, long everyMs, int failures, String lastFai
     boolean isRestored = origin != null && clusterId != null && origin.cluster != PartitionHash.of(clusterId);
     long missedMs = isRestored ? lastTime(after, due, nowMs) : 0;
     StoredTimer next = new StoredTimer(missedMs, everyMs, 0, null, payload, cron, principal, origin);
-    return new Mutation.SetTimer(id, (isRestored ? next.causedBy(origin::cause, clusterId) : next).toBuffer(),
+    boolean hasCaughtUp = isRestored && !mayBeBehind;
+    return new Mutation.SetTimer(id, (hasCaughtUp ? next.causedBy(origin::cause, clusterId) : next).toBuffer(),
         missedMs == 0 ? nextMs : nowMs + Math.min(REPEATED_RUN_MS, (nextMs - nowMs) / 2));
   }
 

@@ -46,12 +46,12 @@ class TimerOriginTest {
 
   @Test
   void onlyTheFirstRunInARestoredClusterLeavesTheLastMissedTime() {
-    assertThat(((SetTimer) PERIODIC.succeeded(ID, 5_000, 9_200, "a")).atMs()).isEqualTo(10_000);
-    assertThat(((SetTimer) PERIODIC.succeeded(ID, 5_000, 5_999, "b")).atMs()).isEqualTo(6_000);
-    SetTimer missed = (SetTimer) PERIODIC.succeeded(ID, 5_000, 9_200, "b");
+    assertThat(((SetTimer) PERIODIC.succeeded(ID, 5_000, 9_200, false, "a")).atMs()).isEqualTo(10_000);
+    assertThat(((SetTimer) PERIODIC.succeeded(ID, 5_000, 5_999, false, "b")).atMs()).isEqualTo(6_000);
+    SetTimer missed = (SetTimer) PERIODIC.succeeded(ID, 5_000, 9_200, false, "b");
     StoredTimer next = StoredTimer.of(missed.timer());
     assertThat(missed.atMs()).isEqualTo(9_600);
     assertThat(next.causeOfRun(missed.atMs())).isEqualTo(PERIODIC.causeOfRun(9_000));
-    assertThat(((SetTimer) next.succeeded(ID, 9_600, 12_500, "b")).atMs()).isEqualTo(13_000);
+    assertThat(((SetTimer) next.succeeded(ID, 9_600, 12_500, false, "b")).atMs()).isEqualTo(13_000);
   }
 }

@@ -222,7 +222,8 @@ public final class BatcherWalk {
     gate.begun = lease == null ? null : lease.tryBegin(asked.openMs(), asked.takesMessages());
     long offer = lease == null ? 0 : offers.getOrDefault(partition, 0L);
     assertThat(gate.begun).as("the turn of a lease")
-        .isEqualTo(offer == 0 ? null : new TurnBegun(offer, lastDirectWrites.getOrDefault(partition, 0L), 1, 2, lease));
+        .isEqualTo(offer == 0 ? null
+            : new TurnBegun(offer, lastDirectWrites.getOrDefault(partition, 0L), 1, 3, 2, lease));
     if (offer != 0) {
       gate.begin = new TestInbound<>(asked, busId("a"), 0, Promise.promise(), ticker);
       gate.deadlineMs = nowMs() + asked.openMs();
@@ -376,7 +377,7 @@ public final class BatcherWalk {
     }
     Gate gate = new Gate();
     gate.begin = call(new BeginTurn(SHARD, partition, 1, false, oneOf(50, 300), random.nextBoolean()), oneOf(20, 300));
-    batcher.begin(gate.begin, () -> 1, () -> 2);
+    batcher.begin(gate.begin, new TurnReadings(() -> 1, () -> 3, () -> 2));
     if (gateOf(partition) != null) {
       expect(gate.begin, ErrorCode.UNAVAILABLE);
     } else {
@@ -384,7 +385,7 @@ public final class BatcherWalk {
       offers.put(partition, 0L);
       leases.remove(partition);
       gate.begin.answer().future().onSuccess(begun -> leases.put(partition, ((TurnBegun) begun).lease()));
-      gate.begun = new TurnBegun(++turns, lastDirectWrites.getOrDefault(partition, 0L), 1, 2);
+      gate.begun = new TurnBegun(++turns, lastDirectWrites.getOrDefault(partition, 0L), 1, 3, 2);
       gate.after = lastWrites.getOrDefault(partition, 0L);
       gate.deadlineMs = gate.begin.deadlineNanos() / MS;
       open(gate);
@@ -532,7 +533,8 @@ public final class BatcherWalk {
       Future<WireMessage> answer = call.getKey().future();
       String actual = answer.failed() ? ((BoroughException) answer.cause()).code().toString()
           : Objects.toString(answer.result() instanceof TurnBegun begun
-              ? new TurnBegun(begun.turn(), begun.directWrite(), begun.nowMs(), begun.revision()) : answer.result(),
+              ? new TurnBegun(begun.turn(), begun.directWrite(), begun.nowMs(), begun.logMs(), begun.revision())
+              : answer.result(),
               null);
       if (!Objects.equals(actual, call.getValue())) {
         throw new AssertionError("the batcher answers " + actual + " instead of " + call.getValue());

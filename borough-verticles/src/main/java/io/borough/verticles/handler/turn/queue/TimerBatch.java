@@ -54,6 +54,11 @@ public final class TimerBatch extends TurnBatch {
     return inbound.message().nowMs() + elapsedMs();
   }
 
+  /** Returns whether {@link #nowMs} may lack an outage. */
+  public boolean mayBeBehind() {
+    return inbound.message().mayBeBehind();
+  }
+
   @Override
   long elapsedMs() {
     return TimeUnit.NANOSECONDS.toMillis(inbound.ticker().nanos() - begunNanos);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class TurnRequestTest {
   private static TurnRequest timer(long remainingMs) {
-    FireTimer due = new FireTimer(ShardId.of(1), "p", List.of(new DueTimer("p", Buffer.buffer("t"), 1)), 1);
+    FireTimer due = new FireTimer(ShardId.of(1), "p", List.of(new DueTimer("p", Buffer.buffer("t"), 1)), 1, false);
     ManualTicker ticker = new ManualTicker();
     long deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(remainingMs);
     return TurnRequest.ofTimers(new TestInbound<>(due, busId("a"), deadlineNanos, Promise.promise(), ticker),

@@ -80,7 +80,7 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
 
   @Override
   public void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) {
-    entry(bytes(key, keyLength), bytes(value, valueLength), write.timeMs() + ttlMs);
+    entry(bytes(key, keyLength), bytes(value, valueLength), write.timersMs() + ttlMs);
   }
 
   @Override
@@ -123,7 +123,7 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
   public void setTimer(int id, int idLength, int timer, int timerLength, long atMs) {
     StoredTimer stored = StoredTimer.of(bytes(timer, timerLength));
     Event event = new Event(Kind.SET_TIMER).timer(new ExportLine.Timer(bytes(id, idLength).toString(),
-        atMs < 0 ? write.timeMs() - atMs : atMs, stored.everyMs(), stored.payload(), stored.cron()));
+        atMs < 0 ? write.timersMs() - atMs : atMs, stored.everyMs(), stored.payload(), stored.cron()));
     events.accept(stored.lastFailure() == null ? event : event.say("after:").text("failure", stored.lastFailure()));
   }
 
@@ -137,7 +137,7 @@ public final class WriteEvents implements CommandView.Visitor<RuntimeException> 
     if (change instanceof OutboxChange.Send send) {
       StoredMessage message = StoredMessage.of(send.message());
       Event event = new Event(message.refusal() == null ? Kind.SEND : Kind.RETURN).say("to").text("to", send.receiver())
-          .payload(message.payload()).time("due", send.delayMs() == 0 ? 0 : write.timeMs() + send.delayMs());
+          .payload(message.payload()).time("due", send.delayMs() == 0 ? 0 : write.timersMs() + send.delayMs());
       events.accept(message.refusal() == null ? event
           : event.say("refused as").text("reason", message.refusal().why().reason()));
     } else if (change instanceof OutboxChange.SetMark mark) {

@@ -59,7 +59,7 @@ class RewindPlanTest {
     byte[] command = new Command("p", 0, List.of(), List.of(new TaskChange.Start("a", "Payments.refund", input),
         new TaskChange.Start("b", "payments", input))).toBytes();
     List<Event> events = new ArrayList<>();
-    AppliedWrite write = new AppliedWrite(1, 1, 1, CommandView.checked(command), List.of());
+    AppliedWrite write = new AppliedWrite(1, 1, 1, 1, CommandView.checked(command), List.of());
     WriteEvents.of(write, new FormerValues("p", key -> null), events::add);
 
     assertThat(events).map(Event::toString)

@@ -77,7 +77,7 @@ public final class QueueWalks {
 
   private TurnRequest dueTimers(int count) {
     List<DueTimer> due = Collections.nCopies(count, new DueTimer("p", Buffer.buffer("t"), 1));
-    return TurnRequest.ofTimers(inbound(new FireTimer(SHARD, "p", due, 5), 60_000), LEADER);
+    return TurnRequest.ofTimers(inbound(new FireTimer(SHARD, "p", due, 5, false), 60_000), LEADER);
   }
 
   private void queue() {

@@ -21,11 +21,13 @@ import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.offline.Restore;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
+import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +189,30 @@ class SimulatedRestoredIdsTest {
     assertThat(again).contains(first)
         .containsOnlyKeys(first.getKey(), missed.toString(), missed.plusSeconds(60).toString());
     assertThat(again.values()).doesNotHaveDuplicates();
+  }
+
+  /** Without a median, timers run by the log's clock, which lacks the outage and so has missed no time yet. */
+  @Test
+  void aScheduleMakesUpForItsLastMissedTimeWhenTheMedianComesAfterItsFirstRun() throws IOException {
+    Instant first = scenario.now().plusSeconds(50).truncatedTo(ChronoUnit.SECONDS);
+    schedule = Cron.parse("* * * * *", ZoneOffset.ofTotalSeconds((int) -(first.getEpochSecond() % 60)));
+    cluster.start(1);
+    scenario.until(PATIENCE, () -> !call(node -> node.admin().schedules("", null, 1)).isEmpty());
+    restore(backUp());
+    cluster.await(Future.all(cluster.join().started(), cluster.join().started()));
+    cluster.awaitSettled();
+    cluster.nodes().forEach(SimulatedNode::crash);
+    cluster.runFor(Duration.ofMinutes(10));
+    cluster.node(1).skew(Duration.ofDays(1).toMillis());
+    cluster.await(Future.all(cluster.node(0).start(), cluster.node(1).start()));
+    cluster.runFor(Duration.ofSeconds(15));
+    assertThat(resume(1)).containsOnlyKeys(first.toString());
+
+    Instant missed = first.plus(Duration.between(first, scenario.now()).toMinutes() + 1, ChronoUnit.MINUTES);
+    cluster.runFor(Duration.between(scenario.now(), missed.plusSeconds(1)));
+    cluster.node(1).skew(0);
+    scenario.until(PATIENCE, () -> ids.containsKey(missed.plusSeconds(60).toString()));
+    assertThat(ids).containsKey(missed.toString());
   }
 
   /** A restored cluster cannot tell this request from one whose id is used again after its reply has expired. */

@@ -20,6 +20,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -87,8 +88,10 @@ final class Diaries {
     });
   }
 
-  static Future<Payload> request(Borough node, String partition, List<Step> steps, RequestOptions options) {
-    return node.request(partition, Payload.of(Json.encode(steps)), options);
+  /** Completes with the time that the turn has seen, in milliseconds since 1970. */
+  static Future<Long> request(Borough node, String partition, List<Step> steps, RequestOptions options) {
+    return node.request(partition, Payload.of(Json.encode(steps)), options)
+        .map(reply -> Instant.parse(reply.<String>body()).toEpochMilli());
   }
 
   private static final class Actor extends PartitionActor {
@@ -107,7 +110,7 @@ final class Diaries {
       }
       String steps = turn.payload().body();
       Stream.of(Json.decodeValue(steps, Step[].class)).forEach(step -> take(turn, step));
-      return users.perhapsLater(Future.succeededFuture(Payload.of(null)));
+      return users.perhapsLater(Future.succeededFuture(Payload.of(turn.now().toString())));
     }
 
     private void take(Turn turn, Step step) {

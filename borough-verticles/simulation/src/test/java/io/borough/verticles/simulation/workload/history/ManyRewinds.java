@@ -18,7 +18,6 @@ import io.borough.verticles.simulation.workload.history.Diaries.Step;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -107,8 +106,8 @@ final class ManyRewinds implements RewindsGateway {
     operator.sleep(ms);
   }
 
-  private void write(Fate fate, Step... steps) {
-    operator.call(node -> Diaries.request(node, name(fate), List.of(steps),
+  private long write(Fate fate, Step... steps) {
+    return operator.call(node -> Diaries.request(node, name(fate), List.of(steps),
         new RequestOptions().setRequestId(prefix + requests++).setTimeoutMs(SimulatedGateway.TIMEOUT_MS)));
   }
 
@@ -124,8 +123,8 @@ final class ManyRewinds implements RewindsGateway {
   void run(String receiver) {
     Stream.of(Fate.values()).forEach(fate -> write(fate, Step.of("put", "k", "right")));
     operator.sleep(CLOCK_ERROR_MS);
-    write(Fate.NOTHING, Step.of("put", "k", "wrong"), new Step("set-timer", "added", "wrong", Diaries.FAR_MS));
-    long wrongMs = Instant.parse(field(Fate.NOTHING, "due")).toEpochMilli() - Diaries.FAR_MS;
+    long wrongMs =
+        write(Fate.NOTHING, Step.of("put", "k", "wrong"), new Step("set-timer", "added", "wrong", Diaries.FAR_MS));
     operator.sleep(CLOCK_ERROR_MS); // so that the others are later by the clocks of their shards too
     write(Fate.SENDS, Step.of("put", "k", "wrong"), Step.of("send", receiver, "k"));
     write(Fate.SENDS_AFTER_PLAN, Step.of("put", "k", "wrong"));

@@ -213,13 +213,13 @@ public final class Rewinds implements Workload {
       partitions.add(partition);
     }
 
-    private Future<?> send(Borough node, String to, Step... steps) {
+    private Future<Long> send(Borough node, String to, Step... steps) {
       return Diaries.request(node, to, List.of(steps), new RequestOptions().setPrincipal(Principal.of(OWNER))
           .setRequestId(partition + "-" + requests++).setTimeoutMs(SimulatedGateway.TIMEOUT_MS));
     }
 
-    private void write(String to, Step... steps) {
-      operator.call(node -> send(node, to, steps));
+    private long write(String to, Step... steps) {
+      return operator.call(node -> send(node, to, steps));
     }
 
     private Map<String, String> state() {
@@ -250,10 +250,9 @@ public final class Rewinds implements Workload {
       past = state();
       keptRevision = keptRevision();
       operator.sleep(CLOCK_ERROR_MS); // so that the right write is earlier by the log's clock too
-      write(partition, Step.of("put", "changed", "wrong"), Step.of("delete", "deleted", ""),
+      wrongMs = write(partition, Step.of("put", "changed", "wrong"), Step.of("delete", "deleted", ""),
           Step.of("put", "added", "wrong"), Step.of("cancel-timer", "cancelled", ""),
           new Step("set-timer", "added", "wrong", Diaries.FAR_MS));
-      wrongMs = dueMs(state(), "added") - Diaries.FAR_MS; // a delay counts from the time of its write
     }
 
     void run() {
