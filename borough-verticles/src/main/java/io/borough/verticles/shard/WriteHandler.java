@@ -24,6 +24,7 @@ import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.shard.replica.Replicas;
 import io.borough.verticles.shard.write.DelayCheck;
 import io.borough.verticles.shard.write.RemovalCheck;
+import io.borough.verticles.shard.write.TurnReadings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +167,8 @@ final class WriteHandler {
     if (refusal != null) {
       message.fail(refusal);
     } else {
-      replica.batcher().begin(message, replica::turnMs, () -> replica.store().revision());
+      replica.batcher().begin(message, new TurnReadings(replica::turnMs,
+          () -> Math.max(replica.clockMs(), replica.appliedMs()), () -> replica.store().revision()));
     }
   }
 

@@ -100,22 +100,24 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param directWrite the number of the last direct write to the partition in this term; 0 when there was none. A
    *     write to another partition may have changed it
    * @param nowMs the time by which the shard's timers run
+   * @param logMs the log's clock, by which entries expire
    * @param revision the last one that the shard has applied
    * @param lease by which the next turns may begin, or null. It never leaves the node
    */
-  record TurnBegun(long turn, long directWrite, long nowMs, long revision, GateLease lease) implements RaftMessages {
+  record TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision, GateLease lease)
+      implements RaftMessages {
     /** A turn without a lease. */
-    public TurnBegun(long turn, long directWrite, long nowMs, long revision) {
-      this(turn, directWrite, nowMs, revision, null);
+    public TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision) {
+      this(turn, directWrite, nowMs, logMs, revision, null);
     }
 
     @Override
     public void writeTo(WireWriter wire) {
-      wire.int64(turn).int64(directWrite).int64(nowMs).int64(revision);
+      wire.int64(turn).int64(directWrite).int64(nowMs).int64(logMs).int64(revision);
     }
 
     static TurnBegun readFrom(WireReader wire) {
-      return new TurnBegun(wire.int64(), wire.int64(), wire.int64(), wire.int64());
+      return new TurnBegun(wire.int64(), wire.int64(), wire.int64(), wire.int64(), wire.int64());
     }
   }
 

@@ -110,6 +110,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
       throw ErrorCode.TURN_FAILED.failure("the timer" + (stored.cron() == null ? "'s payload" : "")
           + " cannot be read: " + Failures.messageOf(e), e);
     }
+    views.reached(due.atMs());
     view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs(), batched.batch().mayBeBehind(),
         views.clusterWithCauses());

@@ -29,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 
 /**
  * Combines one shard's writes into log entries.
@@ -190,12 +189,12 @@ public final class CommandBatcher {
    * Begins a turn: direct writes to its partition wait from now on, and the turn for those that came before. The
    * shard's time and revision are read when the turn has waited, and on any thread for the turns of its lease.
    */
-  public void begin(Inbound<BeginTurn> turn, LongSupplier nowMs, LongSupplier revision) {
+  public void begin(Inbound<BeginTurn> turn, TurnReadings readings) {
     if (!makeRoom(turn.message().partition(), 0, false)) {
       turn.fail(overloaded());
       return;
     }
-    gates.begin(turn, oldestWrite(), nowMs, revision);
+    gates.begin(turn, oldestWrite(), readings);
   }
 
   /**

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * The leases by which the active partitions of a shard begin turns without a message.
@@ -47,10 +46,10 @@ final class GateLeases {
    * Returns a new lease, which has no offer yet.
    *
    * @param directWrite stays the partition's last one, because the next one revokes the lease
-   * @param nowMs is called on the actor's thread, and so is {@code revision}
+   * @param readings are taken on the actor's thread
    */
-  GateLease grant(String partition, long term, long directWrite, LongSupplier nowMs, LongSupplier revision) {
-    Lease lease = new Lease(partition, term, directWrite, nowMs, revision);
+  GateLease grant(String partition, long term, long directWrite, TurnReadings readings) {
+    Lease lease = new Lease(partition, term, directWrite, readings);
     byPartition.put(partition, lease);
     return lease;
   }
@@ -79,18 +78,16 @@ final class GateLeases {
     private final String partition;
     private final long term;
     private final long directWrite;
-    private final LongSupplier nowMs;
-    private final LongSupplier revision;
+    private final TurnReadings readings;
     private final AtomicLong offer = new AtomicLong(); // the number of a turn, negated when it is taken; 0 for none
     private boolean takesMessages; // of the turn that takes the offer, whose compare-and-set publishes it
     private long deadlineNanos; // likewise
 
-    Lease(String partition, long term, long directWrite, LongSupplier nowMs, LongSupplier revision) {
+    Lease(String partition, long term, long directWrite, TurnReadings readings) {
       this.partition = partition;
       this.term = term;
       this.directWrite = directWrite;
-      this.nowMs = nowMs;
-      this.revision = revision;
+      this.readings = readings;
     }
 
     @Override
@@ -111,8 +108,7 @@ final class GateLeases {
       }
       takesMessages = messages;
       deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(openMs);
-      return offer.compareAndSet(turn, -turn)
-          ? new TurnBegun(turn, directWrite, nowMs.getAsLong(), revision.getAsLong(), this) : null;
+      return offer.compareAndSet(turn, -turn) ? readings.begun(turn, directWrite, this) : null;
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.GateLease;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
-import io.borough.impl.message.RaftMessages.TurnBegun;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Makes the turns of a partition and the direct writes to it happen one after the other, on the leader of their shard.
@@ -83,15 +81,14 @@ final class PartitionGates {
         Begin due = begin;
         begin = null;
         deadlineNanos = due.asked.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(due.asked.message().openMs());
-        due.asked.reply(
-            new TurnBegun(turn, due.directWrite, due.nowMs.getAsLong(), due.revision.getAsLong(), due.lease));
+        due.asked.reply(due.readings.begun(turn, due.directWrite, due.lease));
       }
     }
   }
 
   /** A turn that begins when the write with the number {@code after} is applied. */
-  private record Begin(Inbound<BeginTurn> asked, long after, long directWrite, LongSupplier nowMs,
-      LongSupplier revision, GateLease lease) {}
+  private record Begin(Inbound<BeginTurn> asked, long after, long directWrite, TurnReadings readings,
+      GateLease lease) {}
 
   /**
    * Creates the gates of a shard without turns.
@@ -247,7 +244,7 @@ final class PartitionGates {
    *
    * @param oldest the number of the oldest write that is not applied yet
    */
-  void begin(Inbound<BeginTurn> begin, long oldest, LongSupplier nowMs, LongSupplier revision) {
+  void begin(Inbound<BeginTurn> begin, long oldest, TurnReadings readings) {
     BeginTurn asked = begin.message();
     String partition = asked.partition();
     boolean paused = messagePause != null && !messagePause.hasPassed();
@@ -261,10 +258,9 @@ final class PartitionGates {
     long hash = PartitionHash.of(partition);
     long directWrite = directWrites.of(hash);
     // A lease would let turns begin that a pause refuses, or a shard that takes only reads.
-    GateLease lease =
-        paused || asked.reads() ? null : leases.grant(partition, asked.term(), directWrite, nowMs, revision);
+    GateLease lease = paused || asked.reads() ? null : leases.grant(partition, asked.term(), directWrite, readings);
     Gate gate = new Gate(partition, ++turns, asked.term(), asked.takesMessages(), begin.deadlineNanos());
-    gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, nowMs, revision, lease);
+    gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, readings, lease);
     gates.put(partition, gate);
     gate.beginIfApplied(oldest);
   }

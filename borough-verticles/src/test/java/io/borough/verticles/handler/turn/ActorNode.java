@@ -112,7 +112,7 @@ final class ActorNode implements AutoCloseable {
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();
           chains.incrementAndGet();
-          begin.reply(new TurnBegun(1, directWrite, NOW_MS, 1));
+          begin.reply(new TurnBegun(1, directWrite, NOW_MS, NOW_MS, 1));
         })
         .on(EndTurn.class, end -> {
           closedGates.decrementAndGet();

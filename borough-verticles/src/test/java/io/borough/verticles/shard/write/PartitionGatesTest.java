@@ -62,7 +62,8 @@ class PartitionGatesTest {
 
   private Promise<WireMessage> begin(String partition, long withinMs, long openMs) {
     Promise<WireMessage> answer = Promise.promise();
-    commit.begin(inbound(new BeginTurn(SHARD, partition, TERM, false, openMs), answer, withinMs), () -> 0, () -> 0);
+    commit.begin(inbound(new BeginTurn(SHARD, partition, TERM, false, openMs), answer, withinMs),
+        new TurnReadings(() -> 0, () -> 0, () -> 0));
     return answer;
   }
 

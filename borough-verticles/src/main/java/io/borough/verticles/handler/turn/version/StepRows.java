@@ -218,7 +218,14 @@ public final class StepRows implements TurnOrigin {
   private List<Entry> withExpiries(TurnView turn, List<Entry> rows, List<Mutation> seen) {
     StepEffects written = new StepEffects(formerWrites, seen);
     return rows.stream().map(row -> written.lastWrite(row.key()) instanceof Mutation.PutExpiring put
-        ? new Entry(row.key(), row.value(), row.revision(), turn.now().plusMillis(put.ttlMs())) : row).toList();
+        ? new Entry(row.key(), row.value(), row.revision(), turn.now().plusMillis(put.ttlMs())) : inTimeOf(turn, row))
+        .toList();
+  }
+
+  /** Converts a stored row's expiry from the log's clock to the turn's time. */
+  private static Entry inTimeOf(TurnView turn, Entry row) {
+    return row.expiresAt() == null ? row
+        : new Entry(row.key(), row.value(), row.revision(), row.expiresAt().plusMillis(turn.clockLagMs()));
   }
 
   /** Returns the writes that a later step of a walk would see, and the same walk in one step would not. */

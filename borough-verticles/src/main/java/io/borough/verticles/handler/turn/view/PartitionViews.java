@@ -21,7 +21,9 @@ public final class PartitionViews {
   private final TurnCalls.Outlet outlet;
   private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
   private ViewedPartition partition; // null until a view needs it, which may refuse the name
-  private long clockOffsetMs; // of the shard's time from the monotonic clock, as the last chain found it
+  private long begunMs; // the shard's time, as the last chain found it
+  private long begunNanos;
+  private long clockLagMs;
   private long revision; // of the shard; every write to the partition up to it is applied
 
   public PartitionViews(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules, int version) {
@@ -34,9 +36,20 @@ public final class PartitionViews {
 
   /** Takes the time and the revision at which a chain of turns has begun. */
   public void begun(TurnBegun start) {
-    clockOffsetMs = start.nowMs() - host.clock().nanos() / 1_000_000;
+    begunMs = start.nowMs();
+    begunNanos = host.clock().nanos();
+    clockLagMs = start.nowMs() - start.logMs();
     revision = start.revision();
     chainWrites = Future.succeededFuture();
+  }
+
+  /** Takes a time that the shard has reached. The chain's own is behind by its rounding and its way to this thread. */
+  public void reached(long shardMs) {
+    begunMs += Math.max(0, shardMs - nowMs());
+  }
+
+  private long nowMs() {
+    return begunMs + (host.clock().nanos() - begunNanos) / 1_000_000;
   }
 
   /** Takes a turn's write, which the next turns of the chain see before it is applied. */
@@ -90,7 +103,7 @@ public final class PartitionViews {
   }
 
   public <V extends ReadView> V dated(V view) {
-    view.begin(clockOffsetMs + host.clock().nanos() / 1_000_000, revision);
+    view.begin(nowMs(), clockLagMs, revision);
     view.connect(outlet, chainWrites);
     return view;
   }

@@ -81,6 +81,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private ServedCall served; // null without a tracer and interceptors
   private int stored; // the payloads that were given the headers of served
   private long nowMs;
+  private long clockLagMs;
   private long revision;
 
   /** Decides when the reads of stored values complete, for the test kit. */
@@ -128,7 +129,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     this.partition = model.partition;
     this.payload = payload;
     this.writes = writes;
-    begin(model.nowMs, model.revision);
+    begin(model.nowMs, model.clockLagMs, model.revision);
     connect(model.outlet, model.formerWrites);
   }
 
@@ -157,9 +158,15 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   }
 
   /** Sets the shard's time and revision, before the actor is called. */
-  final void begin(long shardMs, long shardRevision) {
+  final void begin(long shardMs, long lagMs, long shardRevision) {
     nowMs = shardMs;
+    clockLagMs = lagMs;
     revision = shardRevision;
+  }
+
+  /** Returns how far the log's clock, by which entries expire, is behind {@link #now}. */
+  public final long clockLagMs() {
+    return clockLagMs;
   }
 
   /**
