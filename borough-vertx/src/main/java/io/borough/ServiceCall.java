@@ -10,6 +10,9 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -128,6 +131,11 @@ public final class ServiceCall<R> {
    */
   public Buffer arguments() {
     return request().rawBody() instanceof JsonText json ? json.bytes().copy() : Buffer.buffer();
+  }
+
+  /** {@return the objects that the function has passed, which may be null, as an unmodifiable list} */
+  public List<?> argumentObjects() {
+    return Collections.unmodifiableList(Arrays.asList(recorded.arguments()));
   }
 
   /**

@@ -17,21 +17,38 @@ import java.util.Set;
  * @param partition the receiver of a call, or null
  * @param json the {@link ServiceCall#normalizedArguments normalized} arguments
  * @param digest of the method's name, the receiver and the arguments
+ * @param source null unless its objects are immutable and small
  */
-record Arguments(String partition, Buffer json, String digest) {
+record Arguments(String partition, Buffer json, String digest, Source source) {
+  private static final int MAX_REUSED_BYTES = 512;
+
+  /** All that the digest follows from. Comparing it is far cheaper than encoding each step in each replay. */
+  private record Source(String method, String partition, List<?> objects, List<Instant> times) {}
+
   /**
    * Encodes the arguments, and throws what their encoding throws.
    *
    * @param times that the digest leaves out, because they differ after a restore and in another order of steps
+   * @param former is returned if it has the same source; may be null
    */
-  static Arguments of(ServiceCall<?> call, String partition, List<Instant> times) {
+  static Arguments of(ServiceCall<?> call, String partition, List<Instant> times, Arguments former) {
+    Source source = new Source(call.method(), partition, call.argumentObjects(), times);
+    if (former != null && source.equals(former.source)) {
+      return former;
+    }
     Buffer json = call.normalizedArguments();
     String text = json.toString();
     for (Instant time : times) {
       text = text.contains("Z") ? text.replace(time.toString(), "\n") : text;
       text = text.replace(Long.toString(time.toEpochMilli()), "\n");
     }
-    return new Arguments(partition, json, digestOf(call.method() + "\n" + partition + "\n" + text));
+    boolean keeps = json.length() <= MAX_REUSED_BYTES && source.objects.stream().allMatch(DecodedResult::isImmutable);
+    return new Arguments(partition, json, digestOf(call.method() + "\n" + partition + "\n" + text),
+        keeps ? source : null);
+  }
+
+  boolean isReusable() {
+    return source != null;
   }
 
   /** Returns 32 hexadecimal digits. */

@@ -32,9 +32,13 @@ final class DecodedResult {
       return (T) value;
     }
     T decoded = decoder.get();
-    kept = decoded == null || IMMUTABLE.get(decoded.getClass());
+    kept = isImmutable(decoded);
     value = kept ? decoded : null;
     return decoded;
+  }
+
+  static <T> boolean isImmutable(T value) {
+    return value == null || IMMUTABLE.get(value.getClass());
   }
 
   private static boolean isImmutable(Class<?> type, int nesting) {

@@ -37,12 +37,13 @@ final class LoopItems {
   }
 
   /** Returns whether a step has lost a value of one item of a collection, and has gained a value of another item. */
-  boolean isOfAnotherItem(Set<Integer> before, Set<Integer> now) {
+  boolean isOfAnotherItem(StepRow step, Set<Integer> now) {
+    Set<Integer> before = Scalars.parse(step.values);
     Set<Integer> lost = new HashSet<>(before);
     lost.removeAll(now);
     Set<Integer> gained = new HashSet<>(now);
     gained.removeAll(before);
-    return collections().anyMatch(items -> {
+    return run.inputOrder().hasMoved(step, now) || collections().anyMatch(items -> {
       Set<Integer> former = ownersOf(lost, items);
       return !former.isEmpty() && !former.containsAll(ownersOf(gained, items));
     });
@@ -69,7 +70,7 @@ final class LoopItems {
 
   private Stream<List<Set<Integer>>> collections() {
     Stream<Buffer> results = awaited.stream().map(step -> step.result).filter(Objects::nonNull);
-    return Stream.concat(Stream.of(run.inputJson()), Stream.concat(signals(), results))
+    return Stream.concat(Stream.of(run.inputOrder().json()), Stream.concat(signals(), results))
         .flatMap(json -> Scalars.collectionsIn(json).stream());
   }
 }

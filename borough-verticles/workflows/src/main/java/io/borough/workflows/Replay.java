@@ -353,8 +353,17 @@ final class Replay<I, R> implements Flow {
     StepRow row = meet(name, kind, null, null, null);
     if (isNew(row) && limit != null) {
       row.until = Run.after(now, limit);
+      setValues(row, run.inputOrder().valuesOfWait(now, row.until));
+    } else if (limit != null && row.order != null && run.inputOrder().hasChangedSince(row)) {
+      InputOrder order = run.inputOrder();
+      requireNo(matcher.obstacleToWait(row, order, order.valuesOfWait(now, Run.after(now, limit))));
     }
     return row;
+  }
+
+  private void setValues(StepRow row, Set<Integer> values) {
+    row.values = Scalars.format(values);
+    row.order = run.inputOrder().markFor(values);
   }
 
   @Override
@@ -393,7 +402,7 @@ final class Replay<I, R> implements Flow {
     StepRow wanted = new StepRow(stored.size() + begun.size() + 1, name, kind, method, partition);
     wanted.task = kind == Kind.TASK ? run.storedNameOf(type, call) : null;
     Arguments arguments = call == null ? null
-        : encode(wanted, () -> Arguments.of(call, partition, List.of(now, run.row.started)));
+        : encode(wanted, () -> Arguments.of(call, partition, List.of(now, run.row.started), matcher.formerArguments()));
     wanted.digest = arguments == null ? null : arguments.digest();
     if (matcher.firstUnmet() == null) {
       return begin(given, wanted, call, arguments);
@@ -420,7 +429,7 @@ final class Replay<I, R> implements Flow {
     requireNo(matcher.obstacleTo(row));
     if (arguments != null) {
       Set<Integer> values = arguments.values();
-      row.values = Scalars.format(values);
+      setValues(row, values);
       row.cause = causeOf(row, values);
     }
     begun.add(newStep(row, call));

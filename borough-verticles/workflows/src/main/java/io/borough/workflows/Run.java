@@ -41,7 +41,7 @@ final class Run<I, R> {
   final Inbox inbox = new Inbox();
   private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
   private Function<Class<?>, String> storedNames = tasks -> null;
-  private Buffer inputJson; // null until it is needed
+  private InputOrder inputOrder; // null until it is needed
   private int undoCount;
   private Changes<R> changes = new Changes<>();
 
@@ -116,9 +116,9 @@ final class Run<I, R> {
     return name == null ? null : name + "." + call.method();
   }
 
-  Buffer inputJson() {
-    inputJson = inputJson != null ? inputJson : declaration.input.codec().encode(input.get());
-    return inputJson;
+  InputOrder inputOrder() {
+    inputOrder = inputOrder != null ? inputOrder : new InputOrder(declaration.input.codec().encode(input.get()));
+    return inputOrder;
   }
 
   List<StepRow> stepsOfMethod() {

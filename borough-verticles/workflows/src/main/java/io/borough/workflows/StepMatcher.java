@@ -75,8 +75,7 @@ final class StepMatcher {
     boolean isOutOfOrder = row != placed || met.length() > count;
     if (row.digest != null && !row.digest.equals(wanted.digest)) {
       changed.add(row);
-      if (isOutOfOrder || hasOther(row, row::hasTargetOf)
-          || items.isOfAnotherItem(Scalars.parse(row.values), arguments.values())) {
+      if (isOutOfOrder || hasOther(row, row::hasTargetOf) || items.isOfAnotherItem(row, arguments.values())) {
         doubtful.add(row);
       }
     } else if (isOutOfOrder && row.kind != Kind.SLEEP && !isKnownByArguments(row)) {
@@ -86,6 +85,7 @@ final class StepMatcher {
       return Match.none(row, hasChanged(row) ? otherArguments(row) + ADVICE
           : "the method has its steps in another order, and " + row + " may belong to another round" + ADVICE);
     }
+    placed.arguments = arguments != null && arguments.isReusable() ? arguments : null;
     met.set(row.number - 1);
     count++;
     return new Match(row, null);
@@ -95,6 +95,23 @@ final class StepMatcher {
   WorkflowFailure obstacleTo(StepRow next) {
     return changed.stream().filter(row -> row.hasNameOf(next) && row.hasTargetOf(next)).findFirst()
         .map(row -> CHANGED_CODE.at(row.name, otherArguments(row) + ADVICE)).orElse(null);
+  }
+
+  /**
+   * Returns why the method must not take a stored wait, or null. A release may change the length of any wait, so only
+   * that of another item counts. It does no harm if the sleep of the wanted item is over too.
+   *
+   * @param values those of the input that give the length which the method has now
+   */
+  WorkflowFailure obstacleToWait(StepRow row, InputOrder order, Set<Integer> values) {
+    boolean fits = hasStopped || !order.hasMoved(row, values) || row.kind == Kind.SLEEP
+        && hasOther(row, other -> !other.needsOutcome() && Scalars.parse(other.values).equals(values));
+    return fits ? null : CHANGED_CODE.at(row.name, otherArguments(row) + ADVICE);
+  }
+
+  /** Returns the arguments that an earlier replay had in the place of the next step, or null. */
+  Arguments formerArguments() {
+    return count == stored.size() ? null : stored.get(count).arguments;
   }
 
   static String otherArguments(StepRow row) {

@@ -32,7 +32,8 @@ final class StepRow {
   private final String givenName;
   String task; // the method under its interface's stored name; null for other steps, and where that is not known
   String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
-  String values; // the Scalars of those arguments
+  String values; // the Scalars of those arguments, or of a wait's length
+  String order; // the InputOrder at the step's beginning, if the input has one of those values
   String cause; // what the ids of the step's work follow from, or null when that is its name
   StoredUndo undo; // null until its arguments are known
   Instant began;
@@ -48,6 +49,7 @@ final class StepRow {
   String taskId; // of a task that has been uncertain
   boolean settled;
   boolean isResultChecked; // not stored
+  Arguments arguments; // not stored; spares later replays their encoding
   int outcomeBytes; // not stored
   final DecodedResult decoded = new DecodedResult(); // not stored
 
@@ -122,7 +124,7 @@ final class StepRow {
         .with("partition", partition).with("state", state).with("began", began).with("revision", revision)
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
         .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
-        .with("digest", digest).with("values", values).with("cause", cause).with("task", task);
+        .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -138,6 +140,7 @@ final class StepRow {
     row.task = fields.getString("task");
     row.digest = fields.getString("digest");
     row.values = fields.getString("values");
+    row.order = fields.getString("order");
     row.cause = fields.getString("cause");
     if (fields.containsKey("undoMethod")) {
       String arguments = fields.getString("undoArguments");

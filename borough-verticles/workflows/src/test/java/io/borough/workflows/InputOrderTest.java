@@ -1,0 +1,108 @@
+package io.borough.workflows;
+
+import static io.borough.workflows.WorkflowState.BLOCKED;
+import static io.borough.workflows.WorkflowState.SUCCEEDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+
+/** A process reads the input's map in another order, and the steps of the loop over it do not have the map's keys. */
+@UnitTest
+class InputOrderTest {
+  private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+  private static final Map<String, Long> DAYS = Map.of("ann", 1L, "bob", 30L);
+  private static final List<String> FORWARD = List.of("ann", "bob");
+  private static final List<String> BACKWARD = List.of("bob", "ann");
+
+  private final SortedMap<String, Buffer> entries = new TreeMap<>();
+
+  record Terms(Map<String, Long> days) {}
+
+  interface Bank {
+    Future<Void> book(String text, long amount);
+  }
+
+  /** Starts or loads the run, and lets it take some events. */
+  private Run<Terms, Void> advance(int events, List<String> order, BiConsumer<Flow, Terms> method) {
+    WorkflowDeclaration<Terms, Void> code = WorkflowDeclaration.of(Terms.class, Void.class, (flow, terms) -> {
+      method.accept(flow, terms);
+      return null;
+    });
+    Terms input = new Terms(new LinkedHashMap<>());
+    order.forEach(name -> input.days().put(name, DAYS.get(name)));
+    Run<Terms, Void> run = new Run<>(code, () -> input,
+        entries.isEmpty() ? Run.rowOfNew(code, "id", NOW) : RunRow.read(entries.get(RunRow.KEY)), entries);
+    for (int i = 0; i < events; i++) {
+      List.copyOf(run.open()).forEach(step -> run.succeeded(step, Buffer.buffer("null"), NOW));
+      run.advance(new Run.Moment(NOW, 1, step -> { })).rows
+          .forEach(step -> entries.put(StepRow.KEYS + StepRow.keyOf(step.number), step.toBuffer()));
+    }
+    entries.put(RunRow.KEY, run.toBuffer());
+    return run;
+  }
+
+  private static void book(Flow flow, String step, String text, long amount) {
+    flow.task(step, Bank.class, bank -> bank.book(text, amount)).await();
+  }
+
+  private static void payWhenDue(Flow flow, Terms terms) {
+    terms.days().forEach((name, days) -> {
+      flow.sleep("wait", Duration.ofDays(days)).await();
+      book(flow, "pay", name, 100);
+    });
+  }
+
+  private void assertBlocksInItsFirstStep(BiConsumer<Flow, Terms> method) {
+    advance(1, FORWARD, method);
+    Run<Terms, Void> run = advance(9, BACKWARD, method);
+    assertThat(run.row.state).isEqualTo(BLOCKED);
+    assertThat(run.steps).hasSize(1);
+    assertThat(advance(9, FORWARD, method).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
+  void theSleepOfOneItemIsNotTakenForThatOfAnother() {
+    assertBlocksInItsFirstStep(InputOrderTest::payWhenDue);
+  }
+
+  @Test
+  void theFirstTaskIsKnownByTheValueOfItsEntry() {
+    assertBlocksInItsFirstStep((flow, terms) -> terms.days().forEach((name, days) -> {
+      book(flow, "check", "account/" + name, days);
+      book(flow, "pay", "account/" + name, days);
+    }));
+  }
+
+  @Test
+  void aLoopWhoseSleepsHaveAllEndedGoesOn() {
+    advance(4, FORWARD, InputOrderTest::payWhenDue);
+
+    assertThat(advance(1, BACKWARD, InputOrderTest::payWhenDue).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
+  void aReleaseMayStillRewordAMailAndLengthenTheSleepsOfALoop() {
+    advance(3, FORWARD, (flow, terms) -> remind(flow, "hello", 1));
+    assertThat(advance(1, FORWARD, (flow, terms) -> remind(flow, "hello", 30)).row.blockedBy).isNull();
+
+    assertThat(advance(9, BACKWARD, (flow, terms) -> remind(flow, "good day", 2)).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  private static void remind(Flow flow, String text, int days) {
+    book(flow, "mail", text, 30);
+    for (int i = 0; i < 4; i++) {
+      flow.sleep("wait", Duration.ofDays(days)).await();
+    }
+  }
+}
