@@ -124,7 +124,8 @@ class JvmModulesTest {
     assertThat(run(onModulePath(Stream.of("--add-exports=io.vertx.core/io.vertx.core.impl=ALL-UNNAMED")),
         "internals", "key")).contains("all steps have run", "--add-opens=io.vertx.core/io.vertx.core.impl=ALL-UNNAMED")
         .containsOnlyOnce("ContextImpl.data").containsOnlyOnce("ContextImpl.executeBlockingTasks")
-        .containsOnlyOnce("DeploymentManager.deploying").containsOnlyOnce("Version._groupId");
+        .containsOnlyOnce("DeploymentManager.deploying").containsOnlyOnce("Version._groupId")
+        .contains("--add-opens=io.vertx.core/io.vertx.core.impl.deployment=ALL-UNNAMED");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.borough.cluster.impl;
 
-import io.borough.impl.spi.PrivateFields;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -105,7 +104,7 @@ public record Deployed(DeploymentManager manager, DeploymentContext deployment) 
       field.setAccessible(true);
       return field.get(owner);
     } catch (ReflectiveOperationException | InaccessibleObjectException e) {
-      PrivateFields.warn(Deployed.class, owner.getClass(), name,
+      FieldWarnings.warn(owner.getClass(), name,
           "a singleton that must stop may keep verticles that are starting, and resources that it opens late");
       return unreadable;
     }

@@ -1,6 +1,6 @@
 package io.borough.cluster.impl.value;
 
-import io.borough.impl.spi.PrivateFields;
+import io.borough.cluster.impl.FieldWarnings;
 import java.io.IOException;
 import java.io.InvalidObjectException;
 import java.io.Serializable;
@@ -82,7 +82,7 @@ final class PartCopies {
   }
 
   private static void warn(Field field) {
-    PrivateFields.warn(PartCopies.class, field.getDeclaringClass(), field.getName(),
+    FieldWarnings.warn(field.getDeclaringClass(), field.getName(),
         "equal keys that have it may get two entries of a shared map unnoticed");
   }
 
