@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 
 /**
  * Agrees with the other nodes on who may begin attempts of one name, as Lamport's bakery algorithm does. A node draws a
- * ticket above all that it has seen. When every peer has confirmed that claim and none has an earlier one, the node
- * takes what the peers leave of the limits. Of two nodes, the one that takes later has therefore heard of the other's
- * attempts. Each node keeps a copy of the cluster's bucket, and takes the tokens of its peers' attempts from it too.
+ * ticket above all that it has seen. When every peer has confirmed that claim, the node takes what the peers' attempts
+ * and earlier claims leave of the limits. Of two nodes, the one with the later ticket has therefore counted all that
+ * the other takes, and neither waits while the limits have room for both. Each node keeps a copy of the cluster's
+ * bucket, and takes the tokens of its peers' attempts from it too.
  *
  * <p>A report holds a node's whole use, so lost and late messages do no harm. Nobody waits for a silent peer. Its
  * attempts and its claim count until it has restarted, or has been silent for ten seconds.
@@ -53,8 +54,9 @@ final class SlotClaims {
     private long askedNanos;
     private int failures; // in a row
 
+    /** A peer that answers may wait for this node's claim, even if the list of members lacks that peer. */
     boolean isSilent() {
-      return !live || failures >= SILENT_FAILURES;
+      return failures >= (live ? SILENT_FAILURES : 1);
     }
   }
 
@@ -90,11 +92,12 @@ final class SlotClaims {
     int allReserved = reserved;
     for (Map.Entry<BusId, Peer> each : peers.entrySet()) {
       Peer peer = each.getValue();
-      if (!peer.isSilent() && (peer.confirmed.ticket() != ticket || comesFirst(each.getKey(), peer.use.ticket()))) {
+      if (!peer.isSilent() && peer.confirmed.ticket() != ticket) {
         return 0;
       }
+      boolean mayTakeFirst = peer.isSilent() || comesFirst(each.getKey(), peer.use.ticket());
       allRunning += peer.use.running();
-      allReserved += peer.use.reserved() + (peer.isSilent() ? peer.use.claimed() : 0);
+      allReserved += peer.use.reserved() + (mayTakeFirst ? peer.use.claimed() : 0);
     }
     int free = Math.min(slots - allRunning, limits.rate() > 0 ? bucket.tokens() : Integer.MAX_VALUE) - allReserved;
     int granted = Math.max(0, Math.min(free, Math.min(wanted, claimed)));

@@ -35,6 +35,7 @@ class TaskSlotsTest {
     private final BusId self = new BusId("n" + nodes.size());
     private final TaskSlots slots;
     private int due;
+    private boolean knowsMembers = true;
 
     Node(int limit, double share) {
       slots = new TaskSlots("mail", new TaskOptions().setClusterRunning(limit), () -> TaskSetting.NONE,
@@ -78,7 +79,7 @@ class TaskSlotsTest {
       Map<BusId, NodeId> live = new TreeMap<>();
       nodes.keySet().forEach(each -> live.put(each, new NodeId(each.text())));
       live.remove(self);
-      return live;
+      return knowsMembers ? live : Map.of();
     }
 
     @Override
@@ -121,8 +122,46 @@ class TaskSlotsTest {
     assertThat(mostRunning).as("with the seed %d", seed).isOne();
   }
 
+  @Test
+  void aLimitWithRoomForAllTakesNoMoreRoundTripsOnMoreNodes() {
+    assertThat(roundsOfABacklog(9)).isLessThanOrEqualTo(roundsOfABacklog(2));
+  }
+
+  /** Each message, read and attempt takes one round. */
+  private int roundsOfABacklog(int count) {
+    start(count, 10_000);
+    nodes.values().forEach(node -> node.add(500));
+    int rounds = 0;
+    for (; nodes.values().stream().anyMatch(node -> node.due > 0); rounds++) {
+      runRound();
+    }
+    return rounds;
+  }
+
+  private void runRound() {
+    List<Runnable> round = List.copyOf(events);
+    assertThat(round).as("what is under way").isNotEmpty();
+    events.clear();
+    round.forEach(Runnable::run);
+  }
+
+  /** The first node must not leave the slot to a later claim, whose node waits for it. */
+  @Test
+  void nodesTakeTurnsWhileOneMissesTheOtherAmongTheMembers() {
+    start(2, 1);
+    nodes.values().forEach(node -> node.add(1));
+    runRound();
+    nodes.get(new BusId("n0")).knowsMembers = false;
+    while (nodes.values().stream().anyMatch(node -> node.due > 0)) {
+      runRound();
+    }
+    assertThat(mostRunning).isOne();
+  }
+
   private void start(int count, int limit) {
     nodes.clear();
+    events.clear();
+    running = 0;
     mostRunning = 0;
     while (nodes.size() < count) {
       Node node = new Node(limit, 1.0 / count);
