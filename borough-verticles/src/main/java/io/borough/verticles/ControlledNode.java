@@ -47,9 +47,9 @@ public final class ControlledNode {
     return ((RaftVerticle) node.parts().raft()).control();
   }
 
-  /** Stops the node without finishing open requests or transferring leaderships. */
+  /** Stops the node without finishing open requests or transferring leaderships. A verticle may be cut off. */
   public Future<Void> halt() {
     node.parts().skipRetirement();
-    return node.stop();
+    return node.stop().otherwiseEmpty();
   }
 }

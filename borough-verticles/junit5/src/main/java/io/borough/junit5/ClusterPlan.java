@@ -136,6 +136,7 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
    */
   BoroughOptions configure(BoroughOptions options, TestNode node) {
     options.setTransport(Transport.SOCKETS).setShards(settings.nodes()).setStartTimeoutMs(timeout().toMillis())
+        .setStopTimeoutMs(timeout().toMillis() * 3 / 4) // so that a node ends while the kit still waits for it
         .setRequestTimeoutMs(callTimeoutMs());
     options.getRaft().setFsync(false); // a shorter election timeout would replace leaders on a busy machine
     options.getStorage().setMinFreeBytes(0);
