@@ -148,7 +148,7 @@ public final class Migration {
 
   /**
    * Passes the next rows of a table to an action, in the order of their keys: up to 1,000 rows or about 256 KiB in each
-   * step. A step that ends the migration before the last row fails.
+   * step. A step that ends the migration or clears the table before the last row fails.
    *
    * @param table a step walks each table once
    * @param action may delete its row, or replace it, which keeps its expiry unless the put has one. A put of another
@@ -160,10 +160,13 @@ public final class Migration {
   public <K, V> Future<Boolean> forEachRow(Table<K, V> table, BiConsumer<K, V> action) {
     String part = use(table.declared);
     String cursor = progress.get(part);
-    if (hasLeftRows || ENDED.equals(cursor)) {
+    if (ENDED.equals(cursor)) {
       return Future.succeededFuture(!hasLeftRows);
     }
     Buffer after = cursor == null ? null : Buffer.buffer(Base64.getUrlDecoder().decode(cursor));
+    if (hasLeftRows) {
+      return ((TableWalks) turn).postponeRows(table.declared.key(), after).map(false);
+    }
     return ((TableWalks) turn).nextRows(table.declared.key(), after).map(rows -> {
       for (Entry entry : rows.entries()) {
         Page.Row<K, V> row = table.row(entry);

@@ -253,7 +253,7 @@ class MigrationStepsTest {
       assertThat(call()).isEqualTo("1");
       assertThat(log.toString()).contains(name, "after a forEachRow that has completed with false");
 
-      fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> shop.orders.clear()));
+      fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> shop.orders.delete("01000")));
       call();
       assertThat(log.toString()).contains(name, "changes rows that its forEachRow has not reached");
 
@@ -266,6 +266,38 @@ class MigrationStepsTest {
     } finally {
       System.setErr(err);
     }
+  }
+
+  @Test
+  void aTableIsNotClearedBeforeItsWalkHasEnded() {
+    assertFails(1_001, "clears from the key :orders/",
+        (step, shop) -> step.forEachRow(shop.orders, shop.drafts::put).onSuccess(done -> shop.orders.clear()));
+
+    assertThat(rows("orders")).hasSize(1_001);
+  }
+
+  @Test
+  void aTableIsNotClearedWhileItsRowsWaitForAnotherWalk() {
+    assertFails(1_001, "clears from the key :drafts/", (step, shop) ->
+        shop.toCents(step).compose(first -> shop.acceptDrafts(step)).onSuccess(done -> shop.drafts.clear()));
+    assertThat(rows("drafts")).containsExactly(7L);
+
+    borough.partition(name).delete(Buffer.buffer(":drafts/a")).await();
+    call();
+    assertThat(rows("orders")).hasSize(1_001).containsOnly(100L);
+  }
+
+  @Test
+  void aMigrationThatSendsFirstNeedNotExpectItsWalkToFail() {
+    fill(1_001, (step, shop) -> {
+      step.turn().sendAfter(Duration.ofDays(1), name, Payload.of("migrated"));
+      return Future.future(ended -> shop.toCents(step).onSuccess(ended::complete));
+    });
+
+    // The deadline is shorter than the time of a turn, which a run that never ends would take.
+    borough.request(name, Payload.of(""), new RequestOptions().setTimeoutMs(25_000)).await();
+
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(1L);
   }
 
   @Test
@@ -476,6 +508,10 @@ class MigrationStepsTest {
 
   private void assertRefused(int orders, String cause, Code migration) {
     rehearse();
+    assertFails(orders, cause, migration);
+  }
+
+  private void assertFails(int orders, String cause, Code migration) {
     fill(orders, migration);
 
     assertThatThrownBy(this::call).hasMessageContaining(cause).isInstanceOfSatisfying(BoroughException.class,

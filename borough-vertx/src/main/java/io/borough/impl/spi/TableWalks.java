@@ -23,4 +23,7 @@ public interface TableWalks {
    * @param after the stored key of the last row of the step before, or null
    */
   Future<Rows> nextRows(Buffer table, Buffer after);
+
+  /** Notes that a walk gets no rows in this step, because an earlier walk has left some. */
+  Future<Void> postponeRows(Buffer table, Buffer after);
 }

@@ -106,9 +106,12 @@ final class MigrationTurn implements StepRehearsal.Actors {
     if (!ended && !view.hasWrites() && progress.equals(begun)) {
       throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
     }
-    String doubt = shared.options().isRehearseMigrations() || rows.isStrict() ? null : rows.doubtOf(view);
-    if (doubt != null) {
-      troubles.doubt(describe() + " " + doubt);
+    if (!shared.options().isRehearseMigrations()) {
+      rows.requireNoEarlyClear(view);
+      String doubt = rows.isStrict() ? null : rows.doubtOf(view);
+      if (doubt != null) {
+        troubles.doubt(describe() + " " + doubt);
+      }
     }
     return repeatedWork(progress).map(repeated -> {
       omitted = repeated;
@@ -158,11 +161,11 @@ final class MigrationTurn implements StepRehearsal.Actors {
   }
 
   @Override
-  public Future<AsyncResult<Boolean>> migrate(TurnView turn, Map<String, String> progress) {
+  public Future<AsyncResult<Boolean>> migrate(TurnView turn, StepRows given, Map<String, String> progress) {
     if (!chain.isKeptFor(call.request())) { // the step's write would come too late
       return Future.failedFuture(ErrorCode.TURN_FAILED.failure("no time is left for a rehearsal"));
     }
-    return withActor(own -> call.run(own.context(), () -> migrate(own, turn, progress)
+    return withActor(own -> call.run(own.context(), () -> given.unlessBrokenOff(migrate(own, turn, progress))
         .recover(cause -> Future.failedFuture(cause instanceof BoroughException ? cause
             : ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause)))
         .transform(Future::succeededFuture)));

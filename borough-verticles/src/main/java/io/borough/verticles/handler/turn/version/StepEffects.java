@@ -77,6 +77,12 @@ final class StepEffects {
     return keyOf(write) != null && range.contains(keyOf(write));
   }
 
+  /** Returns whether a write clears all of a range that has an end. */
+  static boolean clears(Mutation write, KeyRange range) {
+    return write instanceof Mutation.Clear clear && rangeOf(clear).contains(range.startInclusive())
+        && (clear.to() == null || Overlay.ORDER.compare(range.endExclusive(), clear.to()) <= 0);
+  }
+
   private static KeyRange rangeOf(Mutation.Clear clear) {
     return KeyRange.all().gte(clear.from()).lt(clear.to());
   }

@@ -50,7 +50,7 @@ public record StepOpening(StepRehearsal.Actors actors, TurnView view, StepRows r
   private Future<StepEffects> nextOpening() {
     StepRows none = rows.none();
     TurnView next = none.serve(view.rehearsal(none, true));
-    return actors.migrate(next, new HashMap<>(progress)).transform(done -> {
+    return actors.migrate(next, none, new HashMap<>(progress)).transform(done -> {
       next.end();
       BoroughException failure = next.failureOf(done.succeeded() ? done.result() : done);
       if (none.opening() != null) {
@@ -58,7 +58,9 @@ public record StepOpening(StepRehearsal.Actors actors, TurnView view, StepRows r
       } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
         return Future.failedFuture(failure); // says nothing about the migration, so the step is repeated
       }
-      return Future.succeededFuture(new StepEffects(List.of(), List.of()));
+      BoroughException smaller = done.failed() ? actors.shrink() : null; // the step has left the run too little time
+      return smaller != null ? Future.failedFuture(smaller)
+          : Future.succeededFuture(new StepEffects(List.of(), List.of()));
     });
   }
 }

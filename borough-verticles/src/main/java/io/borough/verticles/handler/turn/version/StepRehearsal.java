@@ -41,7 +41,7 @@ public final class StepRehearsal {
   /** Runs a migration on a new actor. */
   public interface Actors {
     /** Completes with what the actor has returned. Fails when there is too little time for the run. */
-    Future<AsyncResult<Boolean>> migrate(TurnView turn, Map<String, String> progress);
+    Future<AsyncResult<Boolean>> migrate(TurnView turn, StepRows rows, Map<String, String> progress);
 
     /** Returns the failure that repeats the step with fewer rows, or null when it cannot have fewer. */
     BoroughException shrink();
@@ -98,7 +98,7 @@ public final class StepRehearsal {
   private Future<Run> run(TurnView model, boolean follows, StepRows rows, Map<String, String> from) {
     TurnView view = rows.serve(model.rehearsal(rows, follows));
     Map<String, String> progress = new HashMap<>(from);
-    return actors.migrate(view, progress).transform(done -> {
+    return actors.migrate(view, rows, progress).transform(done -> {
       view.end();
       BoroughException failure = view.abortOrFailureOf(done.succeeded() ? done.result() : done);
       BoroughException smaller = done.failed() || view.isTooLarge() ? actors.shrink() : null;

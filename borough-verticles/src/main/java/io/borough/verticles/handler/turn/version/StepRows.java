@@ -9,10 +9,12 @@ import io.borough.error.Failures;
 import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.spi.TableWalks;
 import io.borough.impl.spi.TableWalks.Rows;
 import io.borough.verticles.handler.turn.view.TurnOrigin;
 import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,6 +35,8 @@ public final class StepRows implements TurnOrigin {
   private final List<Mutation> formerWrites; // which the run sees, and the store lacks
   private final Map<Buffer, List<KeyRange>> given; // by table, in the place of the rows behind the cursor
   private final Map<Buffer, Walk> walks = new LinkedHashMap<>(); // by table
+  private final List<Unfinished> unfinished = new ArrayList<>();
+  private final Promise<Boolean> outcome = Promise.promise(); // of a run that may be broken off
   private int limit;
   private boolean hasCalledOthers;
   private boolean strict;
@@ -61,6 +65,9 @@ public final class StepRows implements TurnOrigin {
    * @param seenWrites how many of the run's writes came before the rows were read
    */
   private record Walk(KeyRange passed, int rows, KeyRange ahead, int seenWrites) {}
+
+  /** A table in which a walk has left rows, after so many of the run's writes. */
+  private record Unfinished(Buffer table, int seenWrites) {}
 
   /** Creates the rows of a step. */
   public StepRows(StepSizes.Size size) {
@@ -127,19 +134,63 @@ public final class StepRows implements TurnOrigin {
 
   /** Lets the run's turn read its rows from here, and returns that turn. */
   public TurnView serve(TurnView turn) {
-    turn.walkBy((table, after) -> walk(turn, table, after));
+    turn.walkBy(new TableWalks() {
+      @Override
+      public Future<Rows> nextRows(Buffer table, Buffer after) {
+        return walk(turn, table, after);
+      }
+
+      @Override
+      public Future<Void> postponeRows(Buffer table, Buffer after) {
+        return postpone(turn, table, after);
+      }
+    });
     return turn;
+  }
+
+  /** Returns the actor's result, or fails when the run is broken off, because the actor may never pass that on. */
+  public Future<Boolean> unlessBrokenOff(Future<Boolean> result) {
+    result.onComplete(outcome::tryComplete, outcome::tryFail);
+    return outcome.future();
+  }
+
+  private Future<Void> postpone(TurnView turn, Buffer table, Buffer after) {
+    List<Mutation> seen = new ArrayList<>();
+    turn.collectWrites(seen::addAll);
+    return turn.list(new ScanOptions().setRange(KeyRange.prefix(table).gt(after)).setLimit(1)).map(waiting -> {
+      if (!waiting.isEmpty()) {
+        unfinished.add(new Unfinished(table, seen.size()));
+      }
+      return null;
+    });
+  }
+
+  /** Fails a step that clears a whole table in which a walk has left rows. That walk would end without them. */
+  public void requireNoEarlyClear(TurnView turn) {
+    for (Unfinished each : unfinished) {
+      KeyRange table = KeyRange.prefix(each.table);
+      if (turn.mutations().stream().skip(each.seenWrites).anyMatch(write -> StepEffects.clears(write, table))) {
+        throw ErrorCode.TURN_FAILED.failure("it clears from " + StepEffects.describe(each.table)
+            + ", and would lose the rows that a forEachRow has not passed yet. Clear the table only when that walk"
+            + " has completed with true");
+      }
+    }
   }
 
   private Future<Rows> walk(TurnView turn, Buffer table, Buffer after) {
     List<Mutation> before = outgoingOf(turn);
     if (run == Run.OPENING) {
       opening = opening == null ? before : opening;
-      return Future.failedFuture(ErrorCode.UNAVAILABLE.failure("this step of the migration ends, and is run again"));
+      Throwable end = ErrorCode.UNAVAILABLE.failure("this step of the migration ends, and is run again");
+      outcome.tryFail(end);
+      return Future.failedFuture(end);
     }
     List<KeyRange> ranges = given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after)));
     return read(turn, table, ranges, replays(table) ? 2 * StepSizes.MAX_ROWS : limit).map(rows -> {
       writesBeforeResuming |= after != null && walks.size() == 1 && walks.get(table).seenWrites > 0;
+      if (rows.more()) {
+        unfinished.add(new Unfinished(table, walks.get(table).seenWrites));
+      }
       if (rows.more() && opening == null) {
         opening = before;
         beginsOpenWalk = after == null;

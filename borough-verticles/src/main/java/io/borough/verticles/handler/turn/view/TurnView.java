@@ -178,6 +178,11 @@ public final class TurnView extends ReadView
     return walks.nextRows(table, after);
   }
 
+  @Override
+  public Future<Void> postponeRows(Buffer table, Buffer after) {
+    return walks.postponeRows(table, after);
+  }
+
   /** Sets what is told of the entries that a migration decodes, before the actor is called. */
   public void reportDecodingTo(DecodedEntries check) {
     decoded = check;
