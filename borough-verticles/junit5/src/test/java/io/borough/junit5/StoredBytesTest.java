@@ -22,9 +22,11 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,16 +99,16 @@ class StoredBytesTest {
     cluster.roll(storing(0, Price.class, Codec.of(Wider.class)));
   }
 
+  record Street(String street) {}
+
+  record Flat(String city, Street address) {}
+
+  record Address(String street, String city) {}
+
+  record Nested(Address address) {}
+
   @Test
   void aFieldThatMovesIntoANestedRecordNeedsAMigrationThatMovesIt() {
-    record Street(String street) {}
-
-    record Flat(String city, Street address) {}
-
-    record Address(String street, String city) {}
-
-    record Nested(Address address) {}
-
     Function<Borough, Future<?>> flat = storing(0, Flat.class, Codec.int64());
     Function<Borough, Future<?>> nested = storing(1, Nested.class, Codec.int64());
     cluster.roll(flat);
@@ -122,6 +124,40 @@ class StoredBytesTest {
             old -> actor.order.set(new Nested(new Address(old.address().street(), old.city()))))));
     assertThat(read(borough, "order/1")).contains("city=Oslo");
     assertThatThrownBy(() -> read(borough, "order/2")).hasMessageContaining("address.city");
+    assertThat(cluster.takeFindings()).isEmpty();
+
+    cluster.roll(Orders.of(1, Nested.class).migrating((actor, step) ->
+        step.takeValue("order", Nested.class, actor.order::set)));
+    read(borough, "order/2");
+    assertThat(cluster.takeFindings()).singleElement().asString().contains("address.city", "in the new type");
+  }
+
+  /** Returns code with a view for each row. The actors' version makes the start check these views. */
+  private static Function<Borough, Future<?>> viewing(int version, Map<String, Supplier<ViewRow>> rows) {
+    return node -> {
+      rows.forEach((name, row) ->
+          node.view(name, 1, "order/*", ViewFunction.ofValue("order", Price.class, (id, any) -> List.of(row.get()))));
+      return Orders.of(version, Price.class).apply(node);
+    };
+  }
+
+  @Test
+  void aViewWhoseKeysGetOtherBytesNeedsItsNextVersion() {
+    record Whole(String shop, long price) {}
+
+    record Fraction(String shop, double price) {}
+
+    cluster.roll(viewing(0, Map.of("floats", () -> ViewRow.of(19.99f, ""), "days", () -> ViewRow.of(7L, ""),
+        "parts", () -> ViewRow.of(new Whole("a", 7), ""),
+        "cities", () -> ViewRow.of("a", new Flat("Oslo", new Street("b"))))));
+    store(borough, "order/1", PRICE.toString());
+    cluster.awaitDrained();
+
+    assertRefused(viewing(1, Map.of("floats", () -> ViewRow.of(19.99, ""),
+        "days", () -> ViewRow.of(LocalDate.of(2030, 1, 7), ""), "parts", () -> ViewRow.of(new Fraction("a", 7), ""),
+        "cities", () -> ViewRow.of("a", new Nested(new Address("b", "Oslo"))))), "the view floats", "the view parts");
+
+    assertThat(String.join("\n", cluster.takeFindings())).contains("the view days", "the view cities");
   }
 
   record Both(long cents, long priceCents) {}

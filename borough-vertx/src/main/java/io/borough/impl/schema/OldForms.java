@@ -118,6 +118,18 @@ public final class OldForms {
         : now.tables().get(state.name()).values(), value);
   }
 
+  /** Returns the changes that a migration skips by reading an entry in a type that loses a moved field. */
+  public List<Rewrite> skippedBy(Codec<?> codec, Entry entry, int origin) {
+    return rewrites(origin).stream().filter(each -> each.harms() != null && each.isOf(entry.key())
+            && each.harms().test(entry))
+        .filter(each -> {
+          Buffer read = rewritten(codec, entry.value().copy()); // in the previous type it still has the old form
+          return read != null && !each.harms().test(new Entry(entry.key(), read, entry.revision()));
+        })
+        .map(each -> new Rewrite(each.key(), List.of(), each.problem() + ", and a migration has read it in the new"
+            + " type", false, null)).toList();
+  }
+
   /** Returns what any codec loses of a value. */
   public List<Loss> lossesBy(Codec<?> codec, Buffer value) {
     ActorSchema reader = changed.isEmpty() ? ActorSchema.EMPTY : RowShapes.readerOf(codec);

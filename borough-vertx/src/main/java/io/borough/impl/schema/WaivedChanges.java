@@ -5,6 +5,7 @@ import io.borough.Entry;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.ShapeComparison.Effect;
 import io.borough.impl.schema.ShapeComparison.Finding;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,6 +38,10 @@ public final class WaivedChanges {
    * @param harms tests an entry that no migration has touched; null if the change harms each one
    */
   public record Rewrite(String key, List<String> heirs, String problem, boolean isEvident, Predicate<Entry> harms) {
+    boolean isOf(Buffer entryKey) {
+      return isTable(key) ? entryKey.toString().startsWith(key) : entryKey.toString().equals(key);
+    }
+
     /** Returns whether migrations that have written or walked some values and tables may have made this change. */
     public boolean isAmong(Set<String> touched) {
       return touched.contains(key) || !heirs.isEmpty() && touched.containsAll(heirs);

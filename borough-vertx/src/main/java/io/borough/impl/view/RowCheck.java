@@ -79,7 +79,7 @@ final class RowCheck {
         .compose(typed -> Future.all(rows.stream()
             .map(row -> host.partitions().apply(row.partition()).getEntry(row.sourceKey()).otherwiseEmpty()).toList()))
         .compose(sources -> rows.isEmpty() ? Future.<ViewInfo.Failure>succeededFuture()
-            : context.executeBlocking(() -> compare(head, rows, sources.list(), counts), false))
+            : context.executeBlocking(() -> compare(head, rows, sources.list(), counts, changed), false))
         .otherwiseEmpty();
   }
 
@@ -96,18 +96,32 @@ final class RowCheck {
   }
 
   private ViewInfo.Failure compare(ViewHead head, List<ViewPage.Row> rows, List<Entry> sources,
-      Predicate<Loss> counts) {
+      Predicate<Loss> counts, boolean changed) {
     for (int i = 0; i < rows.size(); i++) {
       ViewPage.Row row = rows.get(i);
       Entry source = sources.get(i);
-      String problem = source == null || !head.cursor().includes(row.partition(), source.revision()) ? null
-          : problemOf(row, madeOf(row.partition(), source), counts);
+      List<Typed> made = source == null || !head.cursor().includes(row.partition(), source.revision()) ? List.of()
+          : madeOf(row.partition(), source);
+      String misread = problemOf(row, made, counts);
+      String problem = misread != null ? misread : judge(OutdatedRow.of(row, made), changed);
       if (problem != null) {
         return new ViewInfo.Failure(row.partition(), row.sourceKey(), "the view " + declared.name() + " has a row "
             + problem + ". Give the view a version above " + declared.version() + ", and run \"borough migrate\" for"
             + " its partitions if their actors have a new version too.", 1);
       }
     }
+    return null;
+  }
+
+  /** Returns the problem of a row, or only warns of it. Code that has not changed may have served it for long. */
+  private String judge(OutdatedRow row, boolean changed) {
+    if (row == null) {
+      return null;
+    } else if (changed && row.isEvident() || host.options().getSchemaCheck() == SchemaCheck.STRICT) {
+      return row.problem();
+    }
+    ValueWarnings.report("the view " + declared.name() + " has a row " + row.problem() + ". A version above "
+        + declared.version() + " rebuilds the view.");
     return null;
   }
 

@@ -22,6 +22,7 @@ import io.borough.verticles.handler.turn.view.TurnView;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,7 @@ public final class MigrationCheck implements DecodedEntries {
   private final int originVersion;
   private final Set<String> touched = new TreeSet<>();
   private final Map<Buffer, List<Loss>> misread = new LinkedHashMap<>(); // by the entries' keys
+  private final Set<Rewrite> skipped = new LinkedHashSet<>();
   private final Map<Buffer, Buffer> lastKeys;
   private final Deadline enough;
   private boolean hasLeftRows;
@@ -65,6 +67,7 @@ public final class MigrationCheck implements DecodedEntries {
 
   @Override
   public void decodes(Buffer key, Codec<?> codec, Buffer bytes) {
+    skipped.addAll(forms.skippedBy(codec, new Entry(key, bytes, 0), originVersion));
     List<Loss> losses = forms.lossesBy(codec, bytes);
     if (!losses.isEmpty()) {
       misread.put(key, losses);
@@ -79,6 +82,11 @@ public final class MigrationCheck implements DecodedEntries {
    * @return what the next step must know, or null
    */
   public Future<Origin> afterStep(Set<String> walked, boolean isLast) {
+    for (Rewrite each : skipped) {
+      if (forms.refuses(each)) {
+        return unconverted(each.problem() + ". Read it in its previous type").mapEmpty();
+      }
+    }
     List<Rewrite> rewrites = forms.rewrites(originVersion);
     Map<Buffer, Buffer> puts = misread.isEmpty() && rewrites.isEmpty() ? Map.of() : puts();
     misread.forEach((key, losses) -> losses.forEach(loss -> requireReplaced(key, loss, puts)));
