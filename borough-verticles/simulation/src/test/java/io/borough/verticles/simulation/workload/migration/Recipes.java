@@ -104,7 +104,7 @@ final class Recipes {
     final Table<String, Price> prices = declareTable("prices", Codec.string(), Price.class);
     final Value<Price> price = declareValue("price", Price.class, null);
     final Value<Long> notes = declareValue("notes", Long.class, 0L);
-    final Table<String, Long> tagged = declareTable("tagged", Codec.string(), Long.class);
+    final Table<String, Long> tagged = declareTable("tagsById", Codec.string(), Long.class);
     long sum; // of one run, as the next
     int passed;
 
@@ -186,7 +186,7 @@ final class Recipes {
         right("own-steps", with(cents, ":total", "2"), (step, shop) -> shop.toCents(step)
             .map(done -> done && shop.total.update(was -> was + 1) == 2)),
         new Recipe("typed", TYPED, with(rows("prices", n -> "{\"priceCents\":" + n + "}"),
-            ":price", "{\"priceCents\":9}", ":notes", "8", ":tags/1", "1", ":tagged/1", "1"), null,
+            ":price", "{\"priceCents\":9}", ":notes", "8", ":tags/1", "1", ":tagsById/1", "1"), null,
             (step, shop) -> shop.convert(step, "")));
   }
 
