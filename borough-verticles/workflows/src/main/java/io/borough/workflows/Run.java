@@ -196,6 +196,11 @@ final class Run<I, R> {
           ? "its task was cancelled or replaced, or an import or a rewind has not brought it back"
           : "its answer has become a dead letter, or an import, a rewind or an erasure has left it no message", null));
     }
+    return catchUp(now);
+  }
+
+  /** Ends the waits whose timers are late or gone, and returns whether the run must advance. */
+  boolean catchUp(Instant now) {
     open.stream().filter(step -> hasCome(step.until, now)).toList().forEach(step -> timeIsUp(step, now));
     return !changes.rows.isEmpty() || hasCome(row.deadline, now);
   }
@@ -340,21 +345,10 @@ final class Run<I, R> {
     return taken;
   }
 
-  /** A timer may be late, or run after an earlier one, and the event must not overtake it. */
-  private void enforceTimes(Instant now) {
-    if (hasCome(row.deadline, now)) {
-      deadlinePassed(now);
-    }
-    for (StepRow step : List.copyOf(open)) {
-      if (step.kind == Kind.SIGNAL && hasCome(step.until, now) && inbox.next(step.givenName()) != 0) {
-        abandon(step);
-        timeIsUp(step, now);
-      }
-    }
-  }
-
   private void proceed(Moment at) {
-    enforceTimes(at.now());
+    if (hasCome(row.deadline, at.now())) { // its timer may be late, or wait behind an earlier one
+      deadlinePassed(at.now());
+    }
     passSignals(at.now()); // also in a blocked run, where the timeout would otherwise overtake them
     row.blockedBy = waitForOperator();
     while (row.blockedBy == null && !hasStopped()) {

@@ -214,7 +214,10 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     return refusing(() -> {
       Buffer json = encode(signal.codec, value);
       signal.codec.decode(json); // a value that cannot be read would block the run
-      String key = StepRow.keyOf(started().signal(signal.name(), json));
+      if (started().catchUp(now())) { // the signal must not overtake a timeout, and is refused if that stops the run
+        advance();
+      }
+      String key = StepRow.keyOf(run.signal(signal.name(), json));
       table.asBytes().put(Buffer.buffer(key), json);
       return advance();
     });
@@ -243,7 +246,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     return Checkup.hasLostTimers(run, state()).map(lost -> !lost ? stored
         : new WorkflowStatus<>(stored.number(), stored.id(), stored.version(), WorkflowState.BLOCKED, null,
             stored.failure(), Blockage.LOST_TIMERS.at(null, "a wait or the deadline is overdue, and the run's timers"
-                + " are gone. Settle the wait, send a signal, or cancel the run"),
+                + " are gone. Settle the wait, or cancel the run"),
             stored.refusedSettlement(), stored.open()));
   }
 

@@ -5,6 +5,7 @@ import static io.borough.workflows.WorkflowState.CANCELLED;
 import static io.borough.workflows.WorkflowState.FAILED;
 import static io.borough.workflows.WorkflowState.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Partition;
@@ -373,6 +374,18 @@ class SimulatedStepsTest {
 
     await(SUCCEEDED);
     assertThat(effects.values()).containsExactly("nobody", "ann");
+  }
+
+  @Test
+  void aSignalIsRefusedWhenTheTimeoutThatItWouldOvertakeEndsTheRun() {
+    start(flow -> flow.signal(NAME, Duration.ofSeconds(4)).await().ifPresent(name -> book(flow, "pay", name)));
+    cancelAllTimers();
+    cluster.runFor(Duration.ofSeconds(6));
+
+    assertThatThrownBy(() -> order(run -> run.name("ann"))).hasMessageContaining("the run has ended");
+    settle("name");
+    await(SUCCEEDED);
+    assertThat(effects).isEmpty();
   }
 
   @Test
