@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * What a shard remembers of a complete erasure. Times are those of timers.
+ * What a shard remembers of a complete erasure. Times are dates of log entries.
  *
  * @param nameHash see {@link #hashOf}
  * @param point the partition's place on the ring

@@ -113,11 +113,11 @@ public class Replica implements RaftReplica, LedShard, ShardLog.Proposer {
   }
 
   /**
-   * Returns whether this leader's writes must wait, because the log would date them early: until the log has recorded
+   * Returns whether this leader's writes must wait, because their delays or dates would be early: until the log has
    * the clock's lag, and briefly for the voters' clocks. The system shard never waits: nobody reads its dates, and
    * nodes find one another by it.
    *
-   * <p>The voters' median is too costly for each entry, so a no holds for {@link #TIMELY_NANOS} within its term. A yes
+   * <p>The check takes the voters' median several times, so a no holds for {@link #TIMELY_NANOS} within its term. A yes
    * is never kept, so that writes go on as soon as the lag is recorded.
    */
   public boolean awaitsTime() {

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * revision without a change, such as that of a timer, has no write here. Nobody changes the arrays.
  *
  * @param timeMs the log's clock when the entry was applied
- * @param timeOfDayMs that time plus the clock's recorded lag, by which timers run too
+ * @param timeOfDayMs the entry's date
  * @param afterRevision the shard's revision before the entry
  * @param revision the shard's revision after the entry; higher
  * @param entry the entry's bytes; none when there are no writes, and only theirs when the entry also writes to a view
