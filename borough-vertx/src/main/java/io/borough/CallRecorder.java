@@ -25,6 +25,9 @@ final class CallRecorder<S> {
 
   /** These methods of a future only replace its outcome, unless they take a function. */
   private static final Set<String> REPLACING = Set.of("map", "mapEmpty", "otherwise", "otherwiseEmpty");
+  /** These methods of a future hand its outcome to code that cannot be followed. */
+  private static final Set<String> READING =
+      Set.of("await", "result", "cause", "succeeded", "failed", "isComplete", "toCompletionStage");
 
   /** What the function does with its placeholder. */
   enum Use { RETURNS, DISCARDS, TAKES_OUTCOME }
@@ -123,19 +126,20 @@ final class CallRecorder<S> {
   private Object placeholder(Method method) {
     Class<?> type = method.getReturnType();
     if (type == Future.class) {
-      return newFuture();
+      return newFuture(null);
     } else if (use == Use.RETURNS) {
       return RecordedTask.standIn(service, method);
     }
     return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
   }
 
-  private Future<?> newFuture() {
+  /** Takes the future to which uses are passed on, or null for the call's own, which is only made if it is used. */
+  private Future<?> newFuture(Future<?> derived) {
     return (Future<?>) Proxy.newProxyInstance(Future.class.getClassLoader(), new Class<?>[] {Future.class},
-        this::useFuture);
+        (future, method, arguments) -> useFuture(future, derived, method, arguments));
   }
 
-  private Object useFuture(Object future, Method method, Object[] arguments) throws Throwable {
+  private Object useFuture(Object future, Future<?> derived, Method method, Object[] arguments) throws Throwable {
     String name = method.getName();
     if (method.getDeclaringClass() == Object.class) {
       return switch (name) {
@@ -144,32 +148,34 @@ final class CallRecorder<S> {
         default -> "the future of " + recorded.name();
       };
     }
-    String what = "calls " + name + " on the future";
-    if (ended) {
-      return useKeptFuture(method, arguments);
-    } else if (!REPLACING.contains(name) || isRequest && name.startsWith("otherwise")) {
-      throw refuse(what);
-    } else if (arguments != null && method.getParameterTypes()[0] == Function.class) {
-      if (!FunctionCheck.isInDefaultMethod(service)) { // which converts the result for its other callers
-        throw refuse(what);
-      }
-      warn(what);
-    }
-    return newFuture(); // which may be discarded, but not returned
-  }
-
-  /** A future that the function has stored has failed. A handler of success alone would not notice that. */
-  private Object useKeptFuture(Method method, Object[] arguments) throws Throwable {
-    RuntimeException failure = RecordedCall.refused(recorded.called().getName()
-        + " is called after this turn, and has no result in it" + ADVICE);
-    if (method.getName().equals("onSuccess")) {
-      throw failure;
-    }
-    warn("stores the future");
+    checkUse(method, arguments);
+    // Unlike Future.failedFuture, a promise's future does not return itself from map.
+    Future<?> target = derived != null ? derived : Future.future(promise -> promise.fail(RecordedCall.refused(
+        recorded.called().getName() + " is called after this turn, and has no result in it" + ADVICE)));
     try {
-      return method.invoke(Future.failedFuture(failure), arguments);
+      Object result = method.invoke(target, arguments);
+      return result == target ? future : !ended && result instanceof Future<?> next ? newFuture(next) : result;
     } catch (InvocationTargetException e) {
       throw e.getCause();
+    }
+  }
+
+  private void checkUse(Method method, Object[] arguments) {
+    String name = method.getName();
+    String what = "calls " + name + " on the future";
+    if (ended) { // the future has failed, which only a handler of success would not notice
+      if (name.equals("onSuccess") && FunctionCheck.dropsHandler(service, method, arguments)) {
+        throw refuse(what);
+      }
+      warn("stores the future");
+    } else if (REPLACING.contains(name) && (arguments == null || method.getParameterTypes()[0] != Function.class)) {
+      if (isRequest && name.startsWith("otherwise")) {
+        warn(what);
+      }
+    } else if (READING.contains(name) || FunctionCheck.dropsHandler(service, method, arguments)) {
+      throw refuse(what);
+    } else {
+      warn(what);
     }
   }
 

@@ -10,10 +10,14 @@ import io.borough.impl.spi.TypedTasks.Callback;
 import io.borough.impl.spi.ValueWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +93,7 @@ class RecordingFunctionsTest {
   });
   private final List<String> unrefused = new ArrayList<>();
   private long stored;
+  private Bank other; // only handlers that never run use it
 
   @AfterEach
   void allWereRefusedAndNoWarningIsLeft() {
@@ -291,7 +296,7 @@ class RecordingFunctionsTest {
     refusesMessage(bank -> {
       try {
         bank.pay(1);
-      } catch (RuntimeException e) {
+      } catch (HandlerException e) {
         stored++;
         throw e;
       }
@@ -329,13 +334,14 @@ class RecordingFunctionsTest {
   }
 
   @Test
-  void everyHandlerAndCombinatorOfAFutureIsRefused() {
-    List<Consumer<Future<String>>> uses = List.of(f -> f.onSuccess(id -> { }), f -> f.onFailure(e -> { }),
-        f -> f.onComplete(end -> { }), f -> f.andThen(end -> { }), f -> f.map(String::length),
-        f -> f.recover(Future::failedFuture), f -> f.otherwise(Throwable::getMessage), f -> f.expecting(id -> true),
-        f -> f.eventually(Future::succeededFuture), f -> f.transform(end -> Future.succeededFuture()),
-        f -> f.timeout(Duration.ofDays(1)), f -> f.await(), Future::result, Future::succeeded,
-        Future::toCompletionStage, f -> Future.all(f, f), f -> f.mapEmpty().onSuccess(none -> { }),
+  void aHandlerWithAnEffectAndALookAtTheFutureAreRefused() {
+    List<String> ids = new ArrayList<>();
+    List<Consumer<Future<String>>> uses = List.of(f -> f.onSuccess(ids::add), f -> f.onFailure(e -> stored++),
+        f -> f.onComplete(end -> ids.add(end.result())), f -> f.andThen((id, e) -> ids.add(id)),
+        f -> f.map(id -> stored = id.length()), f -> f.recover(e -> other.find()), f -> f.onSuccess(this::store),
+        f -> f.compose(id -> other.reverse(id)), f -> f.onComplete(Promise.<String>promise()),
+        f -> f.await(), Future::result, Future::succeeded,
+        Future::toCompletionStage, f -> Future.all(f, f), f -> f.mapEmpty().onSuccess(none -> store("")),
         f -> catchThrowable(() -> f.await()));
     for (Consumer<Future<String>> use : uses) {
       refusesMessage(bank -> use.accept(bank.find()));
@@ -346,6 +352,131 @@ class RecordingFunctionsTest {
       }));
     }
     refusesMessage(bank -> bank.find().compose(bank::reverse));
+    refusesMessage(bank -> bank.find().onFailure(same(e -> bank.pay(1))));
+    assertThat(stored).isZero();
+  }
+
+  private void store(String id) {
+    stored = id.length();
+  }
+
+  private static void report(Object what) {
+    LOG.log(System.Logger.Level.TRACE, "{0}", what);
+  }
+
+  @Test
+  void aHandlerThatOnlyLogsOrComputesWarns() {
+    List<Consumer<Future<String>>> uses = List.of(f -> f.onSuccess(id -> { }), f -> f.map(String::length),
+        f -> f.onFailure(e -> report(e.getMessage())), f -> f.onComplete(RecordingFunctionsTest::report),
+        f -> f.andThen(end -> stored++), f -> f.recover(Future::failedFuture), f -> f.otherwise(Throwable::getMessage),
+        f -> f.expecting(id -> true), f -> f.eventually(Future::succeededFuture),
+        f -> f.transform(end -> Future.succeededFuture()), f -> f.timeout(Duration.ofDays(1)),
+        f -> f.map(id -> {
+          List<String> ids = new ArrayList<>();
+          ids.add(id);
+          return ids;
+        }));
+    for (Consumer<Future<String>> use : uses) {
+      assertThat(message(bank -> use.accept(bank.find())).method()).isEqualTo("find");
+      takeWarning("on the future");
+    }
+    assertThat(stored).isOne();
+    assertThatThrownBy(() -> ServiceCall.of(Bank.class, bank -> bank.find().map(String::trim)))
+        .hasMessageContaining("as it is");
+    takeWarning("calls map");
+  }
+
+  @Test
+  void aCatchThatSwallowsOrCountsWarns() {
+    message(bank -> {
+      try {
+        bank.pay(1);
+      } catch (Exception e) {
+        stored++;
+      }
+    });
+    takeWarning("catches Exception");
+    step(bank -> {
+      try {
+        return bank.print();
+      } catch (Exception e) {
+        return null;
+      }
+    });
+    takeWarning("catches Exception");
+  }
+
+  record Positive(long cents) {
+    Positive {
+      checked(cents);
+    }
+  }
+
+  @Test
+  void aCheckForNullOrInAConstructorWarns() {
+    step(bank -> Objects.requireNonNull(bank.limit()));
+    takeWarning("checks the result for null");
+    assertThat(callback(Long.class, (bank, cents) -> bank.pay(Objects.requireNonNull(cents))).takesOutcome()).isTrue();
+    takeWarning("checks the result for null");
+    message(bank -> new Positive(bank.owed()));
+    takeWarning("Positive.<init>");
+  }
+
+  @Test
+  void aDecisionLastsInWhatItHasChosen() {
+    boolean[] paid = {false};
+    refusesStep(bank -> bank.tryPay(1) ? true : stored > 0);
+    refusesMessage(bank -> stored = bank.tryPay(1) ? 1 : 2);
+    refusesMessage(bank -> {
+      if (bank.tryPay(1)) {
+        paid[0] = true;
+      }
+    });
+    refusesStep(bank -> {
+      long owed = bank.owed();
+      long least = 100;
+      if (owed < least) {
+        least = owed;
+      }
+      return least;
+    });
+  }
+
+  /** A function that is loaded a second time, as an application's would be. */
+  public static final class Deployed implements Consumer<Till> {
+    @Override
+    public void accept(Till till) {
+      till.open();
+    }
+  }
+
+  /** A service that the classes of another loader can call. */
+  public interface Till {
+    void open();
+  }
+
+  @SuppressWarnings("unchecked") // the class is Deployed
+  private static WeakReference<ClassLoader> recordInOwnLoader() throws Exception {
+    URL[] classes = {Deployed.class.getProtectionDomain().getCodeSource().getLocation()};
+    try (URLClassLoader loader = new URLClassLoader(classes, Deployed.class.getClassLoader()) {
+      @Override
+      public Class<?> loadClass(String name) throws ClassNotFoundException {
+        return name.equals(Deployed.class.getName()) ? findClass(name) : super.loadClass(name);
+      }
+    }) {
+      Consumer<Till> inner = (Consumer<Till>) loader.loadClass(Deployed.class.getName()).getConstructor().newInstance();
+      ServiceCall.ofAny(Till.class, till -> inner.accept(till));
+      return new WeakReference<>(loader);
+    }
+  }
+
+  @Test
+  void aWrappersVerdictDoesNotKeepAnApplicationLoaded() throws Exception {
+    WeakReference<ClassLoader> loader = recordInOwnLoader();
+    for (int i = 0; i < 10 && !loader.refersTo(null); i++) {
+      System.gc();
+    }
+    assertThat(loader.get()).isNull();
   }
 
   @Test
@@ -357,7 +488,7 @@ class RecordingFunctionsTest {
       banks.add(bank);
     });
     refuses(() -> banks.get(0).pay(1));
-    refuses(() -> futures.get(0).onSuccess(id -> { }));
+    refuses(() -> futures.get(0).onSuccess(this::store));
     assertThat(futures.get(0).cause()).hasMessageContaining(ADVICE);
     takeWarning("stores the future");
   }

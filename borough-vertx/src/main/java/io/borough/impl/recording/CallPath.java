@@ -97,11 +97,13 @@ public record CallPath(Class<?> service, Method called, Role role, List<Frame> f
         "the class file lacks the method");
   }
 
-  /** An agent that measures coverage shifts the offsets and keeps the lines, so the offset only breaks a tie. */
   private Link link(int index) {
-    Frame frame = frames.get(index);
+    return link(frames.get(index), index + 1 < frames.size() ? frames.get(index + 1).method : called.getName());
+  }
+
+  /** An agent that measures coverage shifts the offsets and keeps the lines, so the offset only breaks a tie. */
+  static Link link(Frame frame, String callee) {
     MethodCode code = codeOf(frame);
-    String callee = index + 1 < frames.size() ? frames.get(index + 1).method : called.getName();
     List<Instruction> calls = code.instructions().values().stream()
         .filter(each -> each.kind == Kind.INVOKE && code.lineOf(each) == frame.line).toList();
     List<Instruction> named = calls.stream().filter(each -> each.member.name().equals(callee)).toList();

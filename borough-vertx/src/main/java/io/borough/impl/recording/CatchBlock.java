@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Judges a {@code catch} around a recorded call, which never sees the call's failure. The block is harmless if it is
- * there for the code that computes the arguments, or only because the compiler demands it.
+ * Judges a {@code catch} around a recorded call, which never sees the call's failure. The block is a fault only if it
+ * is certainly there for the call, and changes what follows. It may instead serve the arguments, the compiler or a log.
  */
 final class CatchBlock {
   private final CallPath path;
@@ -47,14 +47,17 @@ final class CatchBlock {
       return;
     }
     List<Instruction> ends = body.stream().filter(each -> each.next.isEmpty()).toList();
-    boolean rethrows = ends.stream().allMatch(this::rethrows);
-    boolean wraps = checked && ends.stream().allMatch(end -> rethrows(end) || wraps(end));
-    boolean swallows = checked && declared && path.role() == CallPath.Role.DISCARDS
-        && ends.stream().allMatch(end -> end.kind == Kind.RETURN);
-    if (!(rethrows || wraps || swallows) || body.stream().anyMatch(this::hasEffect)) {
+    boolean ofBorough = BoroughException.class.isAssignableFrom(caught);
+    boolean demanded = checked && declared;
+    boolean acts = new Effects(path.service()).in(code, body);
+    boolean changesOutcome = path.role() == CallPath.Role.RETURNS && ends.stream().anyMatch(end ->
+        end.kind == Kind.RETURN ? ofBorough || !demanded && path.called().getReturnType() != void.class : refuses(end));
+    boolean callsAgain = body.stream().anyMatch(each -> code.calls(each, path.service()));
+    if (ofBorough && acts || (changesOutcome || callsAgain) && (ofBorough || !coversOtherCode())) {
       verdict.addFault(what, place);
-    } else if (swallows || body.stream().anyMatch(each -> each.kind == Kind.INVOKE && each.member.logs())
-        || !declared && !ends.stream().allMatch(end -> rethrows(end) || Error.class.isAssignableFrom(thrownBy(end)))) {
+    } else if (acts || body.stream().anyMatch(each -> each.kind == Kind.INVOKE && each.member.logs())
+        || !ends.stream().allMatch(end -> rethrows(end) || end.kind == Kind.THROW && !refuses(end)
+            && (demanded || checked && Error.class.isAssignableFrom(thrownBy(end))))) {
       verdict.addDoubt(what, place);
     }
   }
@@ -83,36 +86,24 @@ final class CatchBlock {
         && Stream.of(owner.getRecordComponents()).anyMatch(each -> each.getName().equals(call.member.name()));
   }
 
-  /** A call is made for its effect if its result is not used. */
-  private boolean hasEffect(Instruction each) {
-    if (each.kind != Kind.INVOKE) {
-      // An array that the block makes holds the arguments of a message.
-      return each.kind == Kind.WRITE
-          && (each.member != null || body.stream().noneMatch(made -> made.kind == Kind.NEW && made.pops > 0));
-    }
-    Instruction after = code.instructions().get(each.next.get(0));
-    boolean unused = each.pushes == 0 || after.kind == Kind.COMPUTE && after.pops > 0 && after.pushes == 0;
-    return code.calls(each, path.service())
-        || unused && !each.member.computes() && !each.member.logs() && !each.member.name().equals("interrupt");
-  }
-
   private boolean rethrows(Instruction end) {
-    return end.kind == Kind.THROW && before(end).kind == Kind.LOAD && before(end).local == first.local;
+    return end.kind == Kind.THROW && source(end).kind == Kind.LOAD && source(end).local == first.local;
   }
 
-  /** Returns whether an instruction throws a new exception that means nothing to Borough. */
-  private boolean wraps(Instruction end) {
-    return end.kind == Kind.THROW && before(end).kind == Kind.INVOKE
-        && !BoroughException.class.isAssignableFrom(thrownBy(end)) && thrownBy(end) != RetryLater.class;
+  /** Returns whether a {@code throw} has an exception that means something to Borough. */
+  private boolean refuses(Instruction end) {
+    return BoroughException.class.isAssignableFrom(thrownBy(end)) || thrownBy(end) == RetryLater.class;
   }
 
   private Class<?> thrownBy(Instruction end) {
-    Member maker = before(end).member;
-    return code.resolve(maker.isConstructor() ? maker.owner()
+    Member maker = source(end).member;
+    return maker == null ? Throwable.class : code.resolve(maker.isConstructor() ? maker.owner()
         : maker.result().substring(1, maker.result().length() - 1).replace('/', '.'));
   }
 
-  private Instruction before(Instruction each) {
-    return code.instructions().lowerEntry(each.offset).getValue();
+  /** Returns the instruction that gives a {@code throw} its exception. A probe of coverage has four instructions. */
+  private Instruction source(Instruction end) {
+    Instruction last = code.before(end);
+    return code.measuresCoverage(last) ? code.before(code.before(code.before(code.before(last)))) : last;
   }
 }

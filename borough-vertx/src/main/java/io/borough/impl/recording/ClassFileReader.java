@@ -45,11 +45,28 @@ final class ClassFileReader {
    * @throws UncheckedIOException when the class's loader does not offer its file
    */
   static MethodCode read(Class<?> type, String name, String descriptor) {
+    return open(type).method(type, name, descriptor);
+  }
+
+  /** Returns the method that a lambda or a method reference calls, given the constant of its instruction. */
+  static Member targetOfLambda(Class<?> type, int constant) {
+    ClassFileReader reader = open(type);
+    reader.method(type, "", null); // passes all methods
+    ByteBuffer table = reader.attribute(reader.file, "BootstrapMethods").position(2);
+    for (int left = reader.file.getChar(reader.constants[constant]); left > 0; left--) {
+      skip(table, 2);
+      skip(table, 2 * table.getChar());
+    }
+    int handle = table.getChar(table.position() + 6); // the second argument of LambdaMetafactory
+    return reader.member(reader.file.getChar(reader.constants[handle] + 1));
+  }
+
+  private static ClassFileReader open(Class<?> type) {
     try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
       if (in == null) {
         throw new IOException(type.getName() + " has no class file");
       }
-      return new ClassFileReader(in.readAllBytes()).method(type, name, descriptor);
+      return new ClassFileReader(in.readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,9 +7,13 @@ import java.util.function.IntFunction;
 
 /** One instruction, reduced to how it moves values. Chapter 6 of the JVM's specification has the opcodes. */
 final class Instruction {
+  static final int ICONST_0 = 3;
+  static final int ICONST_1 = 4;
+  static final int BASTORE = 84;
   static final int IFEQ = 153;
   static final int IFNE = 154;
   static final int INVOKESTATIC = 184;
+  static final int INVOKEDYNAMIC = 186;
   static final int IFNULL = 198;
   static final int IFNONNULL = 199;
   private static final int WIDE = 196;
@@ -25,6 +29,7 @@ final class Instruction {
   int pushes;
   int local = -1;
   Member member; // null unless the instruction names one
+  int constant; // the member's index in the class file
 
   /** Reads the instruction at the position of a method's code. */
   Instruction(ByteBuffer code, IntFunction<Member> members) {
@@ -39,7 +44,8 @@ final class Instruction {
       readControl(code);
       return;
     } else if (opcode <= 186) {
-      member = members.apply(code.getChar());
+      constant = code.getChar();
+      member = members.apply(constant);
       readAccess(code);
     } else {
       readObjectOperation(code);
@@ -133,7 +139,7 @@ final class Instruction {
       case 178, 180 -> set(Kind.COMPUTE, opcode == 180 ? 1 : 0, size); // getstatic and getfield
       case 179, 181 -> set(Kind.WRITE, opcode == 181 ? size + 1 : size, 0);
       default -> {
-        boolean dynamic = opcode == 186; // makes a lambda, or joins strings
+        boolean dynamic = opcode == INVOKEDYNAMIC; // makes a lambda, or joins strings
         int receiver = dynamic || opcode == INVOKESTATIC ? 0 : 1;
         set(dynamic ? Kind.COMPUTE : Kind.INVOKE,
             receiver + member.parameters().stream().mapToInt(Member::slots).sum(), size);

@@ -18,9 +18,9 @@ record Member(String owner, String name, String descriptor) {
       + "|(java\\.lang\\.Class\\.cast|io\\.vertx\\.core\\.Future\\.succeededFuture)\\(.*");
   private static final Pattern COMPUTES = Pattern.compile("(" + BOXES + "|java\\.lang\\.(Math|String)"
       + "|java\\.(math|time)\\.\\w+)\\..*|java\\.util\\.\\w+\\.(of|ofNullable|empty|equals|toString)"
-      + "|kotlin\\.jvm\\.internal\\..*|.*\\.<init>");
-  private static final Pattern LOGS =
-      Pattern.compile("(java\\.io\\.PrintStream|(java|org|io)\\..*[.$](Logger|Log))\\.\\w+|.*\\.printStackTrace");
+      + "|kotlin\\.jvm\\.internal\\..*|.*\\.(<init>|\\$jacocoInit)");
+  private static final Pattern LOGS = Pattern.compile("(java\\.io\\.PrintStream|.*[.$](Logger|Log))\\.\\w+"
+      + "|.*\\.(printStackTrace|log|trace|debug|info|warn|warning|error)");
 
   /** Returns whether the method returns its last operand in another form, as boxing does. */
   boolean converts() {
@@ -34,6 +34,14 @@ record Member(String owner, String name, String descriptor) {
 
   boolean logs() {
     return LOGS.matcher(toString()).matches();
+  }
+
+  boolean checksNull() {
+    return toString().equals("java.util.Objects.requireNonNull");
+  }
+
+  boolean beginsWork() {
+    return result().equals("Lio/vertx/core/Future;") && !owner.equals("io.vertx.core.Future");
   }
 
   boolean names(Method method) {

@@ -4,6 +4,7 @@ import io.borough.impl.recording.Instruction.Kind;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,45 @@ record MethodCode(Class<?> type, Member method, int modifiers, int localSlots,
       }
     }
     return reached;
+  }
+
+  /** Returns the offset where all ways from a branch meet, or -1 if one ends, loops or sets a variable before. */
+  int joinOf(Instruction branch) {
+    int join = branch.offset + 1;
+    for (Instruction each = branch; each.offset < join; each = instructions.higherEntry(each.offset).getValue()) {
+      if (each.next.isEmpty() || Collections.min(each.next) <= each.offset || each.kind == Kind.STORE
+          || each.kind == Kind.INCREMENT) {
+        return -1;
+      }
+      join = Math.max(join, Collections.max(each.next));
+    }
+    return join;
+  }
+
+  Instruction before(Instruction at) {
+    return instructions.lowerEntry(at.offset).getValue();
+  }
+
+  boolean discardsResult(Instruction call) {
+    Instruction after = instructions.get(call.next.get(0));
+    return call.pushes == 0 || after.kind == Kind.COMPUTE && after.pops > 0 && after.pushes == 0;
+  }
+
+  /** Returns whether a write may be one of the probes that JaCoCo has put into the class file. */
+  boolean measuresCoverage(Instruction write) {
+    return write.opcode == Instruction.BASTORE && before(write).opcode == Instruction.ICONST_1
+        && before(before(before(write))).local == slotOf(operands().size())
+        && ClassFileReader.read(type, "$jacocoInit", null) != null;
+  }
+
+  /** Returns the code of a method that this one names, or null if it is abstract or the JDK's. */
+  MethodCode codeOf(Member callee) {
+    MethodCode found = null;
+    for (Class<?> owner = resolve(callee.owner()); found == null && owner != null && !isOfJdk(owner);
+        owner = owner.getSuperclass()) {
+      found = ClassFileReader.read(owner, callee.name(), callee.descriptor());
+    }
+    return found;
   }
 
   /** Returns the descriptors of the parameters, after that of {@code this} if there is one. */

@@ -4,6 +4,7 @@ import io.borough.impl.recording.CallPath.Link;
 import io.borough.impl.recording.CallPath.Role;
 import io.borough.impl.recording.Instruction.Kind;
 import io.vertx.core.Future;
+import java.lang.invoke.MethodType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +30,7 @@ final class ResultFlow {
     DERIVED,
     /** An object or array that is still being filled. */
     FRESH,
-    /** A captured boolean. */
+    /** A captured boolean, or the switch of assertions. */
     TRUE, FALSE,
     OTHER;
 
@@ -42,9 +43,20 @@ final class ResultFlow {
    * The state of a method before an instruction.
    *
    * @param called whether the recorded call has been passed
-   * @param decided whether the placeholder has chosen the way here
+   * @param decision null unless the placeholder has chosen the way here
    */
-  private record State(int offset, List<Value> locals, List<Value> stack, boolean called, boolean decided) {}
+  private record State(int offset, List<Value> locals, List<Value> stack, boolean called, Decision decision) {}
+
+  /**
+   * A branch on the placeholder.
+   *
+   * @param join the offset from which the way no longer depends on it, or -1
+   * @param height that of the stack at the branch
+   * @param sameAsResult the opcode of the constant that a boolean result equals on this way, or -1
+   */
+  private record Decision(int join, int height, int sameAsResult) {
+    static final Decision LASTING = new Decision(-1, 0, -1);
+  }
 
   private final CallPath path;
   private final Verdict verdict = new Verdict();
@@ -98,7 +110,7 @@ final class ResultFlow {
     private List<Value> locals;
     private List<Value> stack;
     private boolean called;
-    private boolean decided;
+    private Decision decision;
 
     Invocation(MethodCode code, List<Link> links) {
       this.code = code;
@@ -109,7 +121,7 @@ final class ResultFlow {
     Set<Value> run(List<Value> operands, boolean callerHasDecided) {
       List<Value> first = new ArrayList<>(operands);
       first.addAll(Collections.nCopies(code.localSlots() - first.size(), Value.OTHER));
-      open.add(new State(0, first, List.of(), links.isEmpty(), callerHasDecided));
+      open.add(new State(0, first, List.of(), links.isEmpty(), callerHasDecided ? Decision.LASTING : null));
       while (!open.isEmpty() && verdict.fault() == null) {
         if (++steps > MAX_STEPS) {
           throw new IllegalStateException("it has too many paths");
@@ -119,7 +131,7 @@ final class ResultFlow {
         locals = new ArrayList<>(state.locals);
         stack = new ArrayList<>(state.stack.subList(0, state.stack.size() - at.pops));
         called = state.called;
-        decided = state.decided;
+        decision = state.decision;
         if (!called || at.kind == Kind.THROW || at.kind == Kind.INVOKE && !at.member.converts()) {
           code.catchesAround(at).forEach(block -> branchTo(block.handler(), List.of(Value.OTHER)));
         }
@@ -145,15 +157,22 @@ final class ResultFlow {
         }
         case SWAP -> pushAll(List.of(popped.get(1), popped.get(0)));
         case CONVERT -> push(popped.get(0));
-        case COMPUTE -> push(computed(popped));
+        case COMPUTE -> push(popped.isEmpty() ? constant() : computed(popped));
         case NEW -> push(depends(popped) ? Value.DERIVED : Value.FRESH);
         case WRITE -> write(popped);
         case BRANCH -> branch(popped);
         case INVOKE -> invoke(popped);
         case THROW -> requireIndependent(popped, "throws the result");
         case RETURN -> returned.add(popped.isEmpty() ? Value.OTHER
-            : decided && popped.get(0) != Value.RESULT ? Value.DERIVED : escaped(popped.get(0)));
+            : decision != null && popped.get(0) != Value.RESULT ? Value.DERIVED : escaped(popped.get(0)));
       }
+    }
+
+    private Value constant() {
+      if (at.member != null && at.member.name().equals("$assertionsDisabled")) {
+        return code.type().getNestHost().desiredAssertionStatus() ? Value.FALSE : Value.TRUE;
+      }
+      return decision != null && decision.sameAsResult == at.opcode ? Value.RESULT : Value.OTHER;
     }
 
     private static Value computed(List<Value> operands) {
@@ -166,7 +185,9 @@ final class ResultFlow {
 
     private void write(List<Value> popped) {
       boolean fillsArray = at.member == null && (popped.get(0) == Value.FRESH || popped.get(0) == Value.DERIVED);
-      if (fillsArray) { // such as that of variable arguments
+      if (code.measuresCoverage(at)) {
+        push(Value.OTHER);
+      } else if (fillsArray) { // such as that of variable arguments
         fill(popped);
       } else {
         requireIndependent(popped, "stores the result");
@@ -188,11 +209,42 @@ final class ResultFlow {
       boolean testsNull = at.opcode == Instruction.IFNULL || at.opcode == Instruction.IFNONNULL;
       if (testsFlag && (tested == Value.TRUE || tested == Value.FALSE)) {
         branchTo(at.next.get((tested == Value.TRUE) == (at.opcode == Instruction.IFNE) ? 0 : 1), stack);
-      } else if (testsNull && tested == Value.RESULT && isNeverNull()) {
+      } else if (testsNull && tested == Value.RESULT && (isNeverNull() || onlyChecksBox())) {
+        noteNullCheck();
         branchTo(at.next.get(at.opcode == Instruction.IFNONNULL ? 0 : 1), stack);
+      } else if (decision == null && depends(popped)) {
+        boolean testsResult = testsFlag && tested == Value.RESULT && primitiveOfPlaceholder() == boolean.class;
+        for (int way = 0; way < at.next.size(); way++) {
+          int constant = (way == 0) == (at.opcode == Instruction.IFNE) ? Instruction.ICONST_1 : Instruction.ICONST_0;
+          decision = new Decision(code.joinOf(at), stack.size(), testsResult ? constant : -1);
+          branchTo(at.next.get(way), stack);
+        }
       } else {
-        decided |= depends(popped);
         at.next.forEach(offset -> branchTo(offset, stack));
+      }
+    }
+
+    /** Returns the type of a placeholder that is a number or a boolean and must be passed on, or else null. */
+    private Class<?> primitiveOfPlaceholder() {
+      if (path.role() == Role.DISCARDS || path.called() == null) {
+        return null;
+      }
+      Class<?> type = MethodType.methodType(path.role() == Role.RETURNS || path.called().getParameterCount() == 0
+          ? path.called().getReturnType() : path.called().getParameterTypes()[0]).unwrap().returnType();
+      return type.isPrimitive() ? type : null;
+    }
+
+    /** Returns whether a test for null, which the placeholder passes, only guards against a programming error. */
+    private boolean onlyChecksBox() {
+      Set<Instruction> ifNull = code.reachableFrom(at.next.get(at.opcode == Instruction.IFNULL ? 0 : 1), false);
+      return primitiveOfPlaceholder() != null && ifNull.stream().anyMatch(each -> each.kind == Kind.NEW)
+          && ifNull.stream().allMatch(each -> each.kind != Kind.RETURN
+              && (each.kind != Kind.INVOKE || each.member.owner().startsWith("java.lang.")));
+    }
+
+    private void noteNullCheck() {
+      if (!isNeverNull()) {
+        verdict.addDoubt("checks the result for null", code.placeOf(at));
       }
     }
 
@@ -207,23 +259,34 @@ final class ResultFlow {
         (links.size() == 1 ? Set.of(recordedCall(popped)) : nextLink(popped)).forEach(this::pushFromLink);
       } else if (callee.converts() && !popped.isEmpty()) {
         push(popped.get(popped.size() - 1));
-      } else if (!decided && !depends(popped)) {
+      } else if (decision == null && !depends(popped)) {
         if (links.size() != 1 || !links.get(0).sites().contains(at) || !code.calls(at, path.service())) {
           push(Value.OTHER); // otherwise a loop makes a second call, which the recorder refuses
         }
       } else if (path.called() == null && code.calls(at, path.service())) { // the call that a callback has not reached
         requireUndecided();
-      } else if (callee.logs()) {
+      } else if (callee.logs() && !code.calls(at, path.service())) {
         verdict.addDoubt("logs what depends on the result", code.placeOf(at));
         push(Value.OTHER);
       } else if (callee.isConstructor()) {
+        noteConstructor();
         fill(popped);
-      } else if (callee.toString().equals("java.util.Objects.requireNonNull") && !decided && isNeverNull()) {
+      } else if (callee.checksNull() && popped.get(0) == Value.RESULT) {
+        noteNullCheck();
         push(popped.get(0));
       } else if (callee.computes()) {
         push(computed(popped));
       } else {
         invokeHelper(popped);
+      }
+    }
+
+    /** A constructor may check its arguments, as that of a record often does. */
+    private void noteConstructor() {
+      MethodCode constructor = code.codeOf(at.member);
+      if (constructor != null && constructor.instructions().values().stream().anyMatch(each ->
+          each.kind == Kind.THROW || each.kind == Kind.INVOKE && !each.member.computes())) {
+        verdict.addDoubt("passes the result to " + at.member, code.placeOf(at));
       }
     }
 
@@ -258,7 +321,7 @@ final class ResultFlow {
       if (MethodCode.isOfJdk(callee.type())) {
         operands.replaceAll(each -> each == Value.DERIVED ? Value.OTHER : each);
       }
-      return new Invocation(callee, links.subList(1, links.size())).run(operands, decided);
+      return new Invocation(callee, links.subList(1, links.size())).run(operands, decision != null);
     }
 
     /** A stream or an Optional stores the result even if it only hands it back. */
@@ -272,19 +335,20 @@ final class ResultFlow {
     }
 
     private void invokeHelper(List<Value> popped) {
-      MethodCode helper = null;
-      for (Class<?> type = code.resolve(at.member.owner());
-          helper == null && type != null && !MethodCode.isOfJdk(type); type = type.getSuperclass()) {
-        helper = ClassFileReader.read(type, at.member.name(), at.member.descriptor());
-      }
+      MethodCode helper = code.codeOf(at.member);
       if (helper == null || helperDepth == MAX_HELPER_DEPTH) {
-        requireIndependent(popped, "passes the result to " + at.member);
+        if (code.discardsResult(at) || at.member.beginsWork() || code.calls(at, path.service())) {
+          requireIndependent(popped, "passes the result to " + at.member);
+        } else { // it may only compute, for example a line of the log
+          verdict.addDoubt("passes the result to " + at.member, code.placeOf(at));
+          push(Value.DERIVED);
+        }
         return;
       } else if (helper.canBeOverridden()) {
         verdict.addDoubt("passes the result to " + at.member, code.placeOf(at));
       }
       helperDepth++;
-      new Invocation(helper, List.of()).run(popped, decided).forEach(this::push);
+      new Invocation(helper, List.of()).run(popped, decision != null).forEach(this::push);
       helperDepth--;
     }
 
@@ -296,7 +360,7 @@ final class ResultFlow {
     }
 
     private void requireUndecided() {
-      if (decided) {
+      if (decision != null) {
         verdict.addFault("decides by the result", code.placeOf(at));
       }
     }
@@ -320,7 +384,13 @@ final class ResultFlow {
     }
 
     private void continueAt(int offset, List<Value> after) {
-      State state = new State(offset, locals, after, called, decided);
+      boolean joins = decision != null && decision.join == offset;
+      List<Value> values = new ArrayList<>(after);
+      if (joins) { // the branch has chosen what it leaves on the stack
+        values.subList(Math.min(decision.height, values.size()), values.size())
+            .replaceAll(each -> each == Value.RESULT ? each : Value.DERIVED);
+      }
+      State state = new State(offset, locals, values, called, joins ? null : decision);
       if (seen.add(state)) {
         open.add(state);
       }

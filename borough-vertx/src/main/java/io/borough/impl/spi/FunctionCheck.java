@@ -4,7 +4,9 @@ import io.borough.impl.recording.CallPath;
 import io.borough.impl.recording.CallPath.Captured;
 import io.borough.impl.recording.CallPath.Frame;
 import io.borough.impl.recording.CallPath.Role;
+import io.borough.impl.recording.FutureHandler;
 import io.borough.impl.recording.Verdict;
+import io.vertx.core.Future;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -15,6 +17,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -43,11 +46,14 @@ public final class FunctionCheck {
   /** What a function does with its placeholder, as {@link Verdict} describes it. */
   public record Finding(String fault, String doubt, boolean ignoresResult) {}
 
+  private final Class<?> type;
   private final List<Field> captures; // null unless the class is that of a lambda
   private final Map<CallPath, Finding> ofPaths = new ConcurrentHashMap<>();
   private volatile Finding ofAllPaths;
+  private volatile Boolean actsAsHandler; // null until a future has got a lambda of this class
 
   private FunctionCheck(Class<?> type) {
+    this.type = type;
     captures = !type.isHidden() ? null : Stream.of(type.getDeclaredFields()) // arg$1, arg$2, and so on
         .filter(field -> !Modifier.isStatic(field.getModifiers()))
         .sorted(Comparator.comparing((Field field) -> field.getName().length()).thenComparing(Field::getName)).toList();
@@ -92,25 +98,55 @@ public final class FunctionCheck {
     }
   }
 
-  /** {@return whether the function on this thread is within a default method of the interface} */
-  public static boolean isInDefaultMethod(Class<?> service) {
-    List<Frame> frames = STACK.walk(FunctionCheck::framesOfFunction);
-    return frames != null && frames.stream().anyMatch(frame -> frame.type().isAssignableFrom(service));
+  /** {@return whether this thread is giving a recorded call's future a handler whose work is certainly lost} */
+  public static boolean dropsHandler(Class<?> service, Method ofFuture, Object[] arguments) {
+    if (arguments == null || arguments[arguments.length - 1] == null) {
+      return false;
+    } else if (Stream.of(arguments).filter(Objects::nonNull).anyMatch(each -> each instanceof Future<?> // a promise
+        || each.getClass().isHidden() && OF_CLASS.get(each.getClass()).captures.stream()
+            .anyMatch(field -> field.getType() == service))) {
+      return true;
+    }
+    Class<?> last = arguments[arguments.length - 1].getClass();
+    if (!last.isHidden()) {
+      return false;
+    }
+    FunctionCheck check = OF_CLASS.get(last);
+    if (check.actsAsHandler == null) {
+      check.actsAsHandler = STACK.walk(stack -> stack.filter(frame -> !isAdapter(frame)).findFirst())
+          .filter(caller -> FutureHandler.acts(service, frameOf(caller), ofFuture)).isPresent();
+    }
+    return check.actsAsHandler;
   }
 
   private Finding judge(CallPath path) {
-    Finding finding = ofPaths.get(path);
+    Map<CallPath, Finding> known = OF_CLASS.get(keeperOf(path)).ofPaths;
+    Finding finding = known.get(path);
     if (finding == null) {
       Verdict verdict = path.judge();
       finding = new Finding(verdict.fault(), verdict.doubt(), verdict.ignoresResult());
       if (verdict.holdsForClass()) {
         ofAllPaths = finding;
-      } else if (ofPaths.size() >= MAX_PATHS) {
-        ofPaths.clear();
+      } else if (known.size() >= MAX_PATHS) {
+        known.clear();
       }
-      ofPaths.put(path, finding);
+      known.put(path, finding);
     }
     return finding;
+  }
+
+  /** Returns the class of the innermost loader, so that a library's wrapper keeps no undeployed application loaded. */
+  private Class<?> keeperOf(CallPath path) {
+    return Stream.<Class<?>>concat(Stream.of(path.service()), path.frames().stream().map(Frame::type))
+        .reduce(type, (keeper, other) -> keepsLoaded(keeper, other) ? keeper : other);
+  }
+
+  private static boolean keepsLoaded(Class<?> keeper, Class<?> other) {
+    ClassLoader loader = keeper.getClassLoader();
+    while (loader != null && loader != other.getClassLoader()) {
+      loader = loader.getParent();
+    }
+    return loader == other.getClassLoader();
   }
 
   /** Returns null if no recorder has called a function on this thread. */
@@ -121,12 +157,21 @@ public final class FunctionCheck {
       Class<?> type = frame.getDeclaringClass();
       if (type.getName().equals(RECORDER) && frame.getMethodName().equals("record")) {
         return frames;
-      } else if (!ADAPTERS.contains(type.getNestHost().getName()) && !Proxy.class.isAssignableFrom(type)) {
-        frames.add(0, new Frame(type, frame.getMethodName(), frame.getDescriptor(), frame.getByteCodeIndex(),
-            frame.getLineNumber()));
+      } else if (!isAdapter(frame)) {
+        frames.add(0, frameOf(frame));
       }
     }
     return null;
+  }
+
+  private static boolean isAdapter(StackFrame frame) {
+    Class<?> type = frame.getDeclaringClass();
+    return ADAPTERS.contains(type.getNestHost().getName()) || Proxy.class.isAssignableFrom(type);
+  }
+
+  private static Frame frameOf(StackFrame frame) {
+    return new Frame(frame.getDeclaringClass(), frame.getMethodName(), frame.getDescriptor(), frame.getByteCodeIndex(),
+        frame.getLineNumber());
   }
 
   private List<Captured> capturedBy(Object function) {
