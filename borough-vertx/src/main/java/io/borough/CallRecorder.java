@@ -183,7 +183,9 @@ final class CallRecorder<S> {
     if (refusal == null) {
       String result = (ResultCalls.returnsFuture(recorded.called()) ? "future" : "result") + " of " + recorded.name();
       String rule = switch (use) {
-        case RETURNS -> "the function must return the " + result + " as it is, but it ";
+        case RETURNS -> recorded.called().getReturnType() == void.class
+            ? "the function must only call " + recorded.name() + ", but it "
+            : "the function must return the " + result + " as it is, but it ";
         case DISCARDS -> "the function cannot use the " + result + ", but it ";
         case TAKES_OUTCOME -> "a callback's function must only pass the outcome on, and " + recorded.name()
             + " does not get it so: the function ";

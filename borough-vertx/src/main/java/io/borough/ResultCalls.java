@@ -63,8 +63,9 @@ final class ResultCalls {
       }
     } else if (returned == null || !returned.succeeded() || !Objects.equals(returned.result(), recorded.returned())
         || returned == VOID && recorded.method().result() != Void.class) {
-      throw RecordedCall.refused("the function must return the result of " + recorded.name()
-          + " as it is. Only a void method takes runBlockingTask or ServiceCall.plainVoid" + CallRecorder.ADVICE);
+      throw RecordedCall.refused("the function must return the result of " + recorded.name() + " as it is"
+          + (returned == VOID ? ". Only a void method takes runBlockingTask or ServiceCall.plainVoid" : "")
+          + CallRecorder.ADVICE);
     }
     return recorded;
   }

@@ -406,6 +406,18 @@ class RecordingFunctionsTest {
     takeWarning("catches Exception");
   }
 
+  @Test
+  void aRefusalFitsTheMethodsResult() {
+    assertThatThrownBy(() -> step(bank -> (int) bank.owed())).hasMessageContaining("as it is. The function only");
+    assertThatThrownBy(() -> ServiceCall.of(Bank.class, ServiceCall.plainVoid(bank -> {
+      try {
+        bank.pay(1);
+      } catch (HandlerException e) {
+        stored++;
+      }
+    }))).hasMessageContaining("must only call Bank.pay, but it catches");
+  }
+
   record Positive(long cents) {
     Positive {
       checked(cents);
