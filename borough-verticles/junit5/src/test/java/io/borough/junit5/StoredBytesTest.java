@@ -10,13 +10,16 @@ import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ServiceActor;
+import io.borough.ServiceCall;
 import io.borough.Turn;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.codec.Codec;
+import io.borough.error.RetryLater;
 import io.borough.junit5.Orders.Price;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.TaskOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -255,5 +259,51 @@ class StoredBytesTest {
     cluster.roll(Orders.of(0, MergedCounts.class));
 
     assertThat(read(borough, "order/1")).isEqualTo("MergedCounts[all={HELD=4}, priceCents=5]");
+  }
+
+  record Stock(Map<State, Long> all) {}
+
+  record MergedStock(Map<Merged, Long> all) {}
+
+  @Test
+  void anAliasMayNotMergeNamesInMoreRowsThanTheSearchReads() {
+    cluster.roll(Orders.of(0, Stock.class, Long.class));
+    for (long first = 0; first < 2_500; first += 100) {
+      Future.all(LongStream.range(first, first + 100).mapToObj(row -> borough.partition("order/1")
+          .put(Orders.rowKey(Long.class, row), Buffer.buffer("{\"all\":{}}"))).toList()).await();
+    }
+    borough.partition("order/1")
+        .put(Orders.rowKey(Long.class, 2_500L), Buffer.buffer("{\"all\":{\"HELD\":1,\"RESERVED\":4}}")).await();
+
+    assertRefused(Orders.of(0, MergedStock.class, Long.class), "RESERVED", "Only a part of the data was searched");
+  }
+
+  interface Depot {
+    Future<Void> count(Stock stock);
+  }
+
+  interface MergedDepot {
+    Future<Void> count(MergedStock stock);
+  }
+
+  /** Returns code whose turns start a task of {@link Depot}. */
+  private static <S> Function<Borough, Future<?>> counting(Class<S> tasks, S depot) {
+    return node -> node.tasks(tasks, task -> depot, new TaskOptions().setStoredName("depot"))
+        .deployActor("order/*", () -> new PartitionActor() {
+          @Override
+          public Future<Payload> turn(Turn turn) {
+            Stock stock = new Stock(Map.of(State.HELD, 1L, State.RESERVED, 4L));
+            ServiceCall.of(Depot.class, called -> called.count(stock)).startTask(turn, "count");
+            return Future.succeededFuture(Payload.of("started"));
+          }
+        }, new ActorOptions());
+  }
+
+  @Test
+  void anAliasMayNotMergeNamesWhileATaskIsPending() {
+    cluster.roll(counting(Depot.class, stock -> Future.failedFuture(new RetryLater(Duration.ofHours(1), "closed"))));
+    read(borough, "order/1");
+
+    assertRefused(counting(MergedDepot.class, stock -> Future.succeededFuture()), "RESERVED", "1 of kind TASK");
   }
 }

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Looks in a cluster for the stored bytes that the hazards of a deployment would harm. Only such bytes refuse it.
+ * Looks in a cluster for the stored bytes that the hazards of a deployment would harm.
  *
  * <p>Thread: one context. Bounds: {@value #SEARCH_MS} ms, and the first entries, timers and messages of each partition.
  */
@@ -89,7 +89,7 @@ final class HazardSearch {
         Consumer<String> verdict =
             each.evidence() == Evidence.NONE && !refusesGuesses ? ValueWarnings::report : objections::add;
         verdict.accept(each + " Stored: " + Escapes.line(harmed.get(each)) + ".");
-      } else if (isPartial && refusesGuesses) {
+      } else if (isPartial && (refusesGuesses || each.evidence() == Evidence.ALIAS)) {
         objections.add(each + PARTIAL);
       } else if (isPartial || each.evidence() != Evidence.BYTES) { // older nodes may still store such bytes
         LOG.warn("The deployment has changed: {}{}", each, isPartial ? PARTIAL : "");

@@ -216,7 +216,9 @@ final class Review {
         case STRANDS_PENDING -> suspects.add(new Suspect(each.toString(),
             row -> row.kind() == PendingWork.Kind.TASK && each.name().equals(row.name()),
             isReplaced(each.name(), before.taskTypes(), now.taskTypes()) && runsElsewhere(before.patterns())));
-        case MERGES -> { } // the search for hazards decides
+        case MERGES -> suspects.add(new Suspect(each.toString(), // the search for hazards reads no tasks
+            row -> (row.kind() == PendingWork.Kind.TASK || row.kind() == PendingWork.Kind.TASK_RESULT)
+                && each.name().equals(row.name()), false));
         default -> objections.add(each.toString());
       }
     }

@@ -3,6 +3,7 @@ package io.borough.workflows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.borough.Borough;
 import io.borough.ServiceActor;
 import io.borough.junit5.BoroughCluster;
@@ -72,6 +73,11 @@ class ChangedTypesTest {
 
   record Unrelated(String item, long points) {
     interface Prices extends Quoting<Unrelated> {}
+  }
+
+  @JsonIgnoreProperties("cents")
+  record Confirmed(String item, long points) {
+    interface Prices extends Quoting<Confirmed> {}
   }
 
   interface Listed extends Quoting<List<Long>> {}
@@ -150,13 +156,14 @@ class ChangedTypesTest {
   }
 
   @Test
-  void aFieldThatGoesAfterAnUnrelatedOneHasComeIsOnlyReported() {
+  void aFieldThatGoesAfterAnUnrelatedOneHasComeNeedsAConfirmation() {
     Order order = waitThroughTwoReleases();
 
-    roll(Unrelated.Prices.class, Future::succeededFuture);
+    assertThatThrownBy(() -> roll(Unrelated.Prices.class, Future::succeededFuture))
+        .hasMessageContainingAll("@JsonIgnoreProperties(\"cents\")", "points", "order/1");
 
-    assertThat(resultOf(order)).isEqualTo("Unrelated[item=tea, points=0]");
-    assertThat(String.join("\n", cluster.takeFindings())).contains("cents", "points", "order/1");
+    roll(Confirmed.Prices.class, Future::succeededFuture);
+    assertThat(resultOf(order)).isEqualTo("Confirmed[item=tea, points=0]");
   }
 
   @Test

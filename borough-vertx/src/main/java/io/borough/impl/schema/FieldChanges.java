@@ -46,9 +46,9 @@ final class FieldChanges {
   /**
    * A field that is gone, and the new field that may have taken its place.
    *
-   * @param losesAll whether no field at all is still read
+   * @param anyName whether every new field of the same object counts as a renaming
    */
-  record Move(Place lost, Place heir, boolean losesAll) {
+  record Move(Place lost, Place heir, boolean anyName) {
     private JsonPath common() {
       return lost.path.commonWith(heir.path);
     }
@@ -80,13 +80,13 @@ final class FieldChanges {
 
     /** No value has two subtypes. */
     private boolean isPossible() {
-      return isAlike() ? !from().text().startsWith("<") : isRenaming() && (losesAll || keepsType());
+      return isAlike() ? !from().text().startsWith("<") : isRenaming() && (anyName || keepsType());
     }
 
     /** Returns whether more than the coincidence of a removal and an addition speaks for this move. */
     boolean isEvident() {
       if (isRenaming()) {
-        return isAlike() || losesAll;
+        return isAlike() || anyName;
       }
       return lost.field.equals(heir.field) && from().hasOnlyFields() && to().hasOnlyFields() && keepsType();
     }
@@ -126,17 +126,21 @@ final class FieldChanges {
 
   private FieldChanges() {}
 
-  /** Returns the likeliest move of each field that an accepted form still reads, and a new one does not. */
-  static List<Move> moves(Form written, Form accepted, Form read) {
+  /**
+   * Returns the likeliest move of each field that an accepted form still reads, and a new one does not.
+   *
+   * @param anyName as in a {@link Move}. It also holds when no field at all is still read
+   */
+  static List<Move> moves(Form written, Form accepted, Form read, boolean anyName) {
     Set<String> kept = placesOf(written, accepted).stream().filter(each -> each.read != null)
         .map(each -> each.path.text()).collect(Collectors.toSet());
     List<Place> fields = placesOf(written, read).stream().filter(each -> each.field != null).toList();
     List<Place> added = fields.stream().filter(each -> each.written == null).toList();
     boolean losesAll = fields.stream().allMatch(each -> each.written == null || each.read == null);
     Comparator<Move> likeliest = Comparator.comparing((Move move) -> !move.isEvident())
-        .thenComparing(move -> !move.isAlike()).thenComparing(Move::distance);
+        .thenComparing(move -> !move.isAlike()).thenComparing(Move::distance).thenComparing(move -> !move.keepsType());
     return fields.stream().filter(each -> each.read == null && kept.contains(each.path.text())).limit(MAX_LOST)
-        .flatMap(lost -> added.stream().map(heir -> new Move(lost, heir, losesAll)).filter(Move::isPossible)
+        .flatMap(lost -> added.stream().map(heir -> new Move(lost, heir, anyName || losesAll)).filter(Move::isPossible)
             .min(likeliest).stream()).toList();
   }
 

@@ -30,6 +30,8 @@ public record Hazard(String pattern, Holder holder, String name, Evidence eviden
 
   /** What shows the harm. */
   public enum Evidence {
+    /** The code itself reads two names as one, so only a complete search lets the change pass. */
+    ALIAS,
     /** The schemas show that ordinary data is misread, if there is any. */
     SCHEMAS,
     /** Only stored bytes can show it. */
@@ -51,7 +53,8 @@ public record Hazard(String pattern, Holder holder, String name, Evidence eviden
 
   /** Returns the verdict of a check that has no data, and assumes that there is some. */
   Difference withoutData() {
-    Kind kind = evidence != Evidence.SCHEMAS ? Kind.WARNING : isOfState() ? Kind.MISREADS_STATE : Kind.MISREADS_CALLS;
+    Kind kind = evidence == Evidence.BYTES || evidence == Evidence.NONE ? Kind.WARNING
+        : isOfState() ? Kind.MISREADS_STATE : Kind.MISREADS_CALLS;
     return new Difference(kind, pattern, isOfState() ? null : name, place, problem, remedy);
   }
 

@@ -100,7 +100,7 @@ public final class Hazards {
   }
 
   private void compareValue(String key, String place, Change change, Codec<?> codec) {
-    for (FieldChanges.Move each : moves(change)) {
+    for (FieldChanges.Move each : moves(Holder.VALUE, change)) {
       if (!each.isRenaming()) { // the comparison of the schemas has judged those
         add(Holder.VALUE, key, each.isEvident() ? Evidence.SCHEMAS : Evidence.NONE, place, each.problem(),
             each.remedy("") + OR_MIGRATE, value -> each.harms(value, codec));
@@ -147,7 +147,7 @@ public final class Hazards {
 
   private void compareArgument(String name, String method, int index, int count, Change change) {
     String place = "argument " + (index + 1) + " of " + method;
-    for (FieldChanges.Move each : moves(change)) {
+    for (FieldChanges.Move each : moves(Holder.ARGUMENTS, change)) {
       add(Holder.ARGUMENTS, name, each.isEvident() ? Evidence.SCHEMAS : Evidence.NONE, place, each.problem(),
           each.remedy(" while older timers, messages or tasks are stored"),
           body -> each.harms(StoredJson.argumentOf(body, index, count), null));
@@ -157,7 +157,7 @@ public final class Hazards {
 
   /** A step does not store which overload it has called, so its result is unreadable if none could return it. */
   private void compareResult(String name, String place, Change change) {
-    for (FieldChanges.Move each : moves(change)) {
+    for (FieldChanges.Move each : moves(Holder.RESULT, change)) {
       add(Holder.RESULT, name, each.isEvident() ? Evidence.BYTES : Evidence.NONE, place, each.problem(),
           each.remedy(UNTIL_RUNS_END), result -> each.harms(result, null));
     }
@@ -176,7 +176,7 @@ public final class Hazards {
       Codec<?> codec) {
     String otherRemedy = holder == Holder.VALUE ? OR_MIGRATE : "";
     for (Finding each : findings(change, Effect.MERGED)) {
-      add(holder, name, Evidence.SCHEMAS, place + at(each), each.problem(), each.remedy() + otherRemedy,
+      add(holder, name, Evidence.ALIAS, place + at(each), each.problem(), each.remedy() + otherRemedy,
           bytes -> each.lostField() != null ? FieldChanges.concerns(change.written(), each, json.apply(bytes))
               : !new StoredJson(now, change.read().shape(), json.apply(bytes)).losses(List.of()).isEmpty()
                   || codec != null && OldForms.rewritten(codec, bytes.copy()) == null);
@@ -187,9 +187,10 @@ public final class Hazards {
     return finding.path().isEmpty() ? "" : ", at " + finding.path();
   }
 
-  private static List<FieldChanges.Move> moves(Change change) {
-    return change.written().isStructured() ? FieldChanges.moves(change.written(), change.accepted(), change.read())
-        : List.of();
+  /** A finished step has the rule of declared state: a field may not go after another has come to its class. */
+  private static List<FieldChanges.Move> moves(Holder holder, Change change) {
+    return !change.written().isStructured() ? List.of()
+        : FieldChanges.moves(change.written(), change.accepted(), change.read(), holder == Holder.RESULT);
   }
 
   private static List<Finding> findings(Change change, Effect effect) {

@@ -114,6 +114,25 @@ class HazardsTest {
   }
 
   @Test
+  void aStoredResultIsJudgedAsStateIsWhateverItsNewFieldIsCalled() {
+    record Quote(String item, long cents) {}
+
+    record Both(String item, long cents, String amount) {}
+
+    record Amount(String item, String amount) {}
+
+    @JsonIgnoreProperties("cents")
+    record Confirmed(String item, String amount) {}
+
+    assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Quote.class), Declaring.valueOf(Both.class)),
+        Declaring.valueOf(Amount.class))).extracting(Difference::kind).contains(Difference.Kind.MISREADS_STATE);
+    assertThat(harming(Holder.RESULT, "{'cents':5}", Quote.class, Both.class, Amount.class))
+        .containsExactly(Evidence.BYTES);
+    assertThat(harming(Holder.RESULT, "{'cents':5,'amount':'5'}", Quote.class, Both.class, Amount.class)).isEmpty();
+    assertThat(harming(Holder.RESULT, "{'cents':5}", Quote.class, Both.class, Confirmed.class)).isEmpty();
+  }
+
+  @Test
   void aCompoundKeyIsHarmedExactlyIfItsFloatHasOtherBytesAsADouble() {
     record Old(String shop, int shelf, float price) {}
 
