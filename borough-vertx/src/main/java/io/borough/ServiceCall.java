@@ -284,6 +284,16 @@ public final class ServiceCall<R> {
   }
 
   /**
+   * Reports what may be a mistake in the code that makes this call. It is logged once with the method's name, and fails
+   * a test in the strict mode.
+   *
+   * @param doubt a constant text with the remedy, and without any of the application's data
+   */
+  public void warn(String doubt) {
+    ValueWarnings.warn("A call of " + recorded.service().type().getSimpleName() + "." + method + ": " + doubt);
+  }
+
+  /**
    * Reads a result of the method, as a caller of the service does.
    *
    * @param json one JSON value, such as that of {@link #resultJson}

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,16 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
     boolean keeps = json.length() <= MAX_REUSED_BYTES && source.objects.stream().allMatch(DecodedResult::isImmutable);
     return new Arguments(partition, json, digestOf(call.method() + "\n" + partition + "\n" + text),
         keeps ? source : null);
+  }
+
+  /** Returns a hash that also ignores the order of lists, or null when the arguments have no list. */
+  String content() {
+    if (json.toString().indexOf('[', 1) < 0) {
+      return null;
+    }
+    byte[] bytes = json.getBytes();
+    Arrays.sort(bytes);
+    return HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(values().hashCode());
   }
 
   boolean isReusable() {

@@ -17,7 +17,7 @@ enum Blockage {
   UNDO_REFUSED,
   /** The run is overdue, and has no timer that would continue it. No turn can store this, so a read finds it. */
   LOST_TIMERS,
-  /** The method has other arguments for a step or an undo. Only a check reports this, and the run goes on. */
+  /** The method has other arguments for a step or an undo. A check reports this, and the run goes on. */
   CHANGED_ARGUMENTS,
   /** The method no longer reads a field of a step's result, which may have been renamed. The run goes on. */
   CHANGED_RESULT;

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,8 +33,8 @@ final class InputOrder {
     this.mark = HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(ordered);
   }
 
-  Buffer json() {
-    return json;
+  List<List<Set<Integer>>> collections() {
+    return Scalars.collectionsIn(json);
   }
 
   /** Returns what a new step with these {@link Scalars} stores, or null when the order cannot concern the step. */

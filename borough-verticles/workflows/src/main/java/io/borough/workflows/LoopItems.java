@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,7 @@ final class LoopItems {
 
   private final Run<?, ?> run;
   private final Set<StepRow> awaited = new LinkedHashSet<>();
+  private List<List<Set<Integer>>> collectionsOfInput; // null until it is needed
 
   LoopItems(Run<?, ?> run) {
     this.run = run;
@@ -30,10 +32,44 @@ final class LoopItems {
     awaited.add(step);
   }
 
-  /** Returns whether some {@link Scalars} include a value of a signal, or a value of just one item of a collection. */
-  boolean isOfOneItem(Set<Integer> values) {
+  /**
+   * Returns the {@link StepRow#cause} of a new step. After a restore a loop may have other items, or another order, so
+   * the ids of its steps follow from their items. A step that got another id because a fee or a token has changed would
+   * have its effect twice. So all arguments count only where no item of the input tells the rounds apart.
+   *
+   * @param values the {@link Scalars} of the step's arguments
+   * @param rounds the earlier steps of the same name
+   */
+  String causeOf(StepRow step, Set<Integer> values, List<StepRow> rounds) {
+    Set<Integer> item = itemOfInput(values);
+    String cause = item.isEmpty() ? null : step.givenName() + "#" + Arguments.digestOf(item.toString());
+    Set<Integer> others = new HashSet<>(values);
+    others.removeAll(item);
+    if ((rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause)))
+        && !isOfAnOutcomesItem(others)) {
+      return cause;
+    }
+    long equal = rounds.stream().filter(other -> step.digest.equals(other.digest)).count();
+    return step.givenName() + "#" + step.digest + "#" + (equal + 1);
+  }
+
+  /** Returns whether the values include one of a signal, or one of just one item of a collection in an outcome. */
+  private boolean isOfAnOutcomesItem(Set<Integer> values) {
     return !values.isEmpty() && (signals().anyMatch(signal -> !Collections.disjoint(Scalars.in(signal), values))
-        || collections().anyMatch(items -> ownersOf(values, items).size() == 1));
+        || collectionsOfOutcomes().anyMatch(items -> ownersOf(values, items).size() == 1));
+  }
+
+  /** Returns, in ascending order, those of the values that come from just one item of a collection in the input. */
+  private Set<Integer> itemOfInput(Set<Integer> values) {
+    Set<Integer> item = new TreeSet<>();
+    for (List<Set<Integer>> items : collectionsOfInput()) {
+      Set<Integer> owners = ownersOf(values, items);
+      if (owners.size() == 1) {
+        item.addAll(items.get(owners.iterator().next()));
+      }
+    }
+    item.retainAll(values);
+    return item;
   }
 
   /** Returns whether a step has lost a value of one item of a collection, and has gained a value of another item. */
@@ -64,13 +100,22 @@ final class LoopItems {
     return indexes;
   }
 
+  private List<List<Set<Integer>>> collectionsOfInput() {
+    collectionsOfInput = collectionsOfInput != null ? collectionsOfInput : run.inputOrder().collections();
+    return collectionsOfInput;
+  }
+
   private Stream<Buffer> signals() {
     return awaited.stream().filter(step -> step.signal != 0).map(run.inbox::valueOf).filter(Objects::nonNull);
   }
 
   private Stream<List<Set<Integer>>> collections() {
+    return Stream.concat(collectionsOfInput().stream(), collectionsOfOutcomes());
+  }
+
+  private Stream<List<Set<Integer>>> collectionsOfOutcomes() {
     Stream<Buffer> results = awaited.stream().map(step -> step.result).filter(Objects::nonNull);
-    return Stream.concat(Stream.of(run.inputOrder().json()), Stream.concat(signals(), results))
+    return Stream.concat(signals(), results).filter(json -> json.toString().contains(","))
         .flatMap(json -> Scalars.collectionsIn(json).stream());
   }
 }

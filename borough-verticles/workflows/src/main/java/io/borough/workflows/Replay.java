@@ -21,7 +21,6 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,6 +48,12 @@ final class Replay<I, R> implements Flow {
   static final int MAX_OPEN_STEPS = 100;
   private static final int MAX_OUTCOME_BYTES = 1 << 20;
   private static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
+  private static final String CHANGE_WARNING = "a workflow's step has begun with other arguments than the method has"
+      + " for it now, and its run goes on with the stored outcome. " + StepMatcher.CAUSES
+      + ". Workflows.check names such runs, and the declaration's blockOnChangedArguments() blocks them";
+  private static final String UNDO_ADVICE = ". The function of an undo must make exactly one call. Await an earlier"
+      + " step into a variable outside it, and put any condition into the called method";
+  private static final String LARGE_DATA = "Keep large data in an actor, and pass its key";
 
   /** Ends the call of the method. It is shared, so it has no stack trace and takes no suppressed exceptions. */
   private static final class Suspension extends Error {
@@ -75,12 +80,15 @@ final class Replay<I, R> implements Flow {
   private final List<Call<?, ?>> uncommitted = new ArrayList<>();
   private final List<NewStep> begun = new ArrayList<>();
   private final Map<String, Integer> usesOfNames = new HashMap<>();
-  private final Map<StepRow, StoredUndo> knownUndos = new LinkedHashMap<>();
+  private final List<StepRow> undoable = new ArrayList<>();
+  private final Map<StepRow, Supplier<Optional<ServiceCall<?>>>> undosOfBegun = new HashMap<>();
+  private final Set<StepRow> describing; // the steps whose undos this call is only made to describe
+  private final Map<StepRow, StoredUndo> described = new LinkedHashMap<>();
+  private final Map<ServiceCall<?>, String> doubts = new LinkedHashMap<>();
   private final LoopItems items;
   private final StepMatcher matcher;
   private final Thread thread = Thread.currentThread();
   private volatile boolean isParallel; // the only field that another thread writes
-  private boolean comparesUndos;
   private int awaits;
   private Instant now;
   private boolean suspended;
@@ -95,38 +103,38 @@ final class Replay<I, R> implements Flow {
   private R result;
   private NewStep undo;
 
-  private Replay(Run<I, R> run, StepRow undoing) {
+  private Replay(Run<I, R> run, StepRow undoing, Set<StepRow> describing) {
     this.run = run;
     this.stored = run.stepsOfMethod();
     this.undoing = undoing;
+    this.describing = describing;
     this.now = run.row.started;
     this.items = new LoopItems(run);
-    this.matcher = new StepMatcher(stored, items, run.hasStopped());
+    this.matcher = new StepMatcher(run, items);
   }
 
-  /** Calls the method. */
+  /** Calls the method, and runs the function of no undo. */
   static <I, R> Replay<I, R> of(Run<I, R> run) {
-    return new Replay<>(run, null).callMethod();
+    return new Replay<>(run, null, Set.of()).callMethod();
   }
 
   /**
-   * Calls the method of a run that has stopped, and finds the next {@link #undo}. If there is one, a second call runs
-   * its function where the method names it, because the method may later change the objects that the function uses.
+   * Finds the next {@link #undo} of a run that has stopped. If there is one, a second call runs its function where the
+   * method names it, because the method may later change the objects that the function uses.
    */
-  static <I, R> Replay<I, R> forUndo(Run<I, R> run) {
-    Replay<I, R> first = of(run);
-    StepRow next = first.blockage == null ? first.nextToUndo() : null;
-    return next == null ? first : new Replay<>(run, next).callMethod();
+  Replay<I, R> withNextUndo() {
+    StepRow next = blockage == null ? nextToUndo() : null;
+    return next == null ? this : new Replay<>(run, next, Set.of()).callMethod();
   }
 
-  /** Calls the method as the run's next turn would, and also looks for a {@link #warning}. */
-  static <I, R> Replay<I, R> forCheck(Run<I, R> run) {
-    if (run.hasStopped()) {
-      return forUndo(run);
-    }
-    Replay<I, R> replay = new Replay<>(run, null);
-    replay.comparesUndos = true;
-    return replay.callMethod();
+  /** Calls the method, and runs the functions of some undos. Only {@link #described} and the doubts count then. */
+  static <I, R> Replay<I, R> describing(Run<I, R> run, List<StepRow> steps) {
+    return new Replay<>(run, null, Set.copyOf(steps)).callMethod();
+  }
+
+  /** Passes what may be a mistake in the method to the log and the strict mode. */
+  void reportDoubts() {
+    doubts.forEach(ServiceCall::warn);
   }
 
   /** Returns the first difference between the code and the run that does not block the run, or null. */
@@ -138,9 +146,19 @@ final class Replay<I, R> implements Flow {
     warning = warning == null ? difference : warning;
   }
 
-  /** Returns the undos whose arguments this call has found first, by their steps. They count despite a blockage. */
-  Map<StepRow, StoredUndo> knownUndos() {
-    return knownUndos;
+  /** Returns the steps for whose undos the arguments are known. They count despite a blockage. */
+  List<StepRow> undoable() {
+    return undoable;
+  }
+
+  /** Runs the function of a {@link #begun} step's undo after the method has ended. The result is then void. */
+  Optional<StoredUndo> describeAfterwards(StepRow step) {
+    suspended = false;
+    return undosOfBegun.getOrDefault(step, Optional::empty).get().map(StoredUndo::of);
+  }
+
+  Map<StepRow, StoredUndo> described() {
+    return described;
   }
 
   /** Returns why the code cannot continue the run, or null. Only in that case do the other results count. */
@@ -165,7 +183,7 @@ final class Replay<I, R> implements Flow {
     return result;
   }
 
-  /** Returns the undo that {@link #forUndo} has found, or null when nothing is left to undo. */
+  /** Returns the undo that {@link #withNextUndo} has found, or null when nothing is left to undo. */
   NewStep undo() {
     return undo;
   }
@@ -254,7 +272,8 @@ final class Replay<I, R> implements Flow {
       Buffer json = value.codec().encode(result);
       value.codec().decode(json);
       if (json.length() > Run.MAX_VALUE_BYTES) {
-        block(BOUND_PASSED, null, "the result has " + json.length() + " bytes, of at most " + Run.MAX_VALUE_BYTES);
+        block(BOUND_PASSED, null, "the result has " + json.length() + " bytes, of at most " + Run.MAX_VALUE_BYTES
+            + ". " + LARGE_DATA);
       }
     } catch (RuntimeException e) { // whatever Jackson or a method of the result throws
       block(FAULTY_CODE, null, "the result cannot be stored: " + e.getMessage());
@@ -411,13 +430,16 @@ final class Replay<I, R> implements Flow {
     requireNo(match.blockage());
     if (matcher.hasChanged(match.row())) {
       warn(CHANGED_ARGUMENTS.at(match.row().name, StepMatcher.otherArguments(match.row())
-          + ". The run goes on with the stored step, unless the method repeats that step's name"));
+          + ". The run goes on with the stored step, unless the method repeats that step's name or call"));
+      if (describing.isEmpty()) {
+        doubts.put(call, CHANGE_WARNING);
+      }
     }
     return match.row();
   }
 
   private StepRow begin(String givenName, StepRow row, ServiceCall<?> call, Arguments arguments) {
-    if (run.hasStopped()) {
+    if (run.hasStopped() || !describing.isEmpty()) {
       throw suspend();
     } else if (isInParallelStream()) {
       isParallel = true;
@@ -430,15 +452,18 @@ final class Replay<I, R> implements Flow {
     if (arguments != null) {
       Set<Integer> values = arguments.values();
       setValues(row, values);
-      row.cause = causeOf(row, values);
+      row.content = arguments.content();
+      row.cause = run.row.level < RunRow.LEVEL_13 ? null : items.causeOf(row, values,
+          Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
     begun.add(newStep(row, call));
-    requireAtMost(MAX_STEPS, row.number, "steps", row);
+    requireAtMost(MAX_STEPS, row.number, "steps. Give each step a batch of items, or start several runs", row);
     requireAtMost(MAX_OPEN_STEPS,
-        run.open().size() + begun.stream().filter(each -> each.row.kind != Kind.COMMIT).count(), "open steps", row);
-    requireAtMost(MAX_OUTCOME_BYTES, run.outcomeBytes(), "bytes of outcomes", row);
+        run.open().size() + begun.stream().filter(each -> each.row.kind != Kind.COMMIT).count(),
+        "open steps. Await some steps before further ones begin", row);
+    requireAtMost(MAX_OUTCOME_BYTES, run.outcomeBytes(), "bytes of outcomes. " + LARGE_DATA, row);
     requireAtMost(MAX_ARGUMENT_BYTES, run.unsentBytes() + begun.stream().mapToLong(NewStep::argumentBytes).sum(),
-        "bytes of arguments in steps that begin together", row);
+        "bytes of arguments in steps that begin together. Await some steps before further ones begin", row);
     return row;
   }
 
@@ -447,19 +472,6 @@ final class Replay<I, R> implements Flow {
     return STACK.walk(frames -> frames
         .takeWhile(frame -> frame.getDeclaringClass() != Run.class)
         .anyMatch(frame -> frame.getDeclaringClass() == ForkJoinTask.class));
-  }
-
-  /**
-   * After a restore a loop may have other items, or another order, so the ids of its steps follow from their arguments.
-   * Any other step keeps its id although its arguments change, or it would have its effect twice.
-   */
-  private String causeOf(StepRow row, Set<Integer> values) {
-    if (run.row.level < RunRow.LEVEL_13 || row.name.equals(row.givenName()) && !items.isOfOneItem(values)) {
-      return null;
-    }
-    long equal = Stream.concat(stored.stream(), begun.stream().map(NewStep::row))
-        .filter(other -> other.hasNameOf(row) && row.digest.equals(other.digest)).count();
-    return row.givenName() + "#" + row.digest + "#" + (equal + 1);
   }
 
   private NewStep newStep(StepRow row, ServiceCall<?> call) {
@@ -531,7 +543,8 @@ final class Replay<I, R> implements Flow {
       throw halt(FAULTY_CODE, null, "the method begins or awaits a step after a step has ended its call, as in a"
           + " finally block or after catching an Error");
     } else if (describedUndo != null) {
-      throw halt(FAULTY_CODE, describedUndo.name, "the undo of " + describedUndo + " begins or awaits a step");
+      throw halt(FAULTY_CODE, describedUndo.name, "the undo of " + describedUndo + " begins or awaits a step"
+          + UNDO_ADVICE);
     }
   }
 
@@ -603,7 +616,9 @@ final class Replay<I, R> implements Flow {
       if (loss != null) {
         warn(CHANGED_RESULT.at(row.name, loss));
       }
-      return row.decoded.get(() -> read(row, () -> call.readResult(row.result)));
+      T value = row.decoded.get(() -> read(row, () -> call.readResult(row.result)));
+      requireNo(value == null ? null : matcher.obstacleToResult(row));
+      return value;
     }
 
     @Override
@@ -631,18 +646,16 @@ final class Replay<I, R> implements Flow {
         undoRow.undoes = row.number;
         undoRow.cause = row.cause == null ? null : row.cause + "#undo";
         undo = newStep(undoRow, chosen);
-      } else if (hasArguments && row.digest != null && (row.undo == null || comparesUndos)) {
-        tryUndo(function).ifPresent(this::noteUndo);
+      } else if (describing.contains(row)) {
+        tryUndo(function).filter(present -> row.undo != null || matcher.fitsWhatWasDone(row, present))
+            .ifPresent(present -> described.put(row, StoredUndo.of(present)));
+      } else if (hasArguments && row.digest != null) {
+        undoable.add(row);
+        if (isNew(row)) {
+          undosOfBegun.put(row, () -> tryUndo(function));
+        }
       }
       return this;
-    }
-
-    private void noteUndo(ServiceCall<?> present) {
-      if (row.undo == null && fitsWhatWasDone(present)) {
-        knownUndos.put(row, StoredUndo.of(present));
-      } else if (row.undo != null && !row.undo.isOf(present)) {
-        warn(CHANGED_ARGUMENTS.at(row.name, "the method has another undo for " + row + " than the run has stored"));
-      }
     }
 
     /** Prefers the stored undo, unless a release has replaced its method, or can no longer make it. */
@@ -656,27 +669,13 @@ final class Replay<I, R> implements Flow {
         }
       }
       ServiceCall<?> present = describeUndo(function);
-      if (row.undo != null && row.undo.arguments() == null || !encode(row, () -> fitsWhatWasDone(present))) {
+      if (row.undo != null && row.undo.arguments() == null
+          || !encode(row, () -> matcher.fitsWhatWasDone(row, present))) {
         throw halt(CHANGED_CODE, row.name, "the undo of " + row + " may not undo what was done, because the method has"
-            + " other arguments than when the step began, and the run has no stored undo that this code can make");
+            + " other arguments than when the step began, and the run has no stored undo that this code can make."
+            + " Deploy code that gives the step its former arguments, or whose undo takes only the step's result");
       }
       return present;
-    }
-
-    /**
-     * Returns whether an undo is free of what has changed in its step's arguments. It may have the values of the stored
-     * step. If the method surely means that step, it may also have texts that are not among the new arguments.
-     */
-    private boolean fitsWhatWasDone(ServiceCall<?> present) {
-      if (!matcher.hasChanged(row) && !matcher.isDoubtful(row)) {
-        return true;
-      }
-      Set<Integer> unknown = Scalars.in(present.normalizedArguments());
-      unknown.removeAll(Scalars.parse(row.values));
-      Stream.of(row.result, row.undo == null ? null : row.undo.arguments()).filter(Objects::nonNull)
-          .forEach(json -> unknown.removeAll(Scalars.in(json)));
-      return unknown.isEmpty() || !matcher.isDoubtful(row) && unknown.stream().noneMatch(Scalars::isNumber)
-          && Collections.disjoint(unknown, Scalars.in(call.normalizedArguments()));
     }
 
     /** Describes and encodes an undo that the run may never need, so a fault of it must not block the run. */
@@ -685,9 +684,13 @@ final class Replay<I, R> implements Flow {
       boolean wasSuspended = suspended;
       try {
         ServiceCall<?> present = describeUndo(function);
-        present.arguments();
+        StoredUndo.of(present);
         return suspended ? Optional.empty() : Optional.of(present);
       } catch (Throwable e) { // the suspension, or anything that the application's code throws
+        if (describing.contains(row) && described.isEmpty() && blockage != null
+            && blockage.reason().equals(FAULTY_CODE.name())) {
+          doubts.put(call, "the undo of this step of a workflow fails, and would block its run" + UNDO_ADVICE);
+        }
         return Optional.empty();
       } finally {
         blockage = blockedBefore;
@@ -714,7 +717,7 @@ final class Replay<I, R> implements Flow {
 
     /** The method must not catch the exception, and take another path than the run has taken. */
     private Suspension faultyUndo(Exception thrown) {
-      return halt(FAULTY_CODE, row.name, "the undo of " + row + " has thrown " + describe(thrown));
+      return halt(FAULTY_CODE, row.name, "the undo of " + row + " has thrown " + describe(thrown) + UNDO_ADVICE);
     }
   }
 }

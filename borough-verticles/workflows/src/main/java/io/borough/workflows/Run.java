@@ -147,6 +147,11 @@ final class Run<I, R> {
     return changes.begun.stream().mapToLong(NewStep::argumentBytes).sum();
   }
 
+  /** Returns whether this turn begins the step. */
+  boolean isUnsent(StepRow step) {
+    return changes.begun.stream().anyMatch(each -> each.row() == step);
+  }
+
   /** Returns whether the run has failed or was cancelled, and so begins only undos. */
   boolean hasStopped() {
     return row.failure != null;
@@ -401,9 +406,16 @@ final class Run<I, R> {
   /** Replays the method once, and returns whether a new step has ended at once, so that the method can go further. */
   private boolean runMethod(Moment at) {
     Replay<I, R> replay = Replay.of(this);
-    if (!begin(replay, replay.begun(), at)) {
+    boolean goesOn = begin(replay, replay.begun(), at);
+    if (!goesOn || !replay.hasReturned() || !open.isEmpty()) {
+      keepUndos(replay);
+    }
+    if (!goesOn) {
       return false;
-    } else if (replay.failure() != null) {
+    } else if (!replay.begun().isEmpty() || replay.result() != null || replay.failure() != null) {
+      replay.reportDoubts(); // only now does something follow from them
+    }
+    if (replay.failure() != null) {
       stop(replay.failure(), at.now());
       return false;
     } else if (replay.hasReturned() && open.isEmpty()) {
@@ -414,7 +426,9 @@ final class Run<I, R> {
   }
 
   private void undoNext(Moment at) {
-    Replay<I, R> replay = Replay.forUndo(this);
+    Replay<I, R> first = Replay.of(this);
+    keepUndos(first);
+    Replay<I, R> replay = first.withNextUndo();
     if (begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at) && open.isEmpty()) {
       row.ended = at.now();
     }
@@ -426,7 +440,6 @@ final class Run<I, R> {
     if (row.blockedBy == null) {
       appendAll(found, at);
     }
-    replay.knownUndos().forEach(this::keepUndo);
     return row.blockedBy == null;
   }
 
@@ -446,12 +459,12 @@ final class Run<I, R> {
     }
   }
 
-  private void keepUndo(StepRow step, StoredUndo undo) {
-    if (step.number <= steps.size()) { // a blockage may have kept the step from beginning
+  private void keepUndos(Replay<I, R> replay) {
+    Undos.missing(this, replay).forEach((step, undo) -> {
       long kept = steps.stream().mapToLong(each -> each.undo == null ? 0 : each.undo.bytes()).sum();
       step.undo = kept + undo.bytes() <= StoredUndo.MAX_BYTES ? undo : undo.withoutArguments();
       changes.rows.add(step);
-    }
+    });
   }
 
   /** A step that the turn refuses would fail the turn, which could then not store its event. */
@@ -468,7 +481,8 @@ final class Run<I, R> {
 
   /** Returns why the code would block the run as it is, or else a {@link Blockage#isWarning warning}, or null. */
   WorkflowFailure check() {
-    Replay<I, R> replay = Replay.forCheck(this);
-    return replay.blockage() != null ? replay.blockage() : replay.warning();
+    Replay<I, R> replay = hasStopped() ? Replay.of(this).withNextUndo() : Replay.of(this);
+    WorkflowFailure finding = replay.blockage() != null ? replay.blockage() : replay.warning();
+    return finding != null || hasStopped() ? finding : Undos.firstChange(this, replay.undoable());
   }
 }

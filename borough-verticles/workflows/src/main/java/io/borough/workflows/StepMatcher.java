@@ -2,13 +2,19 @@ package io.borough.workflows;
 
 import static io.borough.workflows.Blockage.CHANGED_CODE;
 
+import io.borough.ServiceCall;
 import io.borough.workflows.StepRow.Kind;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the stored step for each step that the method has in one replay.
@@ -20,15 +26,19 @@ import java.util.function.Predicate;
  * <p>Thread: one.
  */
 final class StepMatcher {
-  private static final String ADVICE = ". Steps of one name must keep their arguments, and the loop around them its"
-      + " order: that of a hashed map or set changes with the process";
+  static final String CAUSES = "A clock, a random value or a loop over a hashed map or set does that: use flow.now(),"
+      + " flow.id() and a sorted collection. A release should change steps under a new number in versions()";
+  static final String ADVICE = ". " + CAUSES + ". This run continues only under code that has its stored steps, with"
+      + " their arguments and order. If those cannot come again, cancel the run, which undoes its steps";
 
+  private final Run<?, ?> run;
   private final List<StepRow> stored;
   private final LoopItems items;
   private final boolean hasStopped;
   private final BitSet met = new BitSet(); // by the index in the list
-  private final Set<StepRow> changed = new LinkedHashSet<>();
   private final Set<StepRow> doubtful = new LinkedHashSet<>();
+  private final Map<StepRow, Arguments> changed = new LinkedHashMap<>(); // with those that the method has now
+  private boolean hasOtherItems;
   private int count;
 
   /** Has either the stored step, or why there is none. */
@@ -38,10 +48,11 @@ final class StepMatcher {
     }
   }
 
-  StepMatcher(List<StepRow> stored, LoopItems items, boolean hasStopped) {
-    this.stored = stored;
+  StepMatcher(Run<?, ?> run, LoopItems items) {
+    this.run = run;
+    this.stored = run.stepsOfMethod();
     this.items = items;
-    this.hasStopped = hasStopped;
+    this.hasStopped = run.hasStopped();
   }
 
   /** Returns the first stored step that the method has not met, or null. */
@@ -51,12 +62,35 @@ final class StepMatcher {
 
   /** Returns whether the method has other arguments for a step than the step has begun with. */
   boolean hasChanged(StepRow row) {
-    return changed.contains(row);
+    return changed.containsKey(row);
   }
 
   /** Returns whether the method may mean another step than the one that it has got. */
-  boolean isDoubtful(StepRow row) {
-    return doubtful.contains(row);
+  private boolean isDoubtful(StepRow row) {
+    return doubtful.contains(row)
+        || hasChanged(row) && stored.stream().anyMatch(other -> hasArgumentsOf(row, other));
+  }
+
+  /** Returns whether the method now gives a changed step the call with which another step has begun. */
+  private boolean hasArgumentsOf(StepRow row, StepRow other) {
+    return changed.get(row).digest().equals(other.digest) && row.hasTargetOf(other);
+  }
+
+  /**
+   * Returns whether an undo is free of what has changed in its step's arguments. It may have the values of the stored
+   * step. If the method surely means that step, it may also have texts that are not among the new arguments, and such
+   * numbers in the turn that begins the step.
+   */
+  boolean fitsWhatWasDone(StepRow row, ServiceCall<?> undo) {
+    if (!hasChanged(row) && !isDoubtful(row)) {
+      return true;
+    }
+    Set<Integer> unknown = Scalars.in(undo.normalizedArguments());
+    unknown.removeAll(Scalars.parse(row.values));
+    Stream.of(row.result, row.undo == null ? null : row.undo.arguments()).filter(Objects::nonNull)
+        .forEach(json -> unknown.removeAll(Scalars.in(json)));
+    return unknown.isEmpty() || !isDoubtful(row) && (run.isUnsent(row) || unknown.stream().noneMatch(Scalars::isNumber))
+        && Collections.disjoint(unknown, Scalars.in(changed.get(row).json()));
   }
 
   /**
@@ -68,20 +102,25 @@ final class StepMatcher {
   Match next(StepRow wanted, Arguments arguments) {
     StepRow placed = stored.get(count);
     StepRow row = placed.kind == wanted.kind && placed.name.equals(wanted.name) ? find(wanted, placed) : null;
-    if (row == null) {
+    if (row == null && hasStopped && isForAnotherItem(firstUnmetLike(placed), wanted, arguments)) {
+      row = firstUnmetLike(placed);
+      hasOtherItems = true;
+      doubtful.add(row);
+    } else if (row == null) {
       return Match.none(placed, "step " + placed.number + " of the run is " + placed + ", and the method has "
-          + wanted);
+          + wanted + (hasStopped ? ". The undos need code that has the stored steps" : ADVICE));
     }
     boolean isOutOfOrder = row != placed || met.length() > count;
     if (row.digest != null && !row.digest.equals(wanted.digest)) {
-      changed.add(row);
-      if (isOutOfOrder || hasOther(row, row::hasTargetOf) || items.isOfAnotherItem(row, arguments.values())) {
+      changed.put(row, arguments);
+      if (hasOtherItems || isOutOfOrder || hasOther(row, row::hasTargetOf) || hasChangedPlaces(row)
+          || items.isOfAnotherItem(row, arguments.values())) {
         doubtful.add(row);
       }
     } else if (isOutOfOrder && row.kind != Kind.SLEEP && !isKnownByArguments(row)) {
       doubtful.add(row);
     }
-    if (isDoubtful(row) && !hasStopped) {
+    if (!hasStopped && (doubtful.contains(row) || run.declaration.blocksOnChanges && hasChanged(row))) {
       return Match.none(row, hasChanged(row) ? otherArguments(row) + ADVICE
           : "the method has its steps in another order, and " + row + " may belong to another round" + ADVICE);
     }
@@ -91,10 +130,49 @@ final class StepMatcher {
     return new Match(row, null);
   }
 
+  /** There is one, because each place before that of the step has taken a step of its own name. */
+  private StepRow firstUnmetLike(StepRow placed) {
+    return stored.subList(met.nextClearBit(0), stored.size()).stream()
+        .filter(row -> !met.get(row.number - 1) && row.hasNameOf(placed)).findFirst().orElseThrow();
+  }
+
+  /** Returns whether a call has moved between this changed step and another one, whatever their names are. */
+  private boolean hasChangedPlaces(StepRow row) {
+    return changed.keySet().stream().anyMatch(other -> hasArgumentsOf(row, other) || hasArgumentsOf(other, row));
+  }
+
+  /**
+   * Returns whether two steps seem to be rounds of a loop that puts its item into the receiver, or at the end of the
+   * name, as in {@code pay-ann}. The arguments then have that end without the rest of the name.
+   */
+  private boolean isForAnotherItem(StepRow placed, StepRow wanted, Arguments arguments) {
+    if (!placed.hasMethodOf(wanted) || placed.hasEffect() && placed.digest == null || wanted.name == null) {
+      return false;
+    } else if (hasOtherItems || placed.hasNameOf(wanted)) {
+      return true;
+    }
+    String name = wanted.givenName();
+    int shared = Arrays.mismatch(name.toCharArray(), placed.givenName().toCharArray());
+    String text = arguments == null ? "" : Objects.toString(arguments.partition(), "") + arguments.json();
+    return shared > 0 && text.contains(name.substring(shared)) && !text.contains(name);
+  }
+
   /** Returns why a new step must not begin, or null. It may be the very step that a changed one was taken for. */
   WorkflowFailure obstacleTo(StepRow next) {
-    return changed.stream().filter(row -> row.hasNameOf(next) && row.hasTargetOf(next)).findFirst()
+    return changed.keySet().stream()
+        .filter(row -> row.hasTargetOf(next) && (row.hasNameOf(next) || row.digest.equals(next.digest))).findFirst()
         .map(row -> CHANGED_CODE.at(row.name, otherArguments(row) + ADVICE)).orElse(null);
+  }
+
+  /** Returns why the method must not read a result, or null: a list in it answers a list that had another order. */
+  WorkflowFailure obstacleToResult(StepRow row) {
+    if (hasStopped || !hasChanged(row) || row.content == null || !row.content.equals(changed.get(row).content())) {
+      return null;
+    }
+    String result = row.result.toString();
+    int list = result.indexOf('[');
+    return list < 0 || result.indexOf(',', list) < 0 ? null
+        : CHANGED_CODE.at(row.name, row + " has begun with its list in another order than the method has now" + ADVICE);
   }
 
   /**

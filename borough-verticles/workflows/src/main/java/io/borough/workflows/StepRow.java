@@ -33,6 +33,7 @@ final class StepRow {
   String task; // the method under its interface's stored name; null for other steps, and where that is not known
   String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
   String values; // the Scalars of those arguments, or of a wait's length
+  String content; // of those arguments in any order, if they have a list
   String order; // the InputOrder at the step's beginning, if the input has one of those values
   String cause; // what the ids of the step's work follow from, or null when that is its name
   StoredUndo undo; // null until its arguments are known
@@ -84,7 +85,11 @@ final class StepRow {
 
   /** Returns whether another step has the same kind, method and receiver. A task may keep either of its names. */
   boolean hasTargetOf(StepRow other) {
-    return kind == other.kind && Objects.equals(partition, other.partition)
+    return Objects.equals(partition, other.partition) && hasMethodOf(other);
+  }
+
+  boolean hasMethodOf(StepRow other) {
+    return kind == other.kind
         && (Objects.equals(method, other.method) || Objects.equals(storedMethod(), other.storedMethod()));
   }
 
@@ -124,7 +129,8 @@ final class StepRow {
         .with("partition", partition).with("state", state).with("began", began).with("revision", revision)
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
         .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
-        .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task);
+        .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task)
+        .with("content", content);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -140,6 +146,7 @@ final class StepRow {
     row.task = fields.getString("task");
     row.digest = fields.getString("digest");
     row.values = fields.getString("values");
+    row.content = fields.getString("content");
     row.order = fields.getString("order");
     row.cause = fields.getString("cause");
     if (fields.containsKey("undoMethod")) {

@@ -20,7 +20,8 @@ public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
    *
    * @param undo calls exactly one method of its argument, which may return a future, a plain result or nothing. The
    *     result is discarded. The function only records that call, and must not begin or await steps. It runs as soon
-   *     as its arguments are known, and the run stores them, so that a later release undoes what was done
+   *     as its arguments are known, and the run stores them, so that a later release undoes what was done. That happens
+   *     in a separate call of the workflow's method, so no step or result sees what it does to that method's variables
    * @return this step
    */
   Step<R> undo(BlockingRun<S> undo);

@@ -27,6 +27,7 @@ public final class WorkflowDeclaration<I, R> {
   final List<Integer> versions; // ascending
   final Duration deadline; // null for none
   final Duration keepFor;
+  final boolean blocksOnChanges;
 
   /** A declared value, with a codec that needs no turn. */
   record Stored<T>(ValueDeclaration<T> value, Codec<T> codec) {
@@ -41,7 +42,7 @@ public final class WorkflowDeclaration<I, R> {
   }
 
   private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
-      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor) {
+      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, boolean blocksOnChanges) {
     this.input = input;
     this.result = result;
     this.method = method;
@@ -49,6 +50,7 @@ public final class WorkflowDeclaration<I, R> {
     this.versions = versions;
     this.deadline = deadline;
     this.keepFor = keepFor;
+    this.blocksOnChanges = blocksOnChanges;
   }
 
   /**
@@ -87,7 +89,7 @@ public final class WorkflowDeclaration<I, R> {
 
   private static <I, R> WorkflowDeclaration<I, R> of(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method) {
     return new WorkflowDeclaration<>(input, result, Objects.requireNonNull(method, "method"), List.of(), List.of(1),
-        null, DEFAULT_KEEP_FOR);
+        null, DEFAULT_KEEP_FOR, false);
   }
 
   /**
@@ -99,7 +101,7 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> signals(Signal<?>... all) {
     List<Signal<?>> listed = List.of(all);
     require(listed.stream().map(Signal::name).distinct().count() == all.length, "two signals have the same name");
-    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor);
+    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, blocksOnChanges);
   }
 
   /**
@@ -112,7 +114,7 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> versions(int... all) {
     List<Integer> sorted = IntStream.of(all).distinct().sorted().boxed().toList();
     require(!sorted.isEmpty() && sorted.get(0) >= 1, "versions are one or more numbers from 1 on, and not " + sorted);
-    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor);
+    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, blocksOnChanges);
   }
 
   /**
@@ -124,7 +126,7 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> deadline(Duration afterStart) {
     require(afterStart.compareTo(Duration.ZERO) > 0, "the deadline is " + afterStart + ", and not more than zero");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, blocksOnChanges);
   }
 
   /**
@@ -136,7 +138,19 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> keepFor(Duration afterEnd) {
     require(!afterEnd.isNegative(), "keepFor is " + afterEnd + ", and not zero or more");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, blocksOnChanges);
+  }
+
+  /**
+   * Blocks a run whenever the method has other arguments for a task or a call than that step has begun with. By default
+   * a step with a name of its own only causes a warning, because a replay cannot always tell a release that rewords a
+   * mail from a random value, or from a loop in another order. With this setting, change arguments under new {@link
+   * #versions}. It also applies to open runs, which can still be cancelled.
+   *
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> blockOnChangedArguments() {
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, true);
   }
 
   private static void require(boolean valid, String message) {

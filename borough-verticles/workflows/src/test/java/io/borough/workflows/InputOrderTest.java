@@ -43,6 +43,7 @@ class InputOrderTest {
     order.forEach(name -> input.days().put(name, DAYS.get(name)));
     Run<Terms, Void> run = new Run<>(code, () -> input,
         entries.isEmpty() ? Run.rowOfNew(code, "id", NOW) : RunRow.read(entries.get(RunRow.KEY)), entries);
+    run.row.level = RunRow.LEVEL_13;
     for (int i = 0; i < events; i++) {
       List.copyOf(run.open()).forEach(step -> run.succeeded(step, Buffer.buffer("null"), NOW));
       run.advance(new Run.Moment(NOW, 1, step -> { })).rows
@@ -82,6 +83,20 @@ class InputOrderTest {
       book(flow, "check", "account/" + name, days);
       book(flow, "pay", "account/" + name, days);
     }));
+  }
+
+  /** Returns what the ids of the tasks follow from, in a run that begins anew as after a restore. */
+  private List<String> causes(List<String> order, long fee) {
+    entries.clear();
+    return advance(9, order, (flow, terms) -> terms.days().keySet().forEach(name -> book(flow, "pay", name, fee)))
+        .steps.stream().map(step -> step.cause).toList();
+  }
+
+  @Test
+  void theTaskForAnItemOfTheInputKeepsItsIdWhateverItsOtherArgumentsAre() {
+    List<String> first = causes(FORWARD, 1_500);
+
+    assertThat(causes(BACKWARD, 1_700)).containsExactly(first.get(1), first.get(0)).doesNotHaveDuplicates();
   }
 
   @Test

@@ -31,13 +31,17 @@ final class RunInMemory {
     advance();
   }
 
-  private static WorkflowDeclaration<String, String> declare(BiFunction<Flow, String, String> method) {
+  static WorkflowDeclaration<String, String> declare(BiFunction<Flow, String, String> method) {
     return WorkflowDeclaration.of(String.class, String.class, method).signals(NOTE);
   }
 
   /** Reads the run from its entries, as an actor with this code does. */
   void load(BiFunction<Flow, String, String> method) {
-    run = new Run<>(declare(method), run.input, RunRow.read(entries.get(RunRow.KEY)), entries);
+    load(declare(method));
+  }
+
+  void load(WorkflowDeclaration<String, String> code) {
+    run = new Run<>(code, run.input, RunRow.read(entries.get(RunRow.KEY)), entries);
   }
 
   WorkflowState state() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.borough.ServiceCall;
+import io.borough.impl.spi.ValueWarnings;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -15,15 +16,18 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A replay meets its steps in another order, or with other arguments. The fields stand for what has changed. */
@@ -58,6 +62,10 @@ class StepIdentityTest {
     Future<String> place(Order order);
 
     Future<Map<String, Long>> wages();
+
+    Future<List<Long>> owed(List<String> names);
+
+    Future<String> mailAll(List<String> names);
   }
 
   /** The types of a release that has added fields. */
@@ -138,6 +146,144 @@ class StepIdentityTest {
           assertThat(calls()).isEqualTo(expected);
         }
       }
+    }
+  }
+
+  private void payByNumber(Flow flow) {
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      flow.task("pay-" + i, Bank.class, bank -> bank.pay(name, fee)).await();
+    }
+  }
+
+  @Test
+  void numberedStepsInAnotherOrderPayNobodyTwice() {
+    for (int paid = 0; paid < 4; paid++) {
+      names = List.of("ann", "bob", "cat", "dan");
+      start(paid, this::payByNumber);
+      names = List.of("dan", "cat", "bob", "ann");
+      assertThat(finish()).isEqualTo(BLOCKED);
+      assertThat(calls()).doesNotHaveDuplicates();
+      assertThat(memory.run.row.blockedBy.message()).contains("cancel", "clock", "random", "versions");
+    }
+  }
+
+  @Test
+  void aReleaseMayGiveAStepTheArgumentsThatAnotherOneKeeps() {
+    start(2, this::payByNumber);
+    names = List.of("bob", "bob", "cat");
+
+    assertThat(finish()).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
+  void aListInAnotherOrderBlocksTheRunIfItsResultIsAListToo() {
+    names = new ArrayList<>(IntStream.range(0, 50).mapToObj(i -> "p" + i).toList());
+    start(0, flow -> flow.task("owed", Bank.class, bank -> bank.owed(names)).await());
+    Collections.reverse(names);
+    memory.load(method);
+    memory.succeedWithJson(memory.underWay.get(0), Buffer.buffer("[1,2]"));
+    assertThat(memory.state()).isEqualTo(BLOCKED);
+    assertThat(cancel()).isEqualTo(CANCELLED);
+
+    start(0, flow -> flow.task("mail", Bank.class, bank -> bank.mailAll(names)).await());
+    Collections.reverse(names);
+    assertThat(finish()).isEqualTo(SUCCEEDED);
+  }
+
+  /** Returns what the log and the strict mode get. */
+  private static List<String> warningsOf(Runnable work) {
+    List<String> warnings = new ArrayList<>();
+    Thread test = Thread.currentThread();
+    Runnable end = ValueWarnings.watch(warning -> {
+      if (Thread.currentThread() == test) {
+        warnings.add(warning);
+      }
+    });
+    try {
+      work.run();
+    } finally {
+      end.run();
+    }
+    return warnings;
+  }
+
+  @Test
+  void aRandomArgumentIsWarnedOfAndItsStepCanBeUndone() {
+    start(0, flow -> pay(flow, UUID.randomUUID().toString()).undo(bank -> bank.refund("ann", 7)).await());
+
+    assertThat(warningsOf(memory.run::check)).isEmpty();
+    assertThat(warningsOf(() -> memory.succeed(memory.underWay.get(0)))).singleElement().asString()
+        .contains("Bank.pay", "random");
+    assertThat(cancel()).isEqualTo(CANCELLED);
+
+    start(0, flow -> {
+      String id = UUID.randomUUID().toString();
+      pay(flow, id).undo(bank -> bank.refund(id, fee)).await();
+    });
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).endsWith(calls().get(0).replace("pay", "refund"));
+  }
+
+  @Test
+  void aDeclarationMayBlockOnEveryChangedArgument() {
+    start(0, flow -> names.forEach(name -> mail(flow, name + " has " + pay(flow, name).await())));
+    names = List.of("cat", "ann", "bob");
+    memory.load(RunInMemory.declare(method).blockOnChangedArguments().versions(1, 2));
+    memory.finish();
+
+    assertThat(memory.state()).isEqualTo(BLOCKED);
+    assertThat(calls()).containsExactly("pay[ann,1500]");
+    memory.cancel();
+    assertThat(memory.state()).isEqualTo(CANCELLED);
+  }
+
+  @Test
+  void whatTheFunctionOfAnUndoChangesReachesNoStepAndNoOtherUndo() {
+    start(4, flow -> {
+      List<String> paid = new ArrayList<>(names);
+      names.forEach(name -> pay(flow, name).undo(bank -> {
+        bank.refund(name, paid.size());
+        paid.remove(name);
+      }));
+      mail(flow, paid.toString());
+    });
+
+    assertThat(memory.run.check()).isNull();
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).endsWith("mail[[ann, bob, cat]]", "refund[cat,3]", "refund[bob,3]", "refund[ann,3]");
+  }
+
+  @Test
+  void aLoopThatNamesItsStepsOrReceiversAfterItsItemsCanBeCancelledInAnotherOrder() {
+    start(2, flow -> names.forEach(name -> {
+      flow.task("pay-" + name, Bank.class, bank -> bank.pay(name, fee))
+          .undo((bank, receipt) -> bank.refund(receipt, fee)).await();
+      flow.sleep("after-" + name, Duration.ZERO).await();
+    }));
+    names = List.of("cat", "ann", "bob");
+    assertThat(finish()).isEqualTo(BLOCKED);
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).hasSize(4).endsWith("refund[pay-bob,1500]", "refund[pay-ann,1500]");
+
+    start(1, flow -> names.forEach(name -> flow.call("pay", Bank.class, "bank/" + name, bank -> bank.mail(""))
+        .undo(bank -> bank.refund(name, fee)).await()));
+    names = List.of("ann", "bob", "cat");
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).endsWith("refund[ann,1500]", "refund[cat,1500]");
+    assertThat(memory.begun).extracting(step -> step.row().partition).endsWith("bank/ann", "bank/cat");
+  }
+
+  @Test
+  void anUndoThatAwaitsOrSkipsItsCallIsWarnedOfAtOnceAndBlocksWithTheRemedy() {
+    List<Consumer<Flow>> methods = List.of(flow -> pay(flow, "ann").undo(bank -> { }), flow -> {
+      Step<String> first = pay(flow, "ann");
+      pay(flow, "bob").undo(bank -> bank.mail(first.await()));
+    });
+    for (Consumer<Flow> each : methods) {
+      assertThat(warningsOf(() -> start(0, each))).singleElement().asString().contains("Bank.pay", "undo");
+      assertThat(cancel()).isEqualTo(BLOCKED);
+      assertThat(memory.run.row.blockedBy.message()).contains("into a variable", "any condition");
     }
   }
 
