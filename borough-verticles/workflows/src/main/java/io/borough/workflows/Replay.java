@@ -225,7 +225,7 @@ final class Replay<I, R> implements Flow {
   /** Names where something was thrown. That may be deep in a library, so the workflow method's line follows. */
   private static String describe(Throwable thrown) {
     StackTraceElement[] stack = thrown.getStackTrace();
-    String text = thrown + (stack.length == 0 ? "" : " at " + stack[0]);
+    String text = thrown + (stack.length == 0 || thrown instanceof RejectedException ? "" : " at " + stack[0]);
     for (int i = 2; i < stack.length; i++) {
       if (stack[i].getClassName().equals(Replay.class.getName()) && stack[i].getMethodName().equals("callMethod")) {
         return text + ", called from " + stack[i - 1];
@@ -318,7 +318,8 @@ final class Replay<I, R> implements Flow {
     try {
       return ServiceCall.of(type, function);
     } catch (RejectedException e) {
-      throw halt(FAULTY_CODE, null, "the function of the step " + name + " is refused: " + describe(e));
+      throw halt(FAULTY_CODE, StepRow.isValidName(name) ? name : null,
+          "the function of the step " + name + " is refused: " + describe(e));
     }
   }
 
