@@ -6,6 +6,8 @@ import java.util.List;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -21,24 +23,32 @@ public final class JUnitMain {
 
   /** Takes qualified names of classes, each of which may end with {@code #method}. */
   public static void main(String[] names) throws ClassNotFoundException {
+    PrintWriter console = new PrintWriter(System.out, true); // the tests replace System.out
+    Launcher launcher = LauncherFactory.create();
+    for (String name : names) {
+      if (!launcher.discover(request(name)).containsTests()) {
+        console.println(name + " has no test with these tags. Long tests need -Dtests.tags=long.");
+        System.exit(1);
+      }
+    }
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    launcher.execute(request(names), listener);
+
+    TestExecutionSummary summary = listener.getSummary();
+    summary.printFailuresTo(console, STACK_LINES);
+    console.printf("%d passed, %d failed, %d skipped%n", summary.getTestsSucceededCount(),
+        summary.getTotalFailureCount(), summary.getTestsSkippedCount() + summary.getTestsAbortedCount());
+    System.exit(summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0 ? 0 : 1);
+  }
+
+  private static LauncherDiscoveryRequest request(String... names) throws ClassNotFoundException {
     LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
         .configurationParameter("junit.jupiter.execution.timeout.testable.method.default", "5 m")
         .filters(TagFilter.includeTags(System.getProperty("tests.tags", "!long")));
     for (String name : names) {
       select(request, name.split("#", 2));
     }
-    PrintWriter console = new PrintWriter(System.out, true); // the tests replace System.out
-    SummaryGeneratingListener listener = new SummaryGeneratingListener();
-    LauncherFactory.create().execute(request.build(), listener);
-
-    TestExecutionSummary summary = listener.getSummary();
-    summary.printFailuresTo(console, STACK_LINES);
-    if (summary.getTestsFoundCount() == 0) {
-      console.println("No test was found. A long test needs -Dtests.tags=long.");
-    }
-    console.printf("%d passed, %d failed, %d skipped%n", summary.getTestsSucceededCount(),
-        summary.getTotalFailureCount(), summary.getTestsSkippedCount() + summary.getTestsAbortedCount());
-    System.exit(summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0 ? 0 : 1);
+    return request.build();
   }
 
   private static void select(LauncherDiscoveryRequestBuilder request, String[] classAndMethod)
