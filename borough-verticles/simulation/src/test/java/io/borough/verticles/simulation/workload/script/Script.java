@@ -95,6 +95,16 @@ record Script(int number, boolean paysFee, List<Statement> body) {
     return all[random.nextInt(all.length)];
   }
 
+  /** Returns whether the script has a loop that awaits each member of a set before it begins the next. */
+  boolean awaitsMembersInTurn() {
+    return awaitsMembersInTurn(body);
+  }
+
+  private static boolean awaitsMembersInTurn(List<Statement> block) {
+    return block.stream().anyMatch(each -> each.control() == Control.EACH_IN_TURN || awaitsMembersInTurn(each.body())
+        || awaitsMembersInTurn(each.alternative()));
+  }
+
   String partition() {
     return PREFIX + number;
   }

@@ -18,6 +18,7 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class Scripts implements Workload {
 
   private final List<Script> scripts = new ArrayList<>(); // by their numbers
   private final Set<Script> cancelled = new HashSet<>(); // perhaps
+  private final Map<Script, Long> startedMs = new HashMap<>(); // of the first acknowledgement
   private final BitSet descending = new BitSet(); // by the scripts' numbers
   private boolean changesOrders = true;
   private Users users;
@@ -82,7 +84,7 @@ public final class Scripts implements Workload {
       if (scripts.size() < MAX_SCRIPTS) {
         scripts.add(Script.random(scripts.size(), random));
       }
-      return runOf(node, script).start(script).compose(started -> random.nextInt(4) > 0 ? Future.succeededFuture()
+      return begin(runOf(node, script), script).compose(started -> random.nextInt(4) > 0 ? Future.succeededFuture()
           : Vertx.currentContext().owner().timer(1L << random.nextInt(10)).compose(passed -> cancel(node, script)));
     });
     users.repeat("script's signal", 200, (node, id) -> {
@@ -93,6 +95,14 @@ public final class Scripts implements Workload {
 
   private ScriptRun runOf(Borough node, Script script) {
     return node.service(ScriptRun.class, script.partition(), users.deadline());
+  }
+
+  private Future<Void> begin(ScriptRun run, Script script) {
+    return run.start(script).andThen(started -> {
+      if (started.succeeded()) {
+        startedMs.putIfAbsent(script, users.nowMs());
+      }
+    });
   }
 
   private Future<Void> cancel(Borough node, Script script) {
@@ -114,7 +124,7 @@ public final class Scripts implements Workload {
   @Override
   public String verify(Users own) {
     changesOrders = false;
-    scripts.forEach(script -> users.await(node -> node.service(ScriptRun.class, script.partition()).start(script)));
+    scripts.forEach(script -> users.await(node -> begin(node.service(ScriptRun.class, script.partition()), script)));
     Map<Script, WorkflowStatus<Integer>> ends = awaitEnds(users);
     assertThat(ends).as("the runs").hasSameSizeAs(scripts);
     List<Line> journal = journal(users);
@@ -135,8 +145,14 @@ public final class Scripts implements Workload {
     scripts.stream().filter(Scripts::hasUnstableOrder).forEach(script -> descending.flip(script.number()));
     Map<Script, WorkflowStatus<Integer>> ends = awaitEnds(restored.users());
     List<Line> journal = journal(restored.users());
+    assertThat(scripts).as("scripts whose start is lost")
+        .noneMatch(script -> startedMs.get(script) < restored.fromMs() && !ends.containsKey(script));
     ends.keySet().removeIf(cancelled::contains);
-    ends.forEach((script, last) -> new PlainRun(script).checkEffects(last, linesOf(script, journal, false)));
+    ends.forEach((script, last) -> {
+      PlainRun model = new PlainRun(script);
+      model.checkEffects(last, linesOf(script, journal, false));
+      model.checkFee(last, linesOf(script, journal, true));
+    });
   }
 
   /** Sends the missing signals until every run has ended, and returns the last statuses of the runs that exist. */
@@ -158,11 +174,12 @@ public final class Scripts implements Workload {
     return ends;
   }
 
-  /** Only another order may block a run, and the former order must let it go on. */
+  /** Only another order of a half-finished loop may block a run, and the former order must let it go on. */
   private void unblock(Users at, Script script, WorkflowStatus<Integer> status) {
     if (status.blockedBy() == null) {
       return;
-    } else if (!hasUnstableOrder(script) || !status.blockedBy().reason().equals("CHANGED_CODE")) {
+    } else if (!hasUnstableOrder(script) || !script.awaitsMembersInTurn()
+        || !status.blockedBy().reason().equals("CHANGED_CODE")) {
       throw new IllegalStateException(status.blockedBy() + " blocks " + script);
     }
     descending.flip(script.number());
