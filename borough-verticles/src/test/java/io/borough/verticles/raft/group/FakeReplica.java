@@ -9,10 +9,12 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.RaftOptions;
 import io.borough.verticles.raft.IdleListener;
 import io.borough.verticles.raft.ManualLoop;
+import io.borough.verticles.raft.ManualMessenger;
 import io.borough.verticles.raft.server.Elections;
 import io.borough.verticles.raft.server.ShardStateMachine;
 import io.borough.verticles.shard.replica.RaftConfig;
 import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.VoterClocks;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.shard.write.EntryGathering;
 import io.borough.verticles.shard.write.InFlightEntry;
@@ -100,8 +102,9 @@ public final class FakeReplica {
     Executor disk = task -> (diskHangs ? (Executor) blocked::add : workers).execute(task);
     group = new HostedGroup(ShardId.of(1), division(stateMachine), stateMachine,
         new HostedGroup.Host(null, elections(), () -> hurried = true, loop, disk, workers, loop.ticker()));
+    VoterClocks unasked = new VoterClocks(new ManualMessenger(loop), null, NodeClock.SYSTEM);
     replica = new Replica(
-        ShardId.of(1), groupId.getUuid(), group, null, setup, null, EntryGathering.never(loop.ticker())) {
+        ShardId.of(1), groupId.getUuid(), group, null, setup, unasked, EntryGathering.never(loop.ticker())) {
       @Override
       public long nextExpiryMs() {
         return ShardStore.NEVER; // it has no store
