@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ProcessTest
 class MutationTest {
   private static final Path SOURCES = Path.of("../src/main/java/io/borough/verticles");
+  private static final Path WORKFLOWS = Path.of("../workflows/src/main/java/io/borough/workflows");
   private static final List<Long> SEEDS = LongStream.rangeClosed(1, 40).boxed().toList(); // until one fails
 
   @TempDir
@@ -73,11 +74,21 @@ class MutationTest {
     assertThat(failure("Quotas")).contains("exceeds the cluster's rate");
   }
 
-  /** Compiles a changed copy of a file into the overlay. */
+  @Test
+  void withoutTheDigestOfArgumentsARunHasOtherEffectsThanItsScript() throws Exception {
+    replace(WORKFLOWS.resolve("Arguments.java"), " + text)", ")");
+    assertThat(failure("Scripts")).containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
+  }
+
   private void replace(String file, String mechanism, String instead) throws IOException {
-    String source = Files.readString(SOURCES.resolve(file));
+    replace(SOURCES.resolve(file), mechanism, instead);
+  }
+
+  /** Compiles a changed copy of a file into the overlay. */
+  private void replace(Path file, String mechanism, String instead) throws IOException {
+    String source = Files.readString(file);
     assertThat(source.split(Pattern.quote(mechanism)).length - 1).as("how often %s has %s", file, mechanism).isOne();
-    Path copy = Files.writeString(overlay.resolve(Path.of(file).getFileName()), source.replace(mechanism, instead));
+    Path copy = Files.writeString(overlay.resolve(file.getFileName()), source.replace(mechanism, instead));
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-encoding", "UTF-8", "-cp",
         System.getProperty("java.class.path"), "-d", overlay.toString(), copy.toString())).as("javac").isZero();
   }
