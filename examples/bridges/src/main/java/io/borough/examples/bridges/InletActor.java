@@ -15,7 +15,7 @@ public final class InletActor extends ServiceActor implements Inlet {
   private final Value<Long> offset = declareValue("offset", Long.class, 0L);
   private final Value<Position> position = declareValue("position", Position.class, null); // valid at its own offset
   private final Table<Long, Skipped> skipped = declareTable("skipped", Long.class, Skipped.class);
-  /** Is added to the keys of {@link #skipped}, so that an offset which Kafka uses again overwrites no row. */
+  /** Shifts the keys of {@link #skipped}, so that an offset which Kafka uses again overwrites no row. */
   private final Value<Long> keyShift = declareValue("keyShift", Long.class, 0L);
 
   /** Deploys the inlets on a data node. */
