@@ -121,6 +121,10 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <cron-utils.version>9.2.1</cron-utils.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
+    <testng.version>7.12.0</testng.version>
+    <rxjava.version>3.1.12</rxjava.version>
+    <mutiny.version>3.3.0</mutiny.version>
     <archunit.version>1.5.1</archunit.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <s3proxy.version>3.3.0</s3proxy.version>
@@ -353,6 +357,26 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams-tck-flow</artifactId>
+        <version>${reactive-streams.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.testng</groupId>
+        <artifactId>testng</artifactId>
+        <version>${testng.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.reactivex.rxjava3</groupId>
+        <artifactId>rxjava</artifactId>
+        <version>${rxjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.smallrye.reactive</groupId>
+        <artifactId>mutiny</artifactId>
+        <version>${mutiny.version}</version>
       </dependency>
       <dependency>
         <groupId>com.cronutils</groupId>
