@@ -1,7 +1,7 @@
 package io.borough;
 
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
 
 /**
@@ -12,7 +12,7 @@ import java.time.Instant;
  *
  * <p>Thread: handlers run on the context on which the blob was asked for; methods may be called from any thread.
  */
-public interface BlobStream extends ReadStream<Buffer> {
+public interface BlobStream extends ItemStream<Buffer> {
   /**
    * Returns the length of the whole blob.
    *
@@ -34,5 +34,11 @@ public interface BlobStream extends ReadStream<Buffer> {
    */
   default Instant expiresAt() {
     return null;
+  }
+
+  @Override
+  default Future<Void> close() {
+    handler(null);
+    return Future.succeededFuture();
   }
 }

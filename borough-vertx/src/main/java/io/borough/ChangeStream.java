@@ -2,7 +2,6 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.streams.ReadStream;
 
 /**
  * A change feed: what is written to one partition, or to all partitions with a prefix, as a stream with backpressure.
@@ -42,7 +41,7 @@ import io.vertx.core.streams.ReadStream;
  * <p>A handler that throws fails the feed at once, with a {@link io.borough.error.BoroughException} made from
  * the throwable. The {@linkplain #cursor() cursor} is then before the write of that change.
  */
-public interface ChangeStream extends ReadStream<Change> {
+public interface ChangeStream extends ItemStream<Change> {
   @Override
   ChangeStream exceptionHandler(Handler<Throwable> handler);
 
@@ -91,5 +90,6 @@ public interface ChangeStream extends ReadStream<Change> {
    *
    * @return completes on the caller's context, when no handler will be called any more. Never fails
    */
+  @Override
   Future<Void> close();
 }

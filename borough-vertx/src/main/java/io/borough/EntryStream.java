@@ -25,9 +25,14 @@ import java.util.function.Function;
  *   <li>{@link #close()} is called.
  * </ul>
  *
+ * <p>A scan without a handler waits for another one. A reader that also removes the exception handler and leaves the
+ * scan unpaused gives it up, as a failed pipe and the Vert.x bindings of RxJava and Mutiny do. Unless the scan is
+ * paused or gets a handler again, its snapshot is then freed after a second, or when this node has given up 16 further
+ * scans. A later reader gets the entries that were fetched, and then {@code SCAN_EXPIRED}.
+ *
  * <p>A handler that throws fails the scan, with a {@link io.borough.error.BoroughException} made from the throwable.
  */
-public interface EntryStream extends ReadStream<Entry> {
+public interface EntryStream extends ItemStream<Entry> {
   @Override
   EntryStream exceptionHandler(Handler<Throwable> handler);
 
@@ -64,5 +69,6 @@ public interface EntryStream extends ReadStream<Entry> {
    * @return completes on the caller's context, when no handler will be called any more. Never fails: a snapshot whose
    *     node cannot be reached is freed there after {@code scanIdleMs}
    */
+  @Override
   Future<Void> close();
 }

@@ -5,14 +5,16 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.spi.Releasable;
+import io.borough.impl.spi.Sources;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Type;
 
 /**
- * A service's stream of objects as bytes: each object is a line of JSON, of at most {@link #MAX_BYTES} with its line
+ * A stream of objects as bytes: each object is a line of JSON, of at most {@link #MAX_BYTES} with its line
  * end. So HTTP clients can read it, and a service whose interface had a stream of bytes with such lines before.
  */
 final class JsonLines {
@@ -57,16 +59,30 @@ final class JsonLines {
    * @param name of the stream, for messages
    */
   static ReadStream<Object> read(ReadStream<Buffer> lines, Type type, String name) {
-    return new Reader(lines, type, name);
+    return new Reader<>(lines, type, name, Origin.RESULT);
   }
 
-  private static void letGo(ReadStream<?> stream) {
-    stream.endHandler(null).exceptionHandler(null);
-    stream.handler(null).resume(); // abandons one that another node sends
+  /** Returns the objects of a payload's stream of lines, as {@link #read(ReadStream, Type, String)} does. */
+  static <T> ItemStream<T> read(ReadStream<Buffer> lines, Class<T> type, String name, Origin origin) {
+    return new Reader<>(ItemStream.of(lines), type, name, origin);
+  }
+
+  /** Where lines come from, which decides how a bad one is reported. */
+  enum Origin {
+    REQUEST,
+    REPLY,
+    /** The reply of a service's method. */
+    RESULT;
+
+    /** A request's failure is an answer and no rejection, because the items before may have taken effect. */
+    BoroughException failure(int status, String reason, String message, Throwable cause) {
+      return this == REQUEST ? new HandlerException(status, reason, message)
+          : ErrorCode.UNREADABLE_REPLY.failure(message, cause);
+    }
   }
 
   /** Runs on the thread of its items, and passes the demand on to them. */
-  private static final class Writer<T> implements ReadStream<Buffer> {
+  private static final class Writer<T> implements ItemStream<Buffer>, Releasable {
     private final ReadStream<T> items;
     private final Type type;
     private Handler<Throwable> exceptionHandler; // guarded by this, as the next two
@@ -94,12 +110,24 @@ final class JsonLines {
     }
 
     private void fail(Throwable cause) {
+      HandlerException failure = unsendable(cause);
       synchronized (this) {
-        unreported = failed ? unreported : unsendable(cause);
+        unreported = failed ? unreported : failure;
         failed = true;
       }
-      letGo(items);
+      items.exceptionHandler(ignored -> { }); // an abandoned source may report that it was abandoned
+      release(failure);
       reportFailure();
+    }
+
+    @Override
+    public void release(Throwable cause) {
+      Sources.release(items, cause);
+    }
+
+    @Override
+    public Future<Void> close() {
+      return ItemStream.of(items).close();
     }
 
     private synchronized boolean hasFailed() {
@@ -161,79 +189,115 @@ final class JsonLines {
     }
   }
 
-  /** Asks for the next bytes when all lines of the last ones were read. */
-  private static final class Reader extends QueuedStream<Buffer, Object> {
+  /** Cuts one line ahead of its reader, and asks for the next bytes when all lines of the last ones were read. */
+  private static final class Reader<T> extends QueuedStream<Buffer, T> {
     private final ReadStream<Buffer> source;
     private final Type type;
     private final String name;
+    private final Origin origin;
+    private Buffer chunk; // the last bytes of the source, until they are cut to their end
+    private int offset; // within the chunk
     private Buffer begun; // the beginning of a line, or null
+    private long itemCount;
     private boolean asked;
+    private boolean sourceEnded;
+    private BoroughException sourceFailure;
 
-    Reader(ReadStream<Buffer> source, Type type, String name) {
-      super(Vertx.currentContext()); // that of the reply, on which the source calls its handlers too
+    Reader(ReadStream<Buffer> source, Type type, String name, Origin origin) {
+      super(contextFor(source));
       this.source = source;
       this.type = type;
       this.name = name;
-      source.pause().exceptionHandler(cause -> run(() -> end(Failures.of(cause))));
-      source.endHandler(done -> run(this::finish)).handler(bytes -> run(() -> split(bytes)));
+      this.origin = origin;
+      source.pause().exceptionHandler(cause -> post(() -> takeEnd(Failures.of(cause))));
+      source.endHandler(done -> post(() -> takeEnd(null))).handler(bytes -> post(() -> take(bytes)));
     }
 
     @Override
-    void wanted() {
-      if (!asked) {
+    boolean isResult() {
+      return origin == Origin.RESULT;
+    }
+
+    private void take(Buffer bytes) {
+      asked = false;
+      chunk = bytes;
+      offset = 0;
+      deliver();
+    }
+
+    private void takeEnd(BoroughException cause) {
+      sourceEnded = true;
+      sourceFailure = cause;
+      deliver();
+    }
+
+    @Override
+    void refill() {
+      if (chunk != null) {
+        cut();
+        deliver();
+      } else if (sourceEnded) {
+        if (begun != null && sourceFailure == null) { // the last line end may be missing
+          addLine(Buffer.buffer());
+        }
+        end(sourceFailure);
+      } else if (!asked && isWanted()) {
         asked = true;
         source.fetch(1);
       }
     }
 
-    private void split(Buffer bytes) {
-      int start = 0;
-      for (int i = 0; i < bytes.length(); i++) {
-        if (bytes.getByte(i) == '\n') {
-          line(bytes.slice(start, i));
-          start = i + 1;
-        }
+    private void cut() {
+      int end = offset;
+      while (end < chunk.length() && chunk.getByte(end) != '\n') {
+        end++;
       }
-      if (start < bytes.length()) {
-        begun = (begun == null ? Buffer.buffer() : begun).appendBuffer(bytes.slice(start, bytes.length()));
-        if (begun.length() > MAX_BYTES) {
-          fail(unreadable("a line has more than " + MAX_BYTES + " bytes", null));
-        }
+      Buffer part = chunk.slice(offset, end);
+      boolean whole = end < chunk.length();
+      offset = end + 1;
+      chunk = offset < chunk.length() ? chunk : null;
+      if (part.length() > MAX_BYTES - (begun == null ? 0 : begun.length())) {
+        fail(unreadable(413, "ITEM_TOO_LARGE", "a line has more than " + MAX_BYTES + " bytes", null));
+      } else if (whole) {
+        addLine(part);
+      } else {
+        begun = (begun == null ? Buffer.buffer() : begun).appendBuffer(part);
       }
-      asked = false;
-      deliver();
     }
 
-    private void line(Buffer rest) {
+    private void addLine(Buffer rest) {
       Buffer line = begun == null ? rest : begun.appendBuffer(rest);
       begun = null;
-      if (line.length() > 0) {
-        add(line);
+      for (int i = 0; i < line.length(); i++) {
+        if (" \t\r".indexOf(line.getByte(i)) < 0) { // a blank line is no item
+          add(line);
+          return;
+        }
       }
     }
 
-    private void finish() {
-      line(Buffer.buffer()); // perhaps one without a line end
-      end(null);
-    }
-
     @Override
-    Object open(Buffer line) {
+    @SuppressWarnings("unchecked") // the type is that of T
+    T open(Buffer line) {
       try {
-        return JsonValues.fromLine(line, type);
+        T item = (T) JsonValues.fromLine(line, type);
+        itemCount++;
+        return item;
       } catch (RuntimeException e) { // also whatever the constructor of the item's class throws
-        throw unreadable(Failures.messageOf(e), e);
+        throw unreadable(400, "UNREADABLE_ITEM", Failures.messageOf(e), e);
       }
     }
 
-    private BoroughException unreadable(String why, RuntimeException cause) {
-      return ErrorCode.UNREADABLE_REPLY.failure("an item of the stream of " + name + " cannot be read: " + why, cause);
+    private BoroughException unreadable(int status, String reason, String why, RuntimeException cause) {
+      String item = isResult() ? "an item of the stream of " : "item " + (itemCount + 1) + " of the stream ";
+      return origin.failure(status, reason, item + name + " cannot be read: " + why, cause);
     }
 
     @Override
-    void released() {
+    void released(Throwable cause) {
+      chunk = null;
       begun = null;
-      letGo(source);
+      Sources.release(source, cause);
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.borough;
 
 import io.borough.error.Failures;
+import io.borough.impl.spi.Releasable;
 import io.borough.impl.stream.PullStream;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
@@ -13,7 +15,7 @@ import java.util.function.Function;
  *
  * <p>Thread: as the scan.
  */
-final class MappedStream<T> implements ReadStream<T> {
+final class MappedStream<T> implements ItemStream<T>, Releasable {
   private final EntryStream entries;
   private final Function<Entry, T> mapping;
   private Handler<Throwable> exceptionHandler; // guarded by this, as the next
@@ -41,6 +43,21 @@ final class MappedStream<T> implements ReadStream<T> {
       handler.handle(mapped);
     });
     return this;
+  }
+
+  @Override
+  public Future<Void> close() {
+    return entries.close();
+  }
+
+  @Override
+  public void release(Throwable cause) {
+    close();
+  }
+
+  @Override
+  public boolean isReusable() {
+    return true; // a scan holds nothing until it has a handler
   }
 
   private void fail(RuntimeException cause) {

@@ -114,6 +114,41 @@ public interface Payload {
   ReadStream<Buffer> stream(String name);
 
   /**
+   * Attaches a stream of objects, as {@link #stream(String, ReadStream)} attaches bytes. Each item travels as a line of
+   * JSON of at most 1 MiB, and buffers travel as they are. An item that cannot be sent fails the stream on both sides,
+   * with the {@link io.borough.error.HandlerException} 500 {@code UNSENDABLE_ITEM}. Lines that are named {@code body}
+   * give a payload without a {@code content-type} the type {@code application/x-ndjson}.
+   *
+   * @param name 1 to 128 characters, different from the names of the payload's other streams
+   * @param type as which the items are written
+   * @param items such as the reader of a {@link Channel}
+   * @param <T> the items
+   * @return this
+   * @throws IllegalArgumentException when the name is too long, empty or taken, or when there are 64 streams already
+   */
+  default <T> Payload items(String name, Class<T> type, ReadStream<? extends T> items) {
+    return PayloadItems.attach(this, name, type, items);
+  }
+
+  /**
+   * Returns a stream's lines of JSON as objects, however its bytes are cut. Blank lines are skipped, and the last line
+   * needs no line end. The result takes over the {@linkplain #stream(String) stream of bytes}, and fails as that does.
+   *
+   * <p>A bad line fails the stream after the items before it. In a reply the failure is {@code UNREADABLE_REPLY}. In a
+   * request it is a {@link io.borough.error.HandlerException}, which is the handler's answer when it lets the failure
+   * pass: 400 {@code UNREADABLE_ITEM}, 413 {@code ITEM_TOO_LARGE} for more than 1 MiB, or 400 {@code MISSING_STREAM}.
+   *
+   * @param name the stream's name
+   * @param type a class that Jackson can read, or {@code Buffer.class} for the bytes as they are
+   * @param <T> the items
+   * @return never null: without a stream of that name, a stream that fails
+   * @throws IllegalStateException when the stream is being read as another type
+   */
+  default <T> ItemStream<T> items(String name, Class<T> type) {
+    return new PayloadItems(this, false).read(name, type);
+  }
+
+  /**
    * Returns the names of the streams, in the order they were attached.
    *
    * @return names that cannot be changed through this set; at most 64

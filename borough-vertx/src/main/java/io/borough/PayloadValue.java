@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
+import io.borough.impl.spi.ReplyMark;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /** The implementation of {@link Payload}. Used by one thread at a time. */
-final class PayloadValue implements Payload {
+final class PayloadValue implements Payload, ReplyMark {
   private static final int MAX_STREAMS = 64;
   private static final int MAX_NAME_LENGTH = 128;
 
@@ -24,6 +25,8 @@ final class PayloadValue implements Payload {
   private final MultiMap headers;
   private Map<String, ReadStream<Buffer>> streams = Collections.emptyMap(); // most payloads never need a map
   private Object tree; // of a body that is JSON text, once it was asked for; its holder may have changed it
+  private PayloadItems items; // null until a stream is read as objects
+  private boolean reply;
 
   PayloadValue(Object body) {
     this.body = body;
@@ -91,6 +94,19 @@ final class PayloadValue implements Payload {
   @Override
   public ReadStream<Buffer> stream(String name) {
     return streams.get(name);
+  }
+
+  @Override
+  public <T> ItemStream<T> items(String name, Class<T> type) {
+    if (items == null) {
+      items = new PayloadItems(this, reply);
+    }
+    return items.read(name, type);
+  }
+
+  @Override
+  public void markAsReply() {
+    reply = true;
   }
 
   @Override

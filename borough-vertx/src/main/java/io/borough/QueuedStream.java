@@ -7,20 +7,23 @@ import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * A stream whose elements wait until its reader wants them. The end, or the failure, comes after them, with or
- * without demand. A reader that removes its exception handler, or the handler of a flowing stream, abandons it.
+ * without demand. A reader that removes the handler of a flowing stream abandons it.
  *
- * <p>Thread: any, if there is a context; its handlers are called there. Otherwise one thread at a time.
+ * <p>Thread: as {@link PullStream}.
  *
  * @param <E> what waits
  * @param <T> what the reader gets
  */
 abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   private final ArrayDeque<E> waiting = new ArrayDeque<>();
+  private final Queue<Runnable> posted = new ConcurrentLinkedQueue<>(); // what the source was asked for
   private boolean ended; // gets nothing more
-  private BoroughException failure; // why it has ended before all was read; otherwise null
+  private Throwable failure; // why it has ended before all was read; otherwise null
 
   QueuedStream(Context context) {
     super(context);
@@ -29,13 +32,28 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   /** Turns what has waited into what the reader gets. A {@link BoroughException} fails the stream. */
   abstract T open(E next);
 
-  /** Called when nothing waits and the reader wants more. */
-  void wanted() {
+  /** Called when nothing waits, with or without demand. */
+  void refill() {
     // whoever adds elements does so when there are some
   }
 
   /** Called once when the stream has ended by a failure or because its reader has abandoned it. */
-  abstract void released();
+  abstract void released(Throwable cause);
+
+  /**
+   * Returns whether the stream is a service's result. Such a stream ends also without a handler, and a reader that
+   * removes its exception handler abandons it. Other streams do neither, so that a request that one node has refused
+   * can take them to another node.
+   */
+  boolean isResult() {
+    return false;
+  }
+
+  /** Has the context handle an event of the source after the former ones, whichever threads they came from. */
+  final void post(Runnable event) {
+    posted.add(event);
+    run(() -> posted.remove().run());
+  }
 
   // For subclasses, on the stream's context
 
@@ -52,7 +70,7 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   }
 
   /** Ends the stream after what waits. */
-  final void end(BoroughException cause) {
+  final void end(Throwable cause) {
     if (!ended) {
       ended = true;
       failure = cause;
@@ -61,12 +79,12 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   }
 
   /** Fails the stream at once: what waits is dropped. */
-  final void fail(BoroughException cause) {
+  final void fail(Throwable cause) {
     waiting.clear();
     failure = cause;
     if (!ended) {
       ended = true;
-      released();
+      released(cause);
     }
     deliver();
   }
@@ -91,13 +109,29 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
     if (!waiting.isEmpty()) {
       return;
     }
-    if (failure != null) {
-      emitFailure(failure);
-    } else if (ended) {
-      emitEnd();
-    } else if (isWanted()) {
-      wanted();
+    if (!ended) {
+      refill();
+    } else if (isResult() || hadHandler()) {
+      finish();
     }
+  }
+
+  private void finish() {
+    if (failure == null) {
+      emitEnd();
+    } else {
+      emitFailure(failure);
+    }
+  }
+
+  @Override
+  public final void release(Throwable cause) {
+    run(() -> stop(cause));
+  }
+
+  @Override
+  protected final void readerDetached() {
+    readerLeft();
   }
 
   @Override
@@ -110,7 +144,7 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   @Override
   public final ReadStream<T> exceptionHandler(Handler<Throwable> next) {
     super.exceptionHandler(next);
-    if (next == null) { // Vert.x's pipes and Borough's streams abandon a source in this way
+    if (next == null && isResult()) {
       run(this::readerLeft);
     }
     return this;

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Flow;
 
 /**
  * Publishes the same items to many readers, each with its own stream. An actor keeps it in a field to notify callers of
@@ -188,6 +189,12 @@ public final class Subscribers<T> {
       return (ReadStream<Buffer>) this;
     }
 
+    /** A subscriber requests on any thread, and this stream belongs to the actor's context. */
+    @Override
+    public Flow.Publisher<T> toPublisher() {
+      return new ForeignStream<>(this).toPublisher();
+    }
+
     private void put(Published<T> next) {
       waitingBytes += next.bytes;
       add(next);
@@ -219,7 +226,12 @@ public final class Subscribers<T> {
     }
 
     @Override
-    void released() {
+    boolean isResult() {
+      return true;
+    }
+
+    @Override
+    void released(Throwable cause) {
       sources.remove(this);
     }
   }

@@ -2,7 +2,6 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.streams.ReadStream;
 
 /**
  * The items of a stream that is asked for again whenever it breaks: each once, in their order, and none left out.
@@ -27,7 +26,7 @@ import io.vertx.core.streams.ReadStream;
  *
  * @param <T> the items
  */
-public interface Subscription<T> extends ReadStream<T> {
+public interface Subscription<T> extends ItemStream<T> {
   /**
    * Sets the handler of the failure after which the stream is not asked for again.
    */
@@ -57,5 +56,6 @@ public interface Subscription<T> extends ReadStream<T> {
    *
    * @return completes on the caller's context, when no handler will be called any more. Never fails
    */
+  @Override
   Future<Void> close();
 }

@@ -2,7 +2,6 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.streams.ReadStream;
 
 /**
  * A {@link ChangeStream} whose keys and values are decoded by codecs.
@@ -14,7 +13,7 @@ import io.vertx.core.streams.ReadStream;
  * @param <K> the type of keys
  * @param <V> the type of values
  */
-public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>> {
+public interface TypedChangeStream<K, V> extends ItemStream<TypedChange<K, V>> {
   @Override
   TypedChangeStream<K, V> exceptionHandler(Handler<Throwable> handler);
 
@@ -46,5 +45,6 @@ public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>> {
    *
    * @return completes on the caller's context; never fails
    */
+  @Override
   Future<Void> close();
 }

@@ -2,7 +2,6 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.streams.ReadStream;
 
 /**
  * An {@link EntryStream} whose keys and values are decoded by codecs.
@@ -14,7 +13,7 @@ import io.vertx.core.streams.ReadStream;
  * @param <K> the type of keys
  * @param <V> the type of values
  */
-public interface TypedEntryStream<K, V> extends ReadStream<TypedEntry<K, V>> {
+public interface TypedEntryStream<K, V> extends ItemStream<TypedEntry<K, V>> {
   @Override
   TypedEntryStream<K, V> exceptionHandler(Handler<Throwable> handler);
 
@@ -38,5 +37,6 @@ public interface TypedEntryStream<K, V> extends ReadStream<TypedEntry<K, V>> {
    *
    * @return completes on the caller's context; never fails
    */
+  @Override
   Future<Void> close();
 }

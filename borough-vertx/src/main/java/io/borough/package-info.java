@@ -20,6 +20,8 @@
  *   <dt>Tasks</dt>
  *   <dd>{@link Task}, {@link StartedTask}, {@link TaskFailure}, {@link TaskResult}, {@link TaskInfo},
  *       {@link BlockingCall}, {@link BlockingRun}</dd>
+ *   <dt>Streams</dt>
+ *   <dd>{@link ItemStream}, {@link Channel}</dd>
  *   <dt>Subscriptions</dt>
  *   <dd>{@link Subscribers}, {@link Subscription}</dd>
  *   <dt>Change feeds</dt>

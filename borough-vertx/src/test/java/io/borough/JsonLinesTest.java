@@ -40,7 +40,7 @@ class JsonLinesTest {
     }
 
     @Override
-    void released() {
+    void released(Throwable cause) {
       letGo = true;
     }
   }

@@ -1,5 +1,6 @@
 package io.borough.impl.spi;
 
+import io.borough.ItemStream;
 import io.borough.error.Failures;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
@@ -42,6 +43,8 @@ public final class Sources {
   public static void release(ReadStream<?> source, Throwable cause) {
     if (source instanceof Releasable own) {
       guarded(() -> own.release(cause));
+    } else if (source instanceof ItemStream<?> closable) {
+      guarded(closable::close);
     } else if (!hasEnded(source)) {
       guarded(() -> source.handler(null));
       guarded(() -> {

@@ -272,6 +272,11 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     abandon();
   }
 
+  @Override
+  protected void closed() {
+    abandon();
+  }
+
   private void finish() {
     if (failure != null) {
       streams.letGo(this);

@@ -1,12 +1,19 @@
 package io.borough.impl.stream;
 
+import io.borough.ItemStream;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.spi.Releasable;
+import io.borough.impl.spi.SerialRunner;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,20 +28,23 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread: the reader may call from any thread; its handlers and demand take effect at once, though an element that
  * is being delivered may still arrive. Handlers and the subclass's hooks run on the context. A stream without a context
- * is used by one thread at a time, on which they run.
+ * runs them on the threads that call it, one at a time.
  *
  * @param <T> the elements
  * @param <S> the type that the fluent methods return; the subclass must be of that type
  */
-public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStream<T> {
+public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStream<T>, Releasable {
   private static final EscapingLog LOG = new EscapingLog(PullStream.class);
 
   private final Context context; // or null
+  private final SerialRunner serial; // in place of a context
   private final AtomicLong demand = new AtomicLong(Demand.UNBOUNDED);
   private final FinalEvent<Void> end;
   private final FinalEvent<Throwable> failure;
   private volatile Handler<T> handler;
   private volatile boolean hadHandler;
+  private volatile boolean handlerRemoved;
+  private volatile boolean exceptionHandlerRemoved;
   private boolean delivering; // this and the following fields belong to the context
   private boolean changed; // during the present delivery
   private boolean done;
@@ -46,8 +56,14 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
    */
   protected PullStream(Context context) {
     this.context = context;
+    this.serial = context == null ? new SerialRunner() : null;
     this.end = new FinalEvent<>(this.context);
     this.failure = new FinalEvent<>(this.context);
+  }
+
+  /** Returns the context for a stream that reads another one: that stream's, or else the current one or null. */
+  protected static Context contextFor(ReadStream<?> source) {
+    return source instanceof PullStream<?, ?> own && own.context != null ? own.context : Vertx.currentContext();
   }
 
   // What a subclass implements
@@ -63,10 +79,15 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
 
   /**
    * Releases the source, because the handler or {@link #poll} has thrown. The stream is done, and its reader gets the
-   * failure next. Also called when the handler has closed the stream before it threw.
+   * failure next. Also called when the handler has closed the stream before it threw, and by {@link #stop}.
    */
   protected void aborted(BoroughException cause) {
     // some streams hold nothing but memory
+  }
+
+  /** Ends the stream silently and releases its source, because the reader has called {@link #close}. */
+  protected void closed() {
+    stop(ErrorCode.STREAM_RESET.failure("the reader gave the stream up"));
   }
 
   /** Called after the handler's call for an element, also when it has thrown. */
@@ -79,6 +100,14 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
    * other one. Never called without a context. By default the stream waits for another handler.
    */
   protected void readerLeft() {
+    // the elements stay
+  }
+
+  /**
+   * Called, perhaps several times, when a task has left the stream {@linkplain #isDetached detached}, as pipes and the
+   * bindings of RxJava and Mutiny do when they give a stream up.
+   */
+  protected void readerDetached() {
     // the elements stay
   }
 
@@ -165,6 +194,24 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
     }
   }
 
+  /** Returns a future that completes as another one does, in a later task of the current context if there is one. */
+  public static Future<Void> forCaller(Future<Void> outcome) {
+    return CallerContext.returning(outcome);
+  }
+
+  /** Calls a handler in a later task of a context, or at once if the context is null. Reports what it throws. */
+  public static <E> void callLater(Context context, Handler<E> handler, E event) {
+    if (context != null) {
+      CallerContext.runLater(context, () -> handler.handle(event));
+      return;
+    }
+    try {
+      handler.handle(event);
+    } catch (RuntimeException e) {
+      report(null, e);
+    }
+  }
+
   /** Reports the end, unless the stream is done. */
   protected final void emitEnd() {
     if (!done) {
@@ -199,6 +246,14 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
     done = true;
   }
 
+  /** Ends the stream without calling any handler and releases its source, unless the stream is done. */
+  protected final void stop(Throwable cause) {
+    if (!done) {
+      done = true;
+      aborted(Failures.of(cause));
+    }
+  }
+
   /** Returns whether the stream has ended in any way. */
   protected final boolean isDone() {
     return done;
@@ -209,6 +264,11 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
   /** Returns whether there is a handler and demand. */
   protected final boolean isWanted() {
     return handler != null && demand.get() > 0;
+  }
+
+  /** Returns whether the reader has removed its handler and its exception handler, and the stream is not paused. */
+  protected final boolean isDetached() {
+    return handlerRemoved && exceptionHandlerRemoved && demand.get() > 0;
   }
 
   protected final long demand() {
@@ -236,7 +296,16 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
     if (context != null) {
       return CallerContext.run(context, task);
     }
-    task.run();
+    serial.run(task);
+    return true;
+  }
+
+  /** As {@link #run}, but never within another task. */
+  protected final boolean runLater(Runnable task) {
+    if (context != null) {
+      return CallerContext.runLater(context, task);
+    }
+    serial.runLater(task);
     return true;
   }
 
@@ -258,6 +327,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
   @Override
   public S handler(Handler<T> next) {
     handler = next;
+    handlerRemoved = next == null;
     if (next != null) {
       hadHandler = true;
     }
@@ -290,11 +360,42 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ReadStre
 
   @Override
   public S exceptionHandler(Handler<Throwable> next) {
+    exceptionHandlerRemoved = next == null;
     failure.setHandler(next);
+    checkDetached();
     return self();
   }
 
+  @Override
+  public Future<Void> close() {
+    Promise<Void> finished = Promise.promise();
+    boolean accepted = run(() -> {
+      try {
+        closed();
+      } finally {
+        finished.complete();
+      }
+    });
+    return accepted ? forCaller(finished.future()) : Future.succeededFuture();
+  }
+
+  @Override
+  public void release(Throwable cause) {
+    close();
+  }
+
+  private void checkDetached() {
+    if (isDetached()) {
+      runLater(() -> {
+        if (!done && isDetached()) {
+          readerDetached();
+        }
+      });
+    }
+  }
+
   private S readerChanged() {
+    checkDetached();
     if (context != null && flowsUnread()) {
       CallerContext.runLater(context, () -> {
         if (!done && flowsUnread()) {

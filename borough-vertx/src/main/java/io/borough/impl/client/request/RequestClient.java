@@ -18,6 +18,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.spi.ReplyMark;
 import io.borough.impl.stream.RepeatableStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.stream.StreamTransport;
@@ -239,7 +240,9 @@ public final class RequestClient {
         streams = new PayloadStreams(transport, from, maxBodyBytes);
       }
       try {
-        return streams.receive(parts);
+        Payload answer = streams.receive(parts);
+        ((ReplyMark) answer).markAsReply();
+        return answer;
       } catch (Throwable e) {
         streams.refuse(parts);
         // The code of a rejection would say that the request had no effect.

@@ -1,0 +1,410 @@
+package io.borough;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.spi.Sources;
+import io.borough.impl.stream.PullStream;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+
+/**
+ * A stream to write to, whose items come out of its {@linkplain #reader() reader} in their order.
+ *
+ * <pre>{@code
+ * Channel<Ack> acks = Channel.create();
+ * Payload reply = Payload.of(null).items("body", Ack.class, acks.reader());
+ * acks.write(new Ack(1));
+ * acks.end();
+ * }</pre>
+ *
+ * <p>A writer keeps to the reader's pace by awaiting each write, or by {@link #writeQueueFull} and
+ * {@link #drainHandler}, as a pipe does. The queue is full with 256 items, or with 1 MiB of buffers or strings. A
+ * writer that goes on regardless fails the channel with {@code OVERLOADED} when 16,384 further items or 64 MiB wait.
+ *
+ * <p>A channel that has failed takes no further item, so the reader never gets a stream with a hole. When the reader
+ * gives up, the open writes, all later ones and the end fail, and the exception handler is called.
+ *
+ * <p>Thread: any, also several at once. A future completes on its caller's context, and a handler runs on the context
+ * on which it was set. Without such a context they may run on the reader's thread.
+ *
+ * @param <T> the items, which must not change after they were written
+ */
+public final class Channel<T> implements WriteStream<T> {
+  private static final int DEFAULT_FULL_ITEMS = 256;
+  private static final int FULL_BYTES = 1 << 20;
+  private static final int MAX_EXCESS_ITEMS = 16_384;
+  private static final int MAX_BYTES = 64 << 20;
+
+  private final Promise<Void> outcome = Promise.promise(); // succeeds when the reader has taken all items
+
+  // The lock guards the fields below. No handler is called and no promise is completed while it is held.
+  private final Object lock = new Object();
+  private final Queue<Write<T>> waiting = new ArrayDeque<>();
+  private long waitingBytes;
+  private int fullItems = DEFAULT_FULL_ITEMS;
+  private boolean ended;
+  private Throwable failure;
+  private boolean drainOwed; // the queue has been full since the last drain
+  private boolean seenFull; // by a writer that has set no drain handler since
+  private Listener<Void> drainListener;
+  private Listener<Throwable> failureListener;
+  private Reader reader; // null until it is asked for
+  private boolean waking; // a task is on its way to the reader
+
+  private record Write<T>(T item, int bytes, Promise<Void> taken) {}
+
+  /** A handler, and the context on which it was set or null. */
+  private record Listener<E>(Handler<E> handler, Context context) {
+    static <E> Listener<E> of(Handler<E> handler) {
+      return handler == null ? null : new Listener<>(handler, Vertx.currentContext());
+    }
+
+    static <E> void call(Listener<E> listener, E event) {
+      if (listener != null) {
+        PullStream.callLater(listener.context, listener.handler, event);
+      }
+    }
+  }
+
+  private Channel() {}
+
+  /**
+   * Makes an empty channel.
+   *
+   * @param <T> the items
+   * @return a channel that takes writes at once
+   */
+  public static <T> Channel<T> create() {
+    return new Channel<>();
+  }
+
+  /**
+   * Returns the reading end. The reader gives up by closing it, or by removing the handlers while it flows.
+   *
+   * @return always the same stream, whose handlers run on the context of the first call
+   */
+  public ItemStream<T> reader() {
+    Reader only;
+    synchronized (lock) {
+      if (reader == null) {
+        reader = new Reader();
+      }
+      only = reader;
+    }
+    wake();
+    return only;
+  }
+
+  /**
+   * Adds an item.
+   *
+   * @param item null fails the channel with {@code INVALID_ARGUMENT}
+   * @return completes when the reader has taken the item, so send the reader's payload before you await it. A payload
+   *     takes items as far as its receiver has room for them. Fails if the reader gives up first, if the channel has
+   *     failed, and with {@code INVALID_ARGUMENT} after {@link #end()}
+   */
+  @Override
+  public Future<Void> write(T item) {
+    Write<T> write = new Write<>(item, bytesOf(item), Promise.promise());
+    Throwable refusal;
+    boolean failsNow = false;
+    synchronized (lock) {
+      refusal = refusalOf(item);
+      if (refusal == null) {
+        waiting.add(write);
+        waitingBytes += write.bytes();
+        drainOwed |= isFull();
+      } else if (isOpen()) {
+        failure = refusal;
+        failsNow = true;
+      }
+    }
+    if (failsNow) {
+      informWriter(refusal);
+    }
+    wake();
+    return PullStream.forCaller(refusal == null ? write.taken().future() : Future.failedFuture(refusal));
+  }
+
+  private static <T> int bytesOf(T item) {
+    return item instanceof Buffer bytes ? bytes.length() : item instanceof String text ? text.length() : 0;
+  }
+
+  private Throwable refusalOf(T item) {
+    if (failure != null) {
+      return failure;
+    } else if (ended || item == null) {
+      return Failures.received(
+          ErrorCode.INVALID_ARGUMENT.failure(ended ? "the channel has ended" : "a stream has no nulls"));
+    } else if (waiting.size() - fullItems >= MAX_EXCESS_ITEMS || waitingBytes >= MAX_BYTES) {
+      return ErrorCode.OVERLOADED.failure(waiting.size() + " items wait for the channel's reader: "
+          + "await each write, or stop writing while writeQueueFull() is true");
+    }
+    return null;
+  }
+
+  /**
+   * Ends the stream after the items that were written. Ending again is no error.
+   *
+   * @return completes when the reader has taken all items. Fails if the reader gives up first, or the channel has
+   *     failed
+   */
+  @Override
+  public Future<Void> end() {
+    synchronized (lock) {
+      ended = true;
+    }
+    wake();
+    return PullStream.forCaller(outcome.future());
+  }
+
+  @Override
+  public Future<Void> end(T last) {
+    Future<Void> written = write(last);
+    Future<Void> all = end();
+    return written.compose(taken -> all);
+  }
+
+  /**
+   * Fails the stream after the items that were written, unless the channel has ended or failed. The exception handler
+   * is called too, for the sake of other writers.
+   *
+   * @param cause what the reader gets. The receiver of a payload gets a {@link io.borough.error.HandlerException} as it
+   *     is, and any other failure as {@code STREAM_RESET} with its message
+   */
+  public void fail(Throwable cause) {
+    Objects.requireNonNull(cause, "cause");
+    synchronized (lock) {
+      if (!isOpen()) {
+        return;
+      }
+      failure = cause;
+    }
+    informWriter(cause);
+    wake();
+  }
+
+  /** Returns whether the writer should stop. That is so for good once the channel has ended or failed. */
+  @Override
+  public boolean writeQueueFull() {
+    synchronized (lock) {
+      boolean full = isFull() || !isOpen();
+      seenFull |= full;
+      return full;
+    }
+  }
+
+  /**
+   * Sets the number of items with which the queue is full.
+   *
+   * @throws IllegalArgumentException when it is less than 1
+   */
+  @Override
+  public Channel<T> setWriteQueueMaxSize(int maxSize) {
+    if (maxSize < 1) {
+      throw new IllegalArgumentException("maxSize: " + maxSize + " is less than 1");
+    }
+    synchronized (lock) {
+      fullItems = maxSize;
+      drainOwed |= isFull();
+    }
+    signalDrain();
+    return this;
+  }
+
+  /**
+   * Sets the handler that is called whenever a full queue has become half empty. It is also called if that has happened
+   * between {@link #writeQueueFull} and this call.
+   */
+  @Override
+  public Channel<T> drainHandler(Handler<Void> handler) {
+    synchronized (lock) {
+      drainListener = Listener.of(handler);
+      drainOwed |= seenFull;
+      seenFull = false;
+    }
+    signalDrain();
+    return this;
+  }
+
+  /** Sets the handler that is called once when the reader gives up or the channel fails, also if that has happened. */
+  @Override
+  public Channel<T> exceptionHandler(Handler<Throwable> handler) {
+    Throwable known;
+    synchronized (lock) {
+      failureListener = Listener.of(handler);
+      known = failure;
+    }
+    if (known != null) {
+      informWriter(known);
+    }
+    return this;
+  }
+
+  /** Pipes a stream into this channel, and passes a failure of either to the other. */
+  Future<Void> writeAll(ItemStream<T> source) {
+    source.pipe().endOnFailure(false).to(this).onFailure(this::fail);
+    return PullStream.forCaller(outcome.future().onFailure(cause -> Sources.release(source, cause)));
+  }
+
+  private boolean isOpen() {
+    return !ended && failure == null;
+  }
+
+  private boolean isFull() {
+    return waiting.size() >= fullItems || waitingBytes >= FULL_BYTES;
+  }
+
+  private void signalDrain() {
+    Listener<Void> listener;
+    synchronized (lock) {
+      if (!drainOwed || drainListener == null || !isOpen()
+          || waiting.size() > fullItems / 2 || waitingBytes > FULL_BYTES / 2) {
+        return;
+      }
+      drainOwed = false;
+      listener = drainListener;
+    }
+    Listener.call(listener, null);
+  }
+
+  private void informWriter(Throwable cause) {
+    Listener<Throwable> listener;
+    synchronized (lock) {
+      listener = failureListener;
+      failureListener = null;
+    }
+    outcome.tryFail(cause);
+    Listener.call(listener, cause);
+  }
+
+  private void wake() {
+    Reader present;
+    synchronized (lock) {
+      if (reader == null || waking) {
+        return;
+      }
+      waking = true;
+      present = reader;
+    }
+    present.wakeLater();
+  }
+
+  /** Drops the items that wait, because the reader has given up. */
+  private void abandon(Throwable cause) {
+    List<Write<T>> dropped;
+    Throwable first;
+    synchronized (lock) {
+      if (outcome.future().succeeded()) {
+        return;
+      }
+      failure = failure == null ? cause : failure;
+      first = failure;
+      dropped = List.copyOf(waiting);
+      waiting.clear();
+      waitingBytes = 0;
+    }
+    dropped.forEach(write -> write.taken().fail(first));
+    informWriter(first);
+  }
+
+  /** The reading end. Its fields belong to its context. */
+  private final class Reader extends PullStream<T, ReadStream<T>> {
+    private int announced; // the items that it has been woken for; the rest wait, so that other tasks run in between
+    private Write<T> handled; // whose item the handler has now, or null
+
+    Reader() {
+      super(Vertx.currentContext());
+    }
+
+    void wakeLater() {
+      boolean accepted = runLater(() -> {
+        synchronized (lock) {
+          waking = false;
+          announced = waiting.size();
+        }
+        deliver();
+      });
+      if (!accepted) {
+        abandon(ErrorCode.STOPPED.failure("the context of the channel's reader has ended"));
+      }
+    }
+
+    @Override
+    protected T poll() {
+      synchronized (lock) {
+        if (announced == 0 || waiting.isEmpty()) {
+          return null;
+        }
+        announced--;
+        handled = waiting.remove();
+        waitingBytes -= handled.bytes();
+        return handled.item();
+      }
+    }
+
+    @Override
+    protected void delivered(T item) {
+      Write<T> write = handled;
+      handled = null;
+      write.taken().tryComplete();
+      signalDrain();
+    }
+
+    @Override
+    protected void advance() {
+      Throwable cause;
+      synchronized (lock) {
+        if (isOpen() || !waiting.isEmpty() || !hadHandler()) { // until then its request may be sent to another node
+          return;
+        }
+        cause = failure;
+      }
+      if (cause == null) {
+        emitEnd();
+        outcome.tryComplete();
+      } else {
+        emitFailure(cause);
+      }
+    }
+
+    @Override
+    protected void aborted(BoroughException cause) {
+      if (handled != null) {
+        handled.taken().tryFail(cause);
+      }
+      abandon(cause);
+    }
+
+    @Override
+    protected void closed() {
+      if (handled != null) { // a handler that closes the stream has taken its item
+        handled.taken().tryComplete();
+      }
+      super.closed();
+    }
+
+    @Override
+    public void release(Throwable cause) {
+      if (!run(() -> stop(cause))) {
+        abandon(cause);
+      }
+    }
+
+    @Override
+    protected void readerDetached() {
+      close();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.borough;
+
+import io.borough.JsonLines.Origin;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.streams.ReadStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** The streams of one payload as streams of objects. Used by one thread at a time. */
+final class PayloadItems {
+  private static final String HTTP_BODY = "body";
+
+  private final Payload payload;
+  private final Origin origin;
+  private final Map<String, Opened> opened = new HashMap<>(); // a second reader would take the first one's bytes
+
+  private record Opened(Class<?> type, ItemStream<?> items) {}
+
+  PayloadItems(Payload payload, boolean reply) {
+    this.payload = payload;
+    this.origin = reply ? Origin.REPLY : Origin.REQUEST;
+  }
+
+  @SuppressWarnings("unchecked") // the type says that they are buffers
+  static <T> Payload attach(Payload payload, String name, Class<T> type, ReadStream<? extends T> items) {
+    Objects.requireNonNull(items, "items");
+    if (Objects.requireNonNull(type, "type") == Buffer.class) {
+      return payload.stream(name, (ReadStream<Buffer>) items);
+    }
+    payload.stream(name, JsonLines.write(items, type));
+    if (name.equals(HTTP_BODY) && !payload.headers().contains(HttpHeaders.CONTENT_TYPE)) {
+      payload.headers().set(HttpHeaders.CONTENT_TYPE, JsonLines.CONTENT_TYPE);
+    }
+    return payload;
+  }
+
+  @SuppressWarnings("unchecked") // the types are compared
+  <T> ItemStream<T> read(String name, Class<T> type) {
+    Objects.requireNonNull(type, "type");
+    ReadStream<Buffer> bytes = payload.stream(name);
+    if (bytes == null) {
+      Channel<T> missing = Channel.create();
+      missing.fail(origin.failure(400, "MISSING_STREAM",
+          "the payload has no stream " + name + "; its streams are " + payload.streamNames(), null));
+      return missing.reader();
+    }
+    Opened stream = opened.computeIfAbsent(name, first ->
+        new Opened(type, type == Buffer.class ? ItemStream.of(bytes) : JsonLines.read(bytes, type, name, origin)));
+    if (stream.type() != type) {
+      throw new IllegalStateException("the stream " + name + " is being read as " + stream.type().getName());
+    }
+    return (ItemStream<T>) stream.items();
+  }
+}
