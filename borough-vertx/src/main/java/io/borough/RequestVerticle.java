@@ -1,17 +1,64 @@
 package io.borough;
 
+import io.borough.impl.node.HandlerAttachment;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import java.util.Objects;
 
 /**
  * A verticle that answers requests for partitions: the base class of an application's handlers.
  *
- * <p>{@link Borough#deploy} deploys it. An instance must not keep data that has to last: the data belongs into the
- * {@link Partition}, because the next request for the partition may go to another instance or another node.
+ * <p>A handler with a pattern is deployed as any verticle, with instances and in any threading model. It serves on the
+ * data nodes of its Vert.x, such as a {@link BoroughVerticle}, from the moment when its deployment has succeeded. Its
+ * undeployment waits up to 30 s for its open requests before {@link #stop()} is called. A subclass that overrides
+ * {@code start} or {@code stop} need not call these methods. {@link Borough#deploy} deploys a handler on one node, also
+ * without a pattern.
+ *
+ * <p>An instance must not keep data that has to last: the data belongs into the {@link Partition}, because the next
+ * request for the partition may go to another instance or another node.
  */
 public abstract class RequestVerticle extends VerticleBase {
-  /** For subclasses. */
-  protected RequestVerticle() {}
+  static {
+    HandlerAttachment.findBy(handler -> handler.attachment);
+  }
+
+  private final HandlerAttachment attachment;
+
+  /**
+   * Creates a handler whose pattern is the {@code boroughPattern} of its configuration, or comes from {@link
+   * Borough#deploy}. If Vert.x deploys it without one, it serves nothing and logs a warning.
+   */
+  @SuppressWarnings("this-escape") // the attachment only keeps the reference
+  protected RequestVerticle() {
+    attachment = new HandlerAttachment(this, null, () -> context);
+  }
+
+  /**
+   * Creates a handler for the partitions of a pattern. Its deployment fails with {@code INVALID_ARGUMENT} when the
+   * pattern is malformed or another class has it, and with {@code NOT_STARTED} when its Vert.x has no data node. But
+   * if its configuration has the object {@code borough} then, it deploys a {@link BoroughVerticle} as its child.
+   *
+   * @param pattern one name, or the beginning of names and a {@code *}. The {@code boroughPattern} of the verticle's
+   *     configuration replaces it, and a pattern that is passed to {@link Borough#deploy} replaces both
+   */
+  @SuppressWarnings("this-escape") // the attachment only keeps the reference
+  protected RequestVerticle(String pattern) {
+    attachment = new HandlerAttachment(this, Objects.requireNonNull(pattern, "pattern"), () -> context);
+  }
+
+  @Override
+  public void init(Vertx vertx, Context context) {
+    super.init(vertx, context);
+    attachment.attach(context);
+  }
+
+  @Override
+  public Future<?> start() throws Exception {
+    Future<Void> attached = attachment.attach(context);
+    return attached.succeeded() ? super.start() : attached;
+  }
 
   /**
    * Answers a request.

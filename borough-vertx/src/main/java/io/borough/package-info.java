@@ -6,8 +6,10 @@
  * <i>partition</i> of that name, and each call runs as a {@link Turn}. These are the package's types, by task:
  *
  * <dl>
+ *   <dt>A node</dt>
+ *   <dd>{@link Borough}, {@link BoroughVerticle}</dd>
  *   <dt>Services</dt>
- *   <dd>{@link Borough}, {@link ServiceActor}, {@link Turn}, {@link ReadTurn}, {@link Shared}, {@link Internal},
+ *   <dd>{@link ServiceActor}, {@link Turn}, {@link ReadTurn}, {@link Shared}, {@link Internal},
  *       {@link Call}, {@link ServiceCall}, {@link Deactivation}</dd>
  *   <dt>State</dt>
  *   <dd>{@link Value}, {@link Table}, {@link TableRange}, {@link Page}, {@link StateDeclaration},

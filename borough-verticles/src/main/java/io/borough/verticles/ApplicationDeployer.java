@@ -16,6 +16,7 @@ import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.HandlerVerticle;
+import io.borough.verticles.handler.PatternHandlers;
 import io.borough.verticles.schema.SchemaGate;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -36,29 +37,31 @@ final class ApplicationDeployer {
   private final Supplier<Vertx> ownVertx; // throws while the node does not run
   private final HandlerHost host;
   private final HandlerPool handlers; // those without a pattern
+  private final PatternHandlers patterns;
   private final DeploymentRegistry registry;
   private final SchemaGate gate;
   private volatile boolean shared;
 
   ApplicationDeployer(BoroughOptions options, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
-      HandlerPool handlers, DeploymentRegistry registry, SchemaGate gate) {
+      HandlerPool handlers, PatternHandlers patterns, DeploymentRegistry registry, SchemaGate gate) {
     this.options = options;
     this.given = given;
     this.ownVertx = ownVertx;
     this.host = host;
     this.handlers = handlers;
+    this.patterns = patterns;
     this.registry = registry;
     this.gate = gate;
   }
 
-  /** Deploys handlers for the partitions that match no pattern. */
+  /** Deploys handlers for their own pattern or, without one, for the partitions that match no pattern. */
   Future<String> deployHandlers(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
     if (handler == null || deploymentOptions == null) {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }
     try {
-      return deployVerticles(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight()),
-          deploymentOptions);
+      return deployVerticles(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight())
+          .orOwnPattern(patterns), deploymentOptions);
     } catch (Throwable e) { // also an Error of the supplier
       return refused(Failures.of(e));
     }

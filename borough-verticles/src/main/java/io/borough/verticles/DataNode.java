@@ -24,6 +24,7 @@ import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.TaskInterface;
 import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.node.AbstractNode;
+import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
 import io.borough.info.Health;
@@ -31,6 +32,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
+import io.borough.verticles.handler.PatternHandlers;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.net.HostResolver;
 import io.borough.verticles.node.Machine;
@@ -66,6 +68,7 @@ final class DataNode extends AbstractNode {
   private final ClientRuntime client;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
+  private final PatternHandlers patterns;
   private final SchemaGate gate;
   private final ApplicationDeployer deployer;
   private final NodeLifecycle life;
@@ -108,14 +111,22 @@ final class DataNode extends AbstractNode {
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
     this.gate = new SchemaGate(options, registry);
-    this.deployer =
-        new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, registry, gate);
+    this.patterns = new PatternHandlers(registry, client.ticker(), options.getMaxRequestsInFlight(), client::isOpen);
+    this.deployer = new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, patterns,
+        registry, gate);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
+    if (given != null) {
+      DeployedHandlers.of(given).addNode(patterns);
+    }
   }
 
   private NodeBootstrap bootstrap(Supplier<Future<?>> deployments) {
+    Supplier<Future<?>> withHandlers = () -> {
+      DeployedHandlers.of(client.vertx()).addNode(patterns);
+      return deployments.get();
+    };
     parts = new NodeBootstrap(options, given, machine, client,
-        new NodeBootstrap.Application(handlers, registry, gate, deployments),
+        new NodeBootstrap.Application(handlers, registry, gate, withHandlers),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
     return parts;
   }
@@ -135,6 +146,16 @@ final class DataNode extends AbstractNode {
   }
 
   @Override
+  protected void unshare() {
+    shared.undeployAll();
+  }
+
+  @Override
+  protected Future<Void> prepareStop() {
+    return life.isBegun() ? parts.prepareStop() : Future.succeededFuture();
+  }
+
+  @Override
   public Future<Health> readiness() {
     return CallerContext.returning(life.running().map(NodeLifecycle.Run::readiness).orElseGet(this::notRunning));
   }
@@ -150,7 +171,22 @@ final class DataNode extends AbstractNode {
     if (!life.isBegun()) {
       gate.startsBare(shared != null);
     }
-    return life.start();
+    return withHandlers(life.start());
+  }
+
+  /** Lets handlers be deployed on the application's Vert.x during a start. */
+  private Future<Void> withHandlers(Future<Void> start) {
+    followLife();
+    return start.onFailure(cause -> followLife());
+  }
+
+  /** Tells the handlers of the application's Vert.x whether this node runs. A Vert.x of its own ends with the node. */
+  private void followLife() {
+    if (given != null) {
+      synchronized (life) {
+        DeployedHandlers.of(given).setRunning(patterns, life.isBegun());
+      }
+    }
   }
 
   @Override
@@ -163,7 +199,7 @@ final class DataNode extends AbstractNode {
       mayDeploy.tryComplete();
       return deployed;
     };
-    return life.start(() -> bootstrap(once))
+    return withHandlers(life.start(() -> bootstrap(once)))
         .compose(started -> once.get()) // a node that was started before deploys now
         .mapEmpty();
   }
@@ -222,6 +258,7 @@ final class DataNode extends AbstractNode {
   }
 
   private void stopped() {
+    followLife();
     LeaveRequester ended;
     Handler<Void> listener;
     synchronized (this) {

@@ -50,6 +50,12 @@ final class SharedDeployments {
     return CallerContext.returning(first);
   }
 
+  /** Begins to undeploy all verticles. */
+  synchronized void undeployAll() {
+    deployments.values().forEach(each -> each.onSuccess(vertx::undeploy));
+    deployments.clear();
+  }
+
   private static JsonObject settingsOf(DeploymentOptions options) {
     ActorOptions bounds = new ActorOptions(options); // which have no JSON form
     return options.toJson().copy().put("actors", JsonArray.of(bounds.getIdleMs(), bounds.getMaxActive(),

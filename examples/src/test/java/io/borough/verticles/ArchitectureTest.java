@@ -130,7 +130,7 @@ class ArchitectureTest {
   @Test
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
-        "Contexts", "Lanes", "ServiceCallContext", "VertxCloseHook", // contexts and close hooks
+        "Contexts", "Lanes", "ServiceCallContext", "VertxCloseHook", "VerticleHooks", // contexts and close hooks
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
         "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
@@ -321,6 +321,7 @@ class ArchitectureTest {
   void theApiImportsNoImplementationButItsBridgesItsFactoryAndTheBaseOfStreams() {
     noClasses().that().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
         "io.borough.info").and().haveNameNotMatching("io.borough.(Borough|ChangeCursor)")
+        .and().haveNameNotMatching("io.borough.(Borough|Request)Verticle") // they create or find a node
         .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(equivalentTo(PullStream.class)))
             .and(not(resideInAPackage("io.borough.impl.spi"))))
         .check(classes);

@@ -61,6 +61,7 @@ public final class DeploymentRegistry {
   private volatile UnaryOperator<Supplier<? extends PartitionActor>> wrapper = UnaryOperator.identity();
   private volatile Collection<TurnRunner> functionRunners = List.of();
   private volatile long changedNanos;
+  private volatile Long undeployedNanos; // null until a handler with its own pattern is undeployed
   private volatile boolean held;
   private volatile BiFunction<Actors, Payload, Future<Boolean>> otherCode; // set before actors with a schema serve
   private volatile OldFormsSource oldForms = (partition, origin, context) -> Future.succeededFuture(OldForms.NONE);
@@ -204,6 +205,17 @@ public final class DeploymentRegistry {
       deployments.remove(pattern, deployment);
       notifyListener();
     }
+  }
+
+  /** Notes that a handler with its own pattern is being undeployed. */
+  void noteUndeployment() {
+    undeployedNanos = ticker.nanos();
+  }
+
+  /** Returns whether the last {@link #noteUndeployment} was less than this time ago. */
+  boolean hasUndeployedWithin(long nanos) {
+    Long at = undeployedNanos;
+    return at != null && ticker.nanos() - at < nanos;
   }
 
   /** Ends the actors whose partitions a pattern gets or gives back: the turns of others write what they do not know. */

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Handlers that share requests: those of one pattern, or a node's handlers without a pattern. Thread: any. */
@@ -48,8 +49,14 @@ public final class HandlerPool {
     instances.remove(instance);
   }
 
+  /** Returns whether no handler takes requests. */
   boolean isEmpty() {
-    return instances.isEmpty();
+    for (Instance each : instances) {
+      if (each.takesRequests.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the number of open requests of this pool's handlers. */
@@ -87,6 +94,11 @@ public final class HandlerPool {
     }
     if (least != null) {
       least.acquire();
+      if (!least.takesRequests.getAsBoolean()) { // its undeployment may have counted the open requests just before
+        least.begun();
+        least.release();
+        return acquire(own, partitions);
+      }
     }
     return least;
   }
@@ -97,6 +109,7 @@ public final class HandlerPool {
     private final Context context;
     private final Function<Request, Future<Payload>> handler;
     private final int maxOpen;
+    private final BooleanSupplier takesRequests;
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger(); // those of the open requests that were not begun
 
@@ -106,6 +119,13 @@ public final class HandlerPool {
      * @param name its name in the log
      */
     Instance(String name, Context context, Function<Request, Future<Payload>> handler, int maxOpen) {
+      this(name, context, handler, maxOpen, () -> true);
+    }
+
+    /** Creates a handler that is in its pool also while it starts, and while it finishes its last requests. */
+    Instance(String name, Context context, Function<Request, Future<Payload>> handler, int maxOpen,
+        BooleanSupplier takesRequests) {
+      this.takesRequests = takesRequests;
       this.name = name;
       this.context = context;
       this.handler = handler;
@@ -122,7 +142,8 @@ public final class HandlerPool {
 
     private boolean hasRoom(int own, int partitions) {
       int reserve = maxOpen / RESERVE_SHARE;
-      return open.get() < maxOpen + (own < reserve && partitions < RESERVE_SHARE ? reserve : 0);
+      return takesRequests.getAsBoolean()
+          && open.get() < maxOpen + (own < reserve && partitions < RESERVE_SHARE ? reserve : 0);
     }
 
     private boolean isFreerThan(Instance other) {

@@ -1,6 +1,10 @@
 package io.borough.verticles.handler;
 
 import io.borough.RequestVerticle;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.node.DeployedHandlers;
+import io.borough.impl.node.HandlerAttachment;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -14,6 +18,8 @@ public final class HandlerVerticle extends VerticleBase {
   private final RequestVerticle inner;
   private final int maxOpen;
   private final Runnable stopping;
+  private DeployedHandlers.Node patterns; // null when the handler's own pattern does not count
+  private DeployedHandlers.Registration registration; // null unless the handler serves its own pattern
   private HandlerPool.Instance instance;
 
   /**
@@ -33,8 +39,23 @@ public final class HandlerVerticle extends VerticleBase {
     this.maxOpen = maxOpen;
   }
 
+  /** Lets a handler that has a pattern of its own serve that one, and stay out of the pool. Returns this verticle. */
+  public HandlerVerticle orOwnPattern(DeployedHandlers.Node node) {
+    patterns = node;
+    return this;
+  }
+
   @Override
   public Future<?> start() throws Exception {
+    String pattern = HandlerAttachment.claim(inner, context);
+    if (pattern != null && patterns != null) {
+      registration = patterns.serve(pattern, inner, context);
+      Contexts.addCloseHook(context, done -> { // also after a start that has failed
+        registration.remove();
+        done.succeed();
+      });
+      return inner.deploy(context);
+    }
     return inner.deploy(context).onSuccess(started -> {
       instance = new HandlerPool.Instance(inner.getClass().getName(), context, inner::answer, maxOpen);
       handlers.add(instance);
@@ -43,10 +64,21 @@ public final class HandlerVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() throws Exception {
+    if (registration != null) {
+      return CallerContext.returning(registration.drain()).compose(drained -> stopInner());
+    }
     stopping.run();
     if (instance != null) {
       handlers.remove(instance);
     }
-    return inner.undeploy(context);
+    return stopInner();
+  }
+
+  private Future<?> stopInner() {
+    try {
+      return inner.undeploy(context);
+    } catch (Exception e) {
+      return Future.failedFuture(e);
+    }
   }
 }

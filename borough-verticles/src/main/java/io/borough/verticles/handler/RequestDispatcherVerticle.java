@@ -20,6 +20,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.TaskMessages.EndTask;
+import io.borough.impl.node.HandlerAttachment;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.OwnPartitions;
@@ -80,6 +81,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private HandlerRunner handlerRunner; // set by start
   private int early; // requests that wait for the handlers of a node that starts
   private boolean retiring;
+  private volatile boolean handingOver;
   private volatile long servedNanos; // when the node had started, or 0
 
   /**
@@ -154,6 +156,19 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     servedNanos = ticker.nanos();
   }
 
+  /** Notes that the node transfers its leaderships in order to stop. Any thread. */
+  public void handingOver() {
+    handingOver = true;
+  }
+
+  /**
+   * Returns whether requests wait for a handler's successor, or for another leader. Vert.x undeploys a handler before
+   * its parent or beside its sibling, either of which may be the node.
+   */
+  private boolean isUndeploying() {
+    return registry.hasUndeployedWithin(handingOver ? Long.MAX_VALUE : STARTING_NANOS);
+  }
+
   private boolean isStarting() {
     return servedNanos == 0 || ticker.nanos() - servedNanos < STARTING_NANOS;
   }
@@ -185,6 +200,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     if (leader == null) {
       return;
     }
+    HandlerAttachment.attachOverlooked(vertx);
     Deployment deployment = registry.find(request.partition());
     String lacking = lacking(request.partition(), deployment);
     if (deployment != null && lacking == null && !(deployment instanceof Handlers)) {
@@ -200,7 +216,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     boolean missing = lacking != null || pool != null && pool.isEmpty();
     boolean mayCome = deployment == null && handlers.isEmpty() && handlers.function() == null
         || missing && membership.turnsOf(request.partition()) == null; // the caller of a turn asks again
-    if (mayCome && isStarting() && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
+    if (mayCome && (isStarting() || missing && isUndeploying()) && !inbound.expiresWithin(2 * DEPLOYING_MS)) {
       awaitHandlers(inbound);
     } else if (missing) {
       refuse(inbound, lacking != null ? lacking : deployment.pattern());

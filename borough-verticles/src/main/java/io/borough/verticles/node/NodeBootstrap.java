@@ -481,14 +481,15 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .transform(finished -> front.data().raft().shards().retire(FINISH_MS))); // what requests held, or came back
   }
 
-  /** Transfers the leaderships when the application's Vert.x begins to close. The node goes on serving. */
-  private Future<Void> prepareStop() {
+  /** Transfers the leaderships when the node's Vert.x or verticle begins to close. The node goes on serving. */
+  public Future<Void> prepareStop() {
     Front front = frontIfUp();
     return front == null || retiring.get() ? Future.succeededFuture() : handOver(front);
   }
 
   private synchronized Future<Void> handOver(Front front) {
     if (handedOver == null) {
+      front.dispatcher().handingOver();
       handedOver = within(HAND_OVER_MS, () -> front.data().raft().shards().retire(HAND_OVER_MS));
     }
     return handedOver;

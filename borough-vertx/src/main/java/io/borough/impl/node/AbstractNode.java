@@ -63,6 +63,21 @@ public abstract class AbstractNode implements Borough {
     // a node without deployments is shared as it is
   }
 
+  /** Undeploys what was deployed on this shared node, which has stopped and is replaced by another one. */
+  protected void unshare() {
+    // a client has no deployments
+  }
+
+  /** Transfers the leaderships of a node that is about to be stopped, within a bounded time. It goes on serving. */
+  protected Future<Void> prepareStop() {
+    return Future.succeededFuture();
+  }
+
+  /** Returns whether the node can send calls. */
+  final boolean isOpen() {
+    return client.isOpen();
+  }
+
   /** Returns the readiness of a node that does not run, or is stopping. */
   protected final Future<Health> notRunning() {
     Health.Check joined = new Health.Check(Health.JOINED, "the node is not running");

@@ -34,6 +34,20 @@ public final class ApplicationConfig {
    * @throws io.borough.error.RejectedException {@code INVALID_OPTION}; the message begins with the option
    */
   static BoroughOptions read(JsonObject config) {
+    return read(config, false);
+  }
+
+  /** Returns the options of a configuration that is meant for a node: unless it is empty, it must have some. */
+  static BoroughOptions readOfNode(JsonObject config) {
+    return read(config, !config.isEmpty());
+  }
+
+  /** Returns whether a configuration has the node's object. */
+  static boolean hasSection(JsonObject config) {
+    return config.containsKey(SECTION);
+  }
+
+  private static BoroughOptions read(JsonObject config, boolean needsOptions) {
     Map<String, Object> values = new LinkedHashMap<>();
     Object section = config.getValue(SECTION);
     if (section instanceof JsonObject fields) {
@@ -60,7 +74,7 @@ public final class ApplicationConfig {
       checkMisplaced(config, section != null, values);
       return options(values, "");
     }
-    if (config.fieldNames().stream().noneMatch(ApplicationConfig::isOption)) {
+    if (!needsOptions && config.fieldNames().stream().noneMatch(ApplicationConfig::isOption)) {
       LOG.warn("The configuration has no object \"" + SECTION + "\" and no option, so the node has the defaults");
       return new BoroughOptions();
     }

@@ -3,9 +3,11 @@ package io.borough.impl.node;
 import io.borough.Borough;
 import io.borough.error.ErrorCode;
 import io.borough.options.BoroughOptions;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.Shareable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,18 +16,28 @@ import java.util.Objects;
 public final class SharedNode implements Shareable {
   private Borough node; // guarded by this, as the options are; null until the first call with options
   private Map<String, Object> options;
+  private final List<Use> uses = new ArrayList<>(); // guarded by this, as their fields are
+  private Future<Void> undeployed; // guarded by this; the stop by the last verticle, or null
 
   private SharedNode() {}
 
   /** Does what {@link Borough#shared(Vertx, BoroughOptions)} says. */
   public static Borough of(Vertx vertx, BoroughOptions options) {
-    BoroughOptions own;
+    BoroughOptions own = checkedCopy(options);
+    return holder(vertx).getOrCreate(vertx, own);
+  }
+
+  /** Returns the shared node for an instance of a {@link io.borough.BoroughVerticle}. */
+  static Use use(Vertx vertx, BoroughOptions options) {
+    return holder(vertx).beginUse(vertx, checkedCopy(options));
+  }
+
+  private static BoroughOptions checkedCopy(BoroughOptions options) {
     try {
-      own = new BoroughOptions(options).validate();
+      return new BoroughOptions(options).validate();
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INVALID_OPTION.failure(e.getMessage(), e);
     }
-    return holder(vertx).getOrCreate(vertx, own);
   }
 
   /** Does what {@link Borough#shared(Vertx, JsonObject)} says. */
@@ -64,8 +76,60 @@ public final class SharedNode implements Shareable {
 
   private synchronized Borough get() {
     if (node == null) {
-      throw ErrorCode.NOT_STARTED.failure("this Vert.x has no shared node yet: Borough.shared with options creates it");
+      throw ErrorCode.NOT_STARTED.failure("this Vert.x has no shared node yet: Borough.shared with options creates it,"
+          + " and so does a BoroughVerticle");
     }
     return node;
+  }
+
+  private synchronized Use beginUse(Vertx vertx, BoroughOptions wanted) {
+    if (!uses.isEmpty() && uses.stream().allMatch(each -> each.ending)) { // the node would never lead again
+      throw ErrorCode.UNAVAILABLE.failure("the BoroughVerticle of this Vert.x is being undeployed: wait for that");
+    }
+    if (undeployed != null && undeployed.isComplete() && !ApplicationConfig.flatten(wanted.toJson()).equals(options)
+        && node instanceof AbstractNode former && !former.isOpen()) {
+      former.unshare();
+      node = null;
+    }
+    Use use = new Use(getOrCreate(vertx, wanted), VertxCloseHook.of(vertx));
+    undeployed = null;
+    uses.add(use);
+    return use;
+  }
+
+  /** One verticle's use of the node. The last one stops the node, unless the close of its Vert.x does that. */
+  final class Use {
+    private final Borough used;
+    private final VertxCloseHook closeHook;
+    private boolean ending;
+
+    private Use(Borough used, VertxCloseHook closeHook) {
+      this.used = used;
+      this.closeHook = closeHook;
+    }
+
+    Borough node() {
+      return used;
+    }
+
+    /** Transfers the leaderships if all verticles are being undeployed, since their handlers stop before them. */
+    Future<Void> prepareEnd() {
+      synchronized (SharedNode.this) {
+        ending = true;
+        return uses.contains(this) && uses.stream().allMatch(each -> each.ending) && used instanceof AbstractNode own
+            ? own.prepareStop() : Future.succeededFuture();
+      }
+    }
+
+    Future<Void> end() {
+      boolean isClosing = closeHook.isClosing();
+      synchronized (SharedNode.this) {
+        if (!uses.remove(this) || !uses.isEmpty() || isClosing) {
+          return Future.succeededFuture();
+        }
+        undeployed = used.stop();
+        return undeployed;
+      }
+    }
   }
 }

@@ -102,7 +102,7 @@ public final class VertxCloseHook implements Shareable {
 
   private Future<Void> undeployAndStop(Environment environment, long stopTimeoutMs) {
     Collection<DeploymentContext> all = vertx.deploymentManager().deployments();
-    List<DeploymentContext> ofNodes = all.stream().filter(VertxCloseHook::isOfANode).toList();
+    List<DeploymentContext> ofNodes = all.stream().filter(this::isOfANode).toList();
     List<DeploymentContext> ofApplication = all.stream().filter(each -> !isOfANode(each)).toList();
     for (DeploymentContext parent : ofApplication) { // which would otherwise take its handlers and actors with it
       ofNodes.forEach(parent::removeChild);
@@ -116,8 +116,9 @@ public final class VertxCloseHook implements Shareable {
         .otherwiseEmpty(); // the log has each verticle that was cut off, and Vert.x must go on closing
   }
 
-  private static boolean isOfANode(DeploymentContext deployed) {
-    return deployed.deployment().instances().stream().anyMatch(NodeVerticle.class::isInstance);
+  private boolean isOfANode(DeploymentContext deployed) {
+    return deployed.deployment().instances().stream().anyMatch(NodeVerticle.class::isInstance)
+        || DeployedHandlers.of(vertx).has(deployed.id());
   }
 
   /** Undeploys verticles at the same time. A failure is logged, as Vert.x would log it. */

@@ -1,0 +1,122 @@
+package io.borough.verticles.handler;
+
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.node.DeployedHandlers;
+import io.borough.verticles.handler.Deployment.Handlers;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+
+/**
+ * A node's handlers that bring their own patterns. The instances of one class share a pattern, whichever call deployed
+ * them, and the last one gives it back. Thread: any.
+ */
+public final class PatternHandlers implements DeployedHandlers.Node {
+  private static final long DRAIN_MS = 30_000; // as HttpServer.shutdown(): a request with a stream may never end
+  private static final long POLL_MS = 10;
+  private static final Logger LOG = EscapingLogger.of(PatternHandlers.class);
+
+  private final DeploymentRegistry registry;
+  private final Ticker ticker;
+  private final int maxOpen;
+  private final BooleanSupplier isRunning;
+  private final List<Member> members = new ArrayList<>(); // guarded by this
+
+  /**
+   * Creates the empty set of a node.
+   *
+   * @param maxOpen the most requests that an instance may have open
+   * @param isRunning whether the node can still send a reply
+   */
+  public PatternHandlers(DeploymentRegistry registry, Ticker ticker, int maxOpen, BooleanSupplier isRunning) {
+    this.registry = registry;
+    this.ticker = ticker;
+    this.maxOpen = maxOpen;
+    this.isRunning = isRunning;
+  }
+
+  @Override
+  public synchronized DeployedHandlers.Registration serve(String pattern, RequestVerticle handler, Context context) {
+    Handlers deployment = members.stream().filter(each -> each.handler.getClass() == handler.getClass())
+        .map(each -> each.deployment).filter(each -> each.pattern().equals(pattern)).findAny()
+        .orElseGet(() -> registry.addHandlers(pattern));
+    Member member = new Member(deployment, handler, context);
+    members.add(member);
+    deployment.pool().add(member.instance);
+    return member;
+  }
+
+  private synchronized void forget(Member member) {
+    member.deployment.pool().remove(member.instance);
+    if (members.remove(member) && members.stream().noneMatch(each -> each.deployment == member.deployment)) {
+      registry.remove(member.deployment);
+    }
+  }
+
+  private final class Member implements DeployedHandlers.Registration {
+    private final Handlers deployment;
+    private final RequestVerticle handler;
+    private final Context context;
+    private final HandlerPool.Instance instance;
+    private volatile boolean started;
+    private volatile boolean draining;
+
+    Member(Handlers deployment, RequestVerticle handler, Context context) {
+      this.deployment = deployment;
+      this.handler = handler;
+      this.context = context;
+      this.instance =
+          new HandlerPool.Instance(handler.getClass().getName(), context, this::answer, maxOpen, this::takesRequests);
+    }
+
+    /** Vert.x lists a deployment when all its instances have started, and before it tells the caller. */
+    private boolean takesRequests() {
+      if (!started && context.owner().deploymentIDs().contains(context.deploymentID())) {
+        started = true;
+      }
+      return started && !draining;
+    }
+
+    private Future<Payload> answer(Request request) {
+      return handler.answer(request);
+    }
+
+    @Override
+    public Future<Void> drain() {
+      registry.noteUndeployment();
+      draining = true;
+      Promise<Void> drained = Promise.promise();
+      poll(CallerContext.ofNode(context.owner()), Deadline.after(ticker, DRAIN_MS), drained);
+      return drained.future();
+    }
+
+    private void poll(Context timers, Deadline end, Promise<Void> drained) {
+      registry.noteUndeployment();
+      boolean busy = isRunning.getAsBoolean() && instance.open() > 0;
+      if (busy && !end.hasPassed()) {
+        Contexts.setTimer(timers, POLL_MS, timer -> poll(timers, end, drained));
+        return;
+      } else if (busy) {
+        LOG.warn("{} is undeployed with requests that are still open after {} ms", instance.name(), DRAIN_MS);
+      }
+      remove();
+      drained.complete();
+    }
+
+    @Override
+    public void remove() {
+      forget(this);
+    }
+  }
+}

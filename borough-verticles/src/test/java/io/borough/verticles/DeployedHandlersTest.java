@@ -1,0 +1,218 @@
+package io.borough.verticles;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
+import static io.borough.testing.Futures.failureCode;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Borough;
+import io.borough.BoroughVerticle;
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.RequestVerticle;
+import io.borough.error.ErrorCode;
+import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
+import io.borough.testing.Futures;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.CapturedLog;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import io.vertx.junit5.VertxExtension;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Handlers that {@code vertx.deployVerticle} deploys beside one running node. */
+@NodeTest
+@ExtendWith(VertxExtension.class)
+class DeployedHandlersTest {
+  private static final List<String> INTERCEPTED = new CopyOnWriteArrayList<>();
+
+  @TempDir
+  private static Path folder;
+
+  private static Borough borough;
+
+  /** Answers with its threading model and its identity. */
+  public static class Named extends RequestVerticle {
+    public Named() {}
+
+    Named(String pattern) {
+      super(pattern);
+    }
+
+    @Override
+    protected Future<Payload> handle(Request request) {
+      return Future.succeededFuture(Payload.of(Vertx.currentContext().threadingModel() + " " + this));
+    }
+  }
+
+  @BeforeAll
+  static void deployNode(Vertx vertx) {
+    await(vertx.deployVerticle(new BoroughVerticle(options(folder)) {
+      @Override
+      protected Future<?> deployments(Borough node) {
+        node.interceptIncoming((call, next) -> {
+          INTERCEPTED.add(call.partition());
+          return next.proceed();
+        });
+        return node.deploy("taken/*", Named::new, new DeploymentOptions());
+      }
+    }));
+    borough = Borough.shared(vertx);
+  }
+
+  static BoroughOptions options(Path folder) {
+    BoroughOptions options = new BoroughOptions().setDataDir(folder.toString()).setShards(1)
+        .setRequestTimeoutMs(Futures.PATIENCE.toMillis());
+    options.getRaft().setFsync(false);
+    options.getPlacement().setTickMs(100);
+    return options;
+  }
+
+  private static Future<String> ask(String partition) {
+    return borough.request(partition, Payload.of("?")).map(Payload::body);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
+  void everyInstanceServesInItsThreadingModelUntilItIsUndeployed(ThreadingModel model, Vertx vertx) {
+    Assumptions.assumeTrue(model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21);
+    String id = await(vertx.deployVerticle(() -> new Named(model + "/*"),
+        new DeploymentOptions().setInstances(3).setThreadingModel(model)));
+    Set<String> answers = new HashSet<>();
+    for (int i = 0; i < 12; i++) {
+      answers.add(await(ask(model + "/a")));
+    }
+    assertThat(answers).hasSize(3).allMatch(each -> each.startsWith(model.name()));
+    assertThat(INTERCEPTED).contains(model + "/a");
+    await(vertx.undeploy(id));
+    assertThat(failureCode(ask(model + "/a"))).isEqualTo(ErrorCode.NO_HANDLER);
+  }
+
+  @Test
+  void theConfigurationGivesOrReplacesThePattern(Vertx vertx) {
+    await(vertx.deployVerticle(Named.class.getName(), withPattern("given/*")));
+    await(vertx.deployVerticle(new Named("replaced/*"), withPattern("replacing/*")));
+    await(Future.all(ask("given/a"), ask("replacing/a")));
+    assertThat(failureCode(ask("replaced/a"))).isEqualTo(ErrorCode.NO_HANDLER);
+    assertThat(failure(vertx.deployVerticle(new Named(), withPattern(7)))).hasMessageContaining("boroughPattern");
+  }
+
+  private static <T> DeploymentOptions withPattern(T pattern) {
+    return new DeploymentOptions().setConfig(JsonObject.of("boroughPattern", pattern));
+  }
+
+  @Test
+  void aHandlerGetsNoRequestBeforeItsOwnStartHasEndedAndAFailedStartFreesItsPattern(Vertx vertx) {
+    Promise<Void> starting = Promise.promise();
+    Promise<Void> started = Promise.promise();
+    Future<String> deployed = vertx.deployVerticle(new Named("slow/*") {
+      @Override
+      public Future<?> start() {
+        starting.complete();
+        return started.future();
+      }
+    });
+    await(starting.future());
+    failure(borough.request("slow/a", Payload.of("?"), new RequestOptions().setTimeoutMs(300)));
+    assertThat(INTERCEPTED).doesNotContain("slow/a");
+    started.fail("no database");
+    assertThatThrownBy(() -> await(deployed)).hasStackTraceContaining("no database");
+    await(vertx.deployVerticle(new Named("slow/*")).compose(id -> ask("slow/a")));
+  }
+
+  @Test
+  void aHandlerThatCallsNoMethodOfItsBaseServes(Vertx vertx) {
+    String id = await(vertx.deployVerticle(new Named("own/*") {
+      @Override
+      public void init(Vertx owner, Context own) {
+        context = own;
+      }
+
+      @Override
+      public Future<?> start() {
+        return Future.succeededFuture();
+      }
+    }, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    assertThat(await(ask("own/a"))).startsWith("WORKER");
+    await(vertx.undeploy(id));
+    assertThat(failureCode(ask("own/a"))).isEqualTo(ErrorCode.NO_HANDLER);
+  }
+
+  @Test
+  void anOpenRequestEndsBeforeTheHandlerStops(Vertx vertx) {
+    List<String> events = new CopyOnWriteArrayList<>();
+    Promise<Void> undeployed = Promise.promise();
+    await(vertx.deployVerticle(new Named("open/*") {
+      @Override
+      protected Future<Payload> handle(Request request) {
+        vertx.undeploy(deploymentID()).onComplete(undeployed);
+        return vertx.timer(100).map(passed -> { // the end of the deployment would cancel the timer
+          events.add("answer");
+          return Payload.of("late");
+        });
+      }
+
+      @Override
+      public Future<?> stop() {
+        events.add("stop");
+        return Future.succeededFuture();
+      }
+    }));
+    assertThat(await(ask("open/a"))).isEqualTo("late");
+    await(undeployed.future());
+    assertThat(events).containsExactly("answer", "stop");
+  }
+
+  @Test
+  void deploymentsOfOneClassShareAPatternThatOtherCodeCannotHave(Vertx vertx) {
+    String first = await(vertx.deployVerticle(new Named("twice/*")));
+    Named second = new Named("twice/*");
+    await(vertx.deployVerticle(second));
+    for (Named refused : List.of(new Named("twice/*") {}, new Named("taken/*"), new Named("a*b"))) {
+      assertThat(failureCode(vertx.deployVerticle(refused))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
+    assertThat(failureCode(borough.deploy("twice/*", Named::new, new DeploymentOptions())))
+        .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    await(vertx.undeploy(first));
+    assertThat(await(ask("twice/a"))).endsWith(second.toString());
+    await(ask("taken/a"));
+  }
+
+  @Test
+  void theNodeDeploysAHandlerForItsOwnPatternUnlessItIsGivenAnother(Vertx vertx) {
+    String id = await(borough.deploy(() -> new Named("kept/*"), new DeploymentOptions().setInstances(2)));
+    await(borough.deploy("passed/*", () -> new Named("unused/*"), new DeploymentOptions()));
+    await(Future.all(ask("kept/a"), ask("passed/a")));
+    assertThat(failureCode(ask("unused/a"))).isEqualTo(ErrorCode.NO_HANDLER);
+    await(vertx.undeploy(id));
+    assertThat(failureCode(ask("kept/a"))).isEqualTo(ErrorCode.NO_HANDLER);
+  }
+
+  @Test
+  void aHandlerWithoutAPatternIsDeployedWithAWarningUnlessTheNodeDeploysIt(Vertx vertx) {
+    try (CapturedLog log = new CapturedLog()) {
+      await(borough.deploy("quiet/*", Named::new, new DeploymentOptions()));
+      assertThat(log.text()).doesNotContain("serves nothing");
+      await(vertx.deployVerticle(new Named()));
+      log.awaitLine(Named.class.getName(), "serves nothing");
+    }
+  }
+}
