@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.error.RejectedException;
 import io.borough.impl.client.service.ServiceSupplier;
+import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.BoroughFactory;
 import io.borough.impl.node.SharedNode;
 import io.borough.impl.spi.BlockingFunction;
@@ -17,8 +18,10 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -695,6 +698,57 @@ public interface Borough {
    */
   default <S> Future<Void> run(Class<S> service, String partition, RequestOptions options, Consumer<S> call) {
     return ResultCalls.run(this::request, service, partition, options, call);
+  }
+
+  /**
+   * Returns a stream into a service, as {@link #sink(Class, String, RequestOptions, BiConsumer)} does, with 30 seconds
+   * for each batch, so that the stream outlasts a fail-over.
+   *
+   * @param service the interface that {@link #deployService} has deployed for the partition
+   * @param partition the partition's name
+   * @param call passes its list to one method, such as {@code Log::append}
+   * @param <S> the interface
+   * @param <T> the items
+   * @return an open stream
+   */
+  default <S, T> WriteStream<T> sink(Class<S> service, String partition, BiConsumer<S, List<T>> call) {
+    return sink(service, partition, new RequestOptions().setTimeoutMs(30_000), call);
+  }
+
+  /**
+   * Returns a stream into a service. The items are sent in batches, and each batch is one call of a method that takes a
+   * list, so no turn waits for the stream's source.
+   *
+   * <pre>{@code
+   * lines.pipeTo(borough.sink(Log.class, "log/door", Log::append));
+   * }</pre>
+   *
+   * <p>Items take effect in the order of their writes and once, also across a fail-over and a split. A write completes
+   * when its batch has taken effect, and {@code end()} when all have. A batch fails as {@link #request(String, Payload,
+   * RequestOptions)} does; then its writes, all later ones, {@code end()} and the exception handler get that failure,
+   * and no later batch is sent. An item that is null or has no JSON form ends the stream in the same way, with {@code
+   * INVALID_ARGUMENT}. So does a write to a full queue that holds 32 MiB, with {@code OVERLOADED}.
+   *
+   * <p>Thread: any. Handlers run on the context that has called this method.
+   *
+   * @param service the interface that {@link #deployService} has deployed for the partition
+   * @param partition the partition's name
+   * @param options of each batch. Without a principal, all batches have that of this method's caller
+   * @param call is called once and at once, and passes its list, unread, to one method. Further arguments are the same
+   *     for every batch, and the method's result is discarded
+   * @param <S> the interface
+   * @param <T> the items
+   * @return an open stream, whose queue is full with 4,000 items or 1 MiB
+   * @throws io.borough.error.BoroughException {@code INVALID_ARGUMENT} when {@code call} breaks these rules, when the
+   *     method is {@link Shared} or {@link Internal} or returns a stream, and for options with a request id or of a
+   *     read; {@code NAME_INVALID}; {@code NOT_STARTED} or {@code STOPPED} unless this node runs
+   */
+  default <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
+      BiConsumer<S, List<T>> call) {
+    if (this instanceof AbstractNode node) { // only this package can record a call
+      return node.openSink(BatchRecorder.record(service, call), partition, options);
+    }
+    throw Unimplemented.failure(this, "sink");
   }
 
   /**

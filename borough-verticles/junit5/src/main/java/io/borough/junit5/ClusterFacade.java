@@ -57,6 +57,9 @@ final class ClusterFacade implements InvocationHandler {
   /** Returns a facade whose requests have a principal, unless their options name one. */
   Borough asBorough(Principal principal) {
     InvocationHandler onBehalf = (facade, method, arguments) -> {
+      if (method.getName().equals("sink") && arguments[2] instanceof RequestOptions own && own.inheritsPrincipal()) {
+        arguments[2] = new RequestOptions(own).setPrincipal(principal);
+      }
       boolean calls = method.getName().equals("request") || method.getName().equals("service");
       if (!calls || arguments.length == 3 && arguments[2] == null) {
         return invoke(facade, method, arguments);
@@ -98,6 +101,8 @@ final class ClusterFacade implements InvocationHandler {
       return client.service((Class<?>) arguments[0], (String) arguments[1], requests);
     } else if (method.getName().equals("call") || method.getName().equals("run")) {
       return sendThrough(facade, method, arguments);
+    } else if (method.getName().equals("sink") && arguments.length == 3) {
+      return InvocationHandler.invokeDefault(facade, method, arguments); // so that it gets the facade's principal
     } else if (method.getName().equals("view") && arguments.length > 1) {
       Object view = call(client, method, arguments); // so that the test's own calls wait for this version
       deploy(new Deployment(method, arguments));

@@ -23,7 +23,9 @@ import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.membership.Membership;
+import io.borough.impl.spi.BatchCall;
 import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.stream.OrderedWriter;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
@@ -34,6 +36,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -124,6 +127,15 @@ public abstract class AbstractNode implements Borough {
   public final Future<Payload> request(String partition, Payload request, RequestOptions requestOptions) {
     warnOfCallFromTurn(partition);
     return client.request(partition, request, requestOptions);
+  }
+
+  /** Returns the stream of {@link #sink}. */
+  public final <T> WriteStream<T> openSink(BatchCall call, String partition, RequestOptions options) {
+    ServiceSink<T> sink = new ServiceSink<>(call, new OrderedRequests(client, partition, options));
+    warnOfCallFromTurn(partition);
+    return new OrderedWriter<>(CallerContext.of(client.vertx()), "the sink of " + call.name() + " of " + partition,
+        sink, ServiceSink.MAX_BATCH_ITEMS,
+        ServiceSink.batchBytes(client.cluster().callsOf(partition).limits().maxBatchBytes()));
   }
 
   /** Only the turns of services and of actors with declared state have contexts that show them. */

@@ -34,7 +34,7 @@ public final class FunctionCheck {
   /** These classes pass a call and its result on unchanged. */
   private static final Set<String> ADAPTERS = Set.of(FunctionCheck.class.getName(), RECORDER,
       "io.borough.ServiceInterface", "io.borough.ResultCalls", "io.borough.RecordedTask",
-      "java.lang.invoke.MethodHandle");
+      "io.borough.BatchRecorder", "java.lang.invoke.MethodHandle");
   private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
   private static final ClassValue<FunctionCheck> OF_CLASS = new ClassValue<>() {
     @Override

@@ -1,0 +1,51 @@
+package io.borough.impl.node;
+
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.spi.BatchCall;
+import io.borough.impl.stream.OrderedWriter;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/** Makes a call of a service from each batch of a {@link io.borough.Borough#sink}. Thread: any. */
+record ServiceSink<T>(BatchCall call, OrderedRequests requests) implements OrderedWriter.Target<T, Buffer> {
+  /** A larger batch would keep the partition's other callers, and its event loop, waiting for longer. */
+  static final int MAX_BATCH_ITEMS = 1_000;
+  private static final int MAX_BATCH_BYTES = 256 << 10;
+
+  /** Returns the bytes of a batch, which leave room for a turn that writes more than it was sent. */
+  static int batchBytes(int maxWrittenBytes) {
+    return Math.min(MAX_BATCH_BYTES, maxWrittenBytes / 4);
+  }
+
+  @Override
+  public Buffer encode(T item) {
+    if (item == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("an item for " + call.name() + " is null");
+    }
+    try {
+      return JsonValues.toLine(item, call.item());
+    } catch (RuntimeException e) { // whatever Jackson or a method of the item throws
+      throw ErrorCode.INVALID_ARGUMENT.failure(
+          "an item for " + call.name() + " has no JSON form: " + Failures.messageOf(e), e);
+    }
+  }
+
+  @Override
+  public int bytes(Buffer encoded) {
+    return encoded.length();
+  }
+
+  @Override
+  public Future<Payload> send(List<Buffer> batch) {
+    Payload request = Payload.of(JsonText.of(call.body(batch)));
+    request.headers().set(ServiceActor.METHOD, call.method());
+    return requests.send(request).recover(cause -> Future.failedFuture(
+        Failures.metIn(call.name() + " of partition " + requests.partition(), Failures.of(cause))));
+  }
+}
