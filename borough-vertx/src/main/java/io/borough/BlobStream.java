@@ -7,14 +7,14 @@ import java.time.Instant;
 /**
  * The bytes of a blob, as it was when {@link Partition#getBlob} read it.
  *
- * <p>Paused until it has a handler. {@code handler(null)} ends it before its end, and frees what the shard keeps for
- * it.
+ * <p>Paused until it has a handler. {@link #close} and {@code handler(null)} end it before its end, and free what the
+ * shard keeps for it.
  *
  * <p>Thread: handlers run on the context on which the blob was asked for; methods may be called from any thread.
  */
 public interface BlobStream extends ItemStream<Buffer> {
   /**
-   * Returns the length of the whole blob.
+   * Returns the length of the whole blob, also when the stream has only a range of it.
    *
    * @return bytes
    */

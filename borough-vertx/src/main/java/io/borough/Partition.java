@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.info.BlobInfo;
 import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
 import io.borough.options.ReadOptions;
@@ -277,7 +278,8 @@ public interface Partition {
    * <p>The stream may take any time, so the deadline holds for each write, and not for the call.
    *
    * @param key 0 to {@code maxKeyBytes} - 21 bytes
-   * @param stream the bytes, read as fast as they are written; left paused after a failure
+   * @param stream the bytes, read as fast as they are written. When the upload fails, a stream of Borough's is closed,
+   *     the rest of an HTTP request is discarded, and a file is left paused
    * @return the number of bytes. Fails as {@link #transact} does, and with the stream's failure as it is. The outcome
    *     is unknown only when that of the last write is, which shows the blob
    */
@@ -305,6 +307,9 @@ public interface Partition {
   /**
    * Reads what {@link #putBlob} has stored. Changes that come later do not touch the stream.
    *
+   * <p>A stream that nobody reads does not count against {@code maxOpenScans}. A node keeps the snapshots of eight
+   * times that many unread streams; an older stream fails with {@code SCAN_EXPIRED} if its blob has changed.
+   *
    * @param key the key
    * @return the bytes, or null when the key is absent. The stream is paused until it has a handler, and fails with
    *     {@code SCAN_EXPIRED} when it is paused for longer than {@code scanIdleMs}, or when the shard's leader changes.
@@ -312,6 +317,28 @@ public interface Partition {
    */
   default Future<BlobStream> getBlob(Buffer key) {
     return Unimplemented.future(this, "getBlob");
+  }
+
+  /**
+   * Reads a range of a blob, without reading what lies before it; otherwise as {@link #getBlob(Buffer)}.
+   *
+   * @param key the key
+   * @param offset the number of bytes to skip; at or beyond the blob's end the stream is empty
+   * @param length the most bytes to read; {@link Long#MAX_VALUE} for all that follow
+   * @return the bytes, or null when the key is absent. Fails with {@code INVALID_ARGUMENT} for a negative number
+   */
+  default Future<BlobStream> getBlob(Buffer key, long offset, long length) {
+    return Unimplemented.future(this, "getBlob with a range");
+  }
+
+  /**
+   * Describes a blob, at the cost of one {@link #get}.
+   *
+   * @param key the key
+   * @return null when the key is absent. Fails with {@code INVALID_ARGUMENT} when the key has a value that is no blob
+   */
+  default Future<BlobInfo> blobInfo(Buffer key) {
+    return Unimplemented.future(this, "blobInfo");
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.Objects;
  *   <tr><td>412</td><td>{@link #REVISION_MISMATCH}</td></tr>
  *   <tr><td>413</td><td>{@link #VALUE_TOO_LARGE}, {@link #BATCH_TOO_LARGE}, {@link #PAYLOAD_TOO_LARGE}</td></tr>
  *   <tr><td>415</td><td>{@link #CONTENT_TYPE_REFUSED}</td></tr>
+ *   <tr><td>416</td><td>{@link #RANGE_NOT_SATISFIABLE}</td></tr>
  *   <tr><td>421</td><td>{@link #HOST_REFUSED}</td></tr>
  *   <tr><td>429</td><td>{@link #OVERLOADED}</td></tr>
  *   <tr><td>its own</td><td>{@link #HANDLER_REFUSED}: that of the {@link HandlerException}</td></tr>
@@ -133,6 +134,8 @@ public enum ErrorCode {
   ERASED(143),
   /** The view is declared without totals. */
   NO_TOTALS(144),
+  /** The {@code Range} of an HTTP request has no byte of the blob. */
+  RANGE_NOT_SATISFIABLE(145),
 
   // 2xx unavailable: nothing was written; send it again
 
@@ -276,6 +279,7 @@ public enum ErrorCode {
       case REVISION_MISMATCH -> 412;
       case VALUE_TOO_LARGE, BATCH_TOO_LARGE, PAYLOAD_TOO_LARGE -> 413;
       case CONTENT_TYPE_REFUSED -> 415;
+      case RANGE_NOT_SATISFIABLE -> 416;
       case HOST_REFUSED -> 421; // Misdirected Request; 403 would suggest missing credentials
       case OVERLOADED -> 429;
       case HANDLER_FAILED, TURN_FAILED, ACTIVATION_FAILED, IMPORT_INCOMPLETE, UNREADABLE_REPLY -> 500;

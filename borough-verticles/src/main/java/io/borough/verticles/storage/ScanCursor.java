@@ -26,6 +26,7 @@ final class ScanCursor extends SnapshotCursor {
   private final byte[] end;
   private byte[] from; // the rest of the range
   private byte[] to;
+  private int pageEntries; // of the next page
   private long left; // entries until the limit
 
   /**
@@ -38,6 +39,7 @@ final class ScanCursor extends SnapshotCursor {
     super(database, request.partition(), owner, onFailure);
     this.request = request;
     this.pageBytes = pageBytes;
+    pageEntries = request.standbyEntries() > 0 ? request.standbyEntries() : request.pageEntries();
     first = KeyLayout.key(prefix(), request.from());
     end = KeyLayout.end(prefix(), request.to());
     begin(first, end);
@@ -77,7 +79,7 @@ final class ScanCursor extends SnapshotCursor {
       RocksIterator iterator = request.reverse() ? range.last() : range.first();
       byte[] last = null;
       long bytes = 0;
-      while (iterator.isValid() && entries.size() < Math.max(1, request.pageEntries())) {
+      while (iterator.isValid() && entries.size() < Math.max(1, pageEntries)) {
         byte[] key = iterator.key();
         ScanEntry entry = entry(key, iterator, request.keys(), request.values());
         bytes += bytes(entry);
@@ -97,6 +99,7 @@ final class ScanCursor extends SnapshotCursor {
       iterator.status(); // throws after a failure, which looks like the end of the range
       boolean more = iterator.isValid() && left > 0;
       moveBehind(last, more);
+      pageEntries = request.pageEntries();
       return new ScanPage(id, entries, !more);
     }
   }

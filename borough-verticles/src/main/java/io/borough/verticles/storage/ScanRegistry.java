@@ -13,7 +13,10 @@ import io.borough.impl.topology.BusId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.vertx.core.buffer.Buffer;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,12 +28,17 @@ import java.util.function.Supplier;
  * Keeps the node's open scans: limits their number, and closes scans without a request for a long time, or that have
  * been open for a day: each keeps a snapshot, and with it all that was deleted since.
  *
+ * <p>A scan {@linkplain ScanOpen on standby} gives its place back after its first page, and takes one for its second.
+ * Such scans have a limit of their own, beyond which the oldest is closed.
+ *
  * <p>Any thread; every method may wait for a page that is being read.
  */
 final class ScanRegistry {
   private static final long MAX_AGE_NANOS = TimeUnit.DAYS.toNanos(1); // what is deleted meanwhile stays on the disk
+  private static final int STANDBY_PER_PLACE = 8; // each costs a snapshot and its keys
 
   private final Map<Long, SnapshotCursor> open = new ConcurrentHashMap<>();
+  private final Set<Long> standby = new LinkedHashSet<>(); // those without a place, oldest first; guarded by this
   private final AtomicLong ids = new AtomicLong();
   private final int maxOpen;
   private final Semaphore places;
@@ -54,7 +62,11 @@ final class ScanRegistry {
    * @throws io.borough.error.UnavailableException {@code OVERLOADED} when too many are open
    */
   ScanPage open(RocksStore store, ScanOpen request, BusId owner) {
-    return open(() -> store.scan(request, pageBytes, owner));
+    ScanPage first = open(() -> store.scan(request, pageBytes, owner));
+    if (request.standbyEntries() > 0) {
+      putOnStandby(first.scanId()).ifPresent(SnapshotCursor::close);
+    }
+    return first;
   }
 
   /** Opens an export, which counts as a scan from then on, and reads its first page. */
@@ -67,10 +79,38 @@ final class ScanRegistry {
     return open(() -> store.feedSnapshot(scope, pageBytes, owner));
   }
 
-  private ScanPage open(Supplier<SnapshotCursor> opening) {
+  /** Frees a scan's place, and returns the scan that was removed to make room on standby. */
+  private synchronized Optional<SnapshotCursor> putOnStandby(long id) {
+    if (open.containsKey(id)) {
+      standby.add(id);
+      places.release();
+    }
+    return standby.size() > STANDBY_PER_PLACE * maxOpen ? remove(standby.iterator().next()) : Optional.empty();
+  }
+
+  private synchronized void endStandby(long id) {
+    if (standby.contains(id)) {
+      takePlace();
+      standby.remove(id);
+    }
+  }
+
+  private synchronized Optional<SnapshotCursor> remove(long id) {
+    SnapshotCursor scan = open.remove(id);
+    if (scan != null && !standby.remove(id)) {
+      places.release();
+    }
+    return Optional.ofNullable(scan);
+  }
+
+  private void takePlace() {
     if (!places.tryAcquire()) {
       throw ErrorCode.OVERLOADED.failure(maxOpen + " scans are open on this node");
     }
+  }
+
+  private ScanPage open(Supplier<SnapshotCursor> opening) {
+    takePlace();
     SnapshotCursor scan;
     try {
       scan = opening.get();
@@ -99,6 +139,7 @@ final class ScanRegistry {
       close(request.scanId());
       throw expired();
     }
+    endStandby(request.scanId());
     scan.used(now);
     try {
       return page(request.scanId(), scan, request.seek());
@@ -136,10 +177,7 @@ final class ScanRegistry {
 
   /** Closes a scan. Does nothing when it is closed already. */
   void close(long id) {
-    SnapshotCursor scan = open.remove(id);
-    if (scan != null && scan.close()) {
-      places.release();
-    }
+    remove(id).ifPresent(SnapshotCursor::close);
   }
 
   /** Closes the scans without a request for longer than the idle time, and those that have been open for a day. */
@@ -174,12 +212,20 @@ final class ScanRegistry {
     });
   }
 
+  boolean isEmpty() {
+    return open.isEmpty();
+  }
+
   boolean isOpen(long id) {
     return open.containsKey(id);
   }
 
-  /** Returns the number of open scans. */
-  int count() {
-    return open.size();
+  /** Returns the number of open scans, without those on standby. */
+  synchronized int count() {
+    return open.size() - standby.size();
+  }
+
+  synchronized int standbyCount() {
+    return standby.size();
   }
 }

@@ -234,7 +234,7 @@ public final class StorageVerticle extends VerticleBase {
   }
 
   private void closeIdle() {
-    if (stores.scans().count() > 0) {
+    if (!stores.scans().isEmpty()) {
       run(scanners, List.of(), stores.scans()::closeIdle);
     }
   }
@@ -249,7 +249,7 @@ public final class StorageVerticle extends VerticleBase {
   }
 
   private void closeScansOf(BusId busId) {
-    if (stopping == null && stores.scans().count() > 0) {
+    if (stopping == null && !stores.scans().isEmpty()) {
       run(scanners, List.of(), () -> stores.scans().closeOf(busId));
     }
   }

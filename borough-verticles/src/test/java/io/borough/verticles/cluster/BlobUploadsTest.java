@@ -4,7 +4,9 @@ import static io.borough.testing.Futures.await;
 import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.BlobStream;
 import io.borough.Borough;
+import io.borough.Channel;
 import io.borough.Entry;
 import io.borough.KeyRange;
 import io.borough.Partition;
@@ -18,6 +20,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What an upload leaves in its partition when it is overtaken or empty. */
+/** What an upload leaves in its partition when it is overtaken, fails or is empty, and what a reader holds. */
 @NodeTest
 @ExtendWith(VertxExtension.class)
 class BlobUploadsTest {
@@ -79,5 +82,55 @@ class BlobUploadsTest {
 
     Awaitility.await().until(collected::isComplete);
     assertThat(collected.result()).isZero();
+  }
+
+  @Test
+  void blobsThatAreOpenedForTheirLengthTakeNoScanAndAreStillReadAsTheyWere() {
+    Partition partition = node.partition("measured");
+    await(partition.putBlob(KEY, new ByteSource(vertx, MIB, 65_536)));
+    List<BlobStream> opened = new ArrayList<>();
+    try {
+      for (int i = 0; i < 1_100; i++) {
+        opened.add(await(partition.getBlob(KEY)));
+        assertThat(opened.get(i).length()).isEqualTo(MIB);
+      }
+      await(partition.deleteBlob(KEY));
+
+      assertThat(await(keys(partition))).isEmpty();
+      for (BlobStream blob : List.of(opened.get(0), opened.get(1_099))) {
+        assertThat(await(blob.collect(Collectors.summingInt(Buffer::length)))).isEqualTo(MIB);
+      }
+    } finally {
+      opened.forEach(blob -> blob.handler(null));
+    }
+  }
+
+  @Test
+  void aFailedUploadOverAValueOfTheLengthOfAHeadLeavesNoParts() {
+    Partition partition = node.partition("no head");
+    await(partition.put(KEY, Buffer.buffer("x".repeat(29))));
+
+    Future<Long> upload = partition.putBlob(KEY, new ByteSource(vertx, 4 * MIB, 65_536).failAt(2 * MIB));
+
+    Awaitility.await().until(upload::failed);
+    assertThat(await(keys(partition))).hasSize(1);
+  }
+
+  @Test
+  void theWriterOfARefusedOrFailedUploadIsTold() {
+    Partition partition = node.partition("told");
+    Channel<Buffer> refused = Channel.create();
+    Channel<Buffer> cleared = Channel.create();
+    failure(partition.putBlob(Buffer.buffer("k".repeat(2_000)), refused.reader()));
+    Future<Long> upload = partition.putBlob(KEY, cleared.reader());
+    cleared.write(Buffer.buffer(new byte[MIB]));
+    Awaitility.await().until(() -> await(keys(partition)).size() >= CHUNKS_OF_A_MIB);
+
+    await(partition.clear(KeyRange.all()));
+    cleared.write(Buffer.buffer(new byte[MIB]));
+    failure(upload);
+
+    assertThat(failure(refused.end()).code()).isEqualTo(ErrorCode.KEY_TOO_LARGE);
+    assertThat(failure(cleared.end()).code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 }

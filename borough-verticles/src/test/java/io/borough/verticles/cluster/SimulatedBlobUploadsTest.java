@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.BlobStream;
 import io.borough.Borough;
 import io.borough.Entry;
+import io.borough.KeyRange;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.simulation.Scenario;
@@ -59,6 +62,20 @@ class SimulatedBlobUploadsTest {
     assertThat(lengthOf("waiting")).isEqualTo(2 * MIB);
     assertThat(lengthOf("finished")).isEqualTo(2 * MIB);
     assertThat(keys("finished")).as("the head and the chunks").hasSize(1 + 2 * CHUNKS_OF_A_MIB);
+  }
+
+  @Test
+  void anUploadThatCannotSucceedFailsAlthoughItsSourceIsSilent() {
+    SimulatedCluster cluster = scenario.cluster().start(1).options(options -> options.setRequestTimeoutMs(TIMEOUT_MS));
+    node = scenario.borough(cluster.node(0));
+    Borough client = scenario.borough(cluster.addClient());
+    Vertx vertx = cluster.clients().get(0).vertx();
+    Future<Long> cleared = begin(scenario, client.partition("cleared"), new ByteSource(vertx, 2 * MIB, 65_536));
+
+    scenario.await(node.partition("cleared").clear(KeyRange.all()));
+
+    scenario.until(Duration.ofSeconds(30), cleared::failed);
+    assertThat(Failures.of(cleared.cause()).code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   private long lengthOf(String partition) {

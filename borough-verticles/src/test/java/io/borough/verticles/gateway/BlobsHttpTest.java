@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Blobs and the streams of services over HTTP, on a real node: what is kept of a body shows in its partition. */
 @NodeTest
@@ -104,6 +107,49 @@ class BlobsHttpTest {
     assertThat(ask("HEAD", FILES + "video").status()).isEqualTo(404);
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"bytes=0-0|0|0", "bytes=65535-65536|65535|65536", "bytes=0-|0|299999",
+      "bytes=270000-|270000|299999", "bytes=-10|299990|299999", "bytes=-999999|0|299999", "BYTES=5-6, |5|6",
+      "bytes=7-99999999999999999999999|7|299999"})
+  void aRangeIsServed(String range, int first, int last) {
+    byte[] song = bytes(300_000);
+    put(FILES + "song", song);
+
+    RawHttp.Answer part = ask("GET", FILES + "song", "Range: " + range);
+
+    assertThat(part.status()).isEqualTo(206);
+    assertThat(part.header("Content-Range")).isEqualTo("bytes " + first + "-" + last + "/300000");
+    assertThat(part.body()).isEqualTo(Arrays.copyOfRange(song, first, last + 1));
+  }
+
+  @Test
+  void aRangeYieldsToConditionsAndIsRefusedBeyondTheEnd() {
+    String target = FILES + "ranged";
+    put(target, bytes(100));
+    RawHttp.Answer head = ask("HEAD", target, "Range: bytes=1-2");
+    String tag = head.header("ETag");
+
+    assertThat(head.status()).isEqualTo(200);
+    assertThat(head.header("Accept-Ranges")).isEqualTo("bytes");
+    assertThat(ask("GET", target, "Range: bytes=1-2", "If-Range: " + tag).status()).isEqualTo(206);
+    for (String other : List.of("\"0\"", "W/" + tag, "Fri, 01 Jan 2100 00:00:00 GMT")) {
+      assertThat(ask("GET", target, "Range: bytes=500-", "If-Range: " + other).body()).isEqualTo(bytes(100));
+    }
+    for (String ignored : List.of("bytes=5-2", "bytes=-", "bytes=", "bytes=a-b", "lines=1-2", "bytes=1-2,5-6")) {
+      assertThat(ask("GET", target, "Range: " + ignored).status()).as(ignored).isEqualTo(200);
+    }
+    for (String beyond : List.of("bytes=100-", "bytes=-0", "bytes=200-300,400-", "bytes=99999999999999999999-")) {
+      RawHttp.Answer refused = ask("GET", target, "Range: " + beyond);
+      assertThat(refused.status()).as(beyond).isEqualTo(416);
+      assertThat(refused.header("Content-Range")).isEqualTo("bytes */100");
+    }
+    assertThat(ask("GET", target, "Range: bytes=500-", "If-None-Match: " + tag).status()).isEqualTo(304);
+    assertThat(ask("GET", target, "Range: bytes=500-", "If-Match: \"0\"").status()).isEqualTo(412);
+    put(target, bytes(0));
+    assertThat(ask("GET", target, "Range: bytes=0-").status()).isEqualTo(416);
+    assertThat(ask("GET", target, "Range: bytes=-5").status()).isEqualTo(200);
+  }
+
   /** Each would otherwise hold a connection for minutes, until there were none left for others. */
   @Test
   void strangersWhoSayNothingLoseTheirConnections() throws IOException {
@@ -167,7 +213,7 @@ class BlobsHttpTest {
     put(FILES + "large", bytes(12 * MIB));
     try (RawHttp http = new RawHttp(port, 16_384)) {
       assertThat(http.request("GET", FILES + "large", null).readHead().status()).isEqualTo(200);
-      assertThat(metrics()).contains("borough_storage_scans_open 1.0");
+      Awaitility.await().until(() -> metrics().contains("borough_storage_scans_open 1.0"));
     }
     Awaitility.await().until(() -> metrics().contains("borough_storage_scans_open 0.0")
         && metrics().contains("borough_http_held_bytes 0.0"));

@@ -110,7 +110,7 @@ class HeededHeadersTest {
       header("If-Unmodified-Since: Thu, 01 Jan 1970 00:00:00 GMT\r\nIf-Match: *",
           s -> s.isEntry() ? SERVED : s.refusedIfWrites()),
       header("If-Modified-Since: Fri, 01 Jan 2100 00:00:00 GMT", s -> SERVED),
-      header("Range: bytes=1-2", Sample::refusedIfWrites),
+      header("Range: bytes=1-2", s -> s.is("GET", BLOB) ? 206 : s.refusedIfWrites()),
       header("If-Range: \"999999\"", Sample::refusedIfWrites),
       header("Content-Range: bytes 6-9/10", s -> s.body != null ? 400 : s.refusedIfWrites()),
       header("the range of the whole body",

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
+import java.util.Map;
 
 /** Answers a request to an application's server with a failure, as the gateway does. */
 public final class ErrorResponse {
@@ -17,9 +18,13 @@ public final class ErrorResponse {
 
   /** Sends the status, headers and JSON of a failure. The response must not have begun; its other headers are kept. */
   public static void send(HttpServerResponse response, BoroughException failure) {
+    send(response, failure, failure.httpHeaders());
+  }
+
+  static void send(HttpServerResponse response, BoroughException failure, Map<String, String> headers) {
     Buffer body = failure.toJson().toBuffer();
     OF_THE_BODY.forEach(response.headers()::remove);
-    failure.httpHeaders().forEach(response::putHeader);
+    headers.forEach(response::putHeader);
     response.setStatusCode(failure.httpStatus())
         .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
         .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length()))

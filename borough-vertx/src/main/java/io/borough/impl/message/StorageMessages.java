@@ -157,6 +157,9 @@ public sealed interface StorageMessages extends RecordMessage {
    * @param limit most entries, or -1; a seek starts the count again, so that a client which seeks keeps its own count
    * @param pageEntries most entries of a page
    * @param hold whether the scan stays open after its last page, so that a seek can go back
+   * @param standbyEntries 0, or the most entries of the first page of a scan that may never be read further. Until its
+   *     second page such a scan is on standby: it does not count as open, and the node may drop it for newer ones. An
+   *     earlier version opens an ordinary scan, which gives the same entries
    */
   record ScanOpen(
       ShardId shard,
@@ -169,7 +172,14 @@ public sealed interface StorageMessages extends RecordMessage {
       boolean keys,
       boolean values,
       int pageEntries,
-      boolean hold) implements StorageMessages, ShardRead {}
+      boolean hold,
+      @Added int standbyEntries) implements StorageMessages, ShardRead {
+    /** Opens a scan that is not on standby. */
+    public ScanOpen(ShardId shard, boolean local, String partition, Buffer from, Buffer to, boolean reverse, long limit,
+        boolean keys, boolean values, int pageEntries, boolean hold) {
+      this(shard, local, partition, from, to, reverse, limit, keys, values, pageEntries, hold, 0);
+    }
+  }
 
   /**
    * Asks for a scan's next page.

@@ -20,6 +20,7 @@ class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
   private static final List<String> INTENDED = List.of("BoroughVerticle",
       "Channel",
+      "info.BlobInfo",
       "ItemStream");
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */

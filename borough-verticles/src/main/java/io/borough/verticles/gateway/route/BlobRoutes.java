@@ -2,10 +2,9 @@ package io.borough.verticles.gateway.route;
 
 import io.borough.BlobStream;
 import io.borough.Partition;
-import io.borough.error.ErrorCode;
+import io.borough.impl.http.BlobDownload;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
-import io.borough.verticles.gateway.exchange.Preconditions;
 import io.borough.verticles.gateway.flow.BodyReader;
 import io.borough.verticles.gateway.flow.RequestBodyStream;
 import io.borough.verticles.gateway.flow.StreamMemory;
@@ -14,8 +13,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 
@@ -52,34 +49,25 @@ public final class BlobRoutes {
 
   void get(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
-    Preconditions conditions = Preconditions.ofRead(exchange.request().headers());
+    BlobDownload download = new BlobDownload(exchange.request());
     StreamMemory.Room room = responses.of(exchange, CHUNK_BYTES);
-    room.begin(() -> partition(exchange, target).getBlob(target.key())
-        .onSuccess(blob -> found(exchange, conditions, blob, room))
+    room.begin(() -> download.open(partition(exchange, target), target.key())
+        .onSuccess(body -> found(exchange, download, body, room))
         .onFailure(exchange::fail));
   }
 
-  private void found(HttpExchange exchange, Preconditions conditions, BlobStream blob, StreamMemory.Room room) {
-    if (blob == null) {
-      exchange.fail(ErrorCode.NOT_FOUND.failure("there is no such blob"));
-      return;
-    }
+  private void found(HttpExchange exchange, BlobDownload download, BlobStream body, StreamMemory.Room room) {
     exchange.onEnd(() -> { // also when the client has disconnected
-      blob.handler(null);
+      if (body != null) {
+        body.close();
+      }
       room.release();
     });
-    if (exchange.isOpen() && blob.expiresAt() != null) {
-      exchange.response().putHeader(HttpResponses.EXPIRES, blob.expiresAt().toString());
-    }
-    if (!exchange.isOpen() || conditions.decide(exchange, blob.revision())) {
-      return;
-    }
-    exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, OCTET_STREAM)
-        .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(blob.length()));
-    if (exchange.request().method() == HttpMethod.HEAD) {
-      exchange.response().end();
-    } else {
-      new StreamedResponse(context(), exchange, blob).begin(room::read);
+    if (exchange.isOpen()) {
+      download.answer(OCTET_STREAM);
+      if (body != null) {
+        new StreamedResponse(context(), exchange, body).begin(room::read);
+      }
     }
   }
 

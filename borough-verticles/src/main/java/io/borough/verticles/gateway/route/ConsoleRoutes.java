@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.EntityTags;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
@@ -102,7 +103,7 @@ public final class ConsoleRoutes {
         : IntStream.range(1, path.size()).mapToObj(path::text).collect(Collectors.joining("/"));
   }
 
-  private void send(HttpExchange exchange, ConsoleFiles.Served found, Preconditions.EntityTags cached) {
+  private void send(HttpExchange exchange, ConsoleFiles.Served found, EntityTags cached) {
     if (found == null) {
       exchange.fail(ErrorCode.NO_SUCH_ROUTE.failure("the console has no such file"));
       return;

@@ -5,6 +5,7 @@ import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.EntityTags;
 import io.borough.options.ReadOptions;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
@@ -84,7 +85,7 @@ public final class EntryRoutes {
         })
         .onSuccess(revision -> {
           if (exchange.isOpen()) {
-            exchange.response().putHeader(HttpHeaders.ETAG, Preconditions.EntityTags.of(revision));
+            exchange.response().putHeader(HttpHeaders.ETAG, EntityTags.of(revision));
             written(exchange, revision);
           }
         })

@@ -33,7 +33,7 @@ public final class HeaderRules {
     RULES.put("If-Match", new Rule(Part.ENTITY_TAGS, false, given -> given.reads() && given.is("*")));
     RULES.put("If-None-Match", new Rule(Part.ENTITY_TAGS, false, Given::reads)); // the whole response is always right
     RULES.put("If-Unmodified-Since", never(given -> given.reads() || given.has(HttpHeaders.IF_MATCH))); // 13.1.4
-    RULES.put("Range", never(Given::reads)); // 14.2: the status 200 says that the response is complete
+    RULES.put("Range", never(Given::reads)); // 14.2: blobs heed it; elsewhere 200 says that nothing is cut
     RULES.put("If-Range", never(Given::reads));
     RULES.put("Content-Range", never(given -> given.takesBody() ? given.isWholeBody() : given.reads())); // 14.5
     RULES.put("Content-Encoding", new Rule(null, false,

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.http.EntityTags;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.gateway.exchange.Preconditions.EntityTags;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,6 @@
 package io.borough.impl.client.partition;
 
 import io.borough.BlobStream;
-import io.borough.EntryIterator;
 import io.borough.KeyRange;
 import io.borough.Partition;
 import io.borough.ScanOptions;
@@ -13,7 +12,10 @@ import io.borough.error.Failures;
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.spi.Sources;
+import io.borough.info.BlobInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,12 +26,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /**
  * A stream under a key of a partition.
  *
- * <p>The key's value is a head: the format (1 byte), the blob's id (16), its length (8) and the number of its chunks
- * (4). The chunks are the values of the keys that follow it: the key, a zero byte, the id and the chunk's number (4).
+ * <p>The key's value is a {@link BlobHead}. The chunks are the values of the keys that follow it: the key, a zero byte,
+ * the blob's id and the chunk's number (4 bytes).
  * Until the head is written, the chunks have an {@link UploadLease}, so that they go when their writer has died. An id
  * begins with the time at which it was made, so that chunks without a lease are found and removed too: by the next
  * change of the same blob, a day later.
@@ -46,8 +49,6 @@ final class BlobClient {
 
   private static final int BATCH_BYTES = 16 * CHUNK_BYTES; // chunks that share an entry of the log
   private static final int PAGE_CHUNKS = 4;
-  private static final byte FORMAT = 1;
-  private static final int HEAD_BYTES = 29;
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
   private final Partition partition;
@@ -57,6 +58,7 @@ final class BlobClient {
   private final Buffer key;
   private final NodeClock clock;
   private final Environment environment;
+  private LongPredicate condition = revision -> true;
 
   BlobClient(Partition partition, Function<Buffer, UploadLease> leases, Context context, SizeLimits limits,
       Buffer key, NodeClock clock, Environment environment) {
@@ -79,15 +81,8 @@ final class BlobClient {
     return key.copy().appendByte((byte) 0).appendLong(atMs);
   }
 
-  private static Buffer idOf(Buffer head) {
-    if (head.length() != HEAD_BYTES || head.getByte(0) != FORMAT) {
-      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("the key has a value that is no blob"));
-    }
-    return head.getBuffer(1, 17);
-  }
-
   private Buffer chunksOf(Buffer id) {
-    return key.copy().appendByte((byte) 0).appendBuffer(id);
+    return BlobHead.chunksOf(key, id);
   }
 
   /** Returns the key of the lease that removes the chunks of a blob with a time to live; a prefix of their keys. */
@@ -97,38 +92,48 @@ final class BlobClient {
 
   /** Removes the chunks of the blob that the key has now, and those that nobody has finished. */
   private void clearFormer(Transaction transaction, Buffer head, long nowMs) {
-    if (head != null && head.length() == HEAD_BYTES && head.getByte(0) == FORMAT) {
-      transaction.clear(KeyRange.prefix(expiryOf(idOf(head))));
+    if (BlobHead.isHead(head)) {
+      transaction.clear(KeyRange.prefix(expiryOf(BlobHead.of(head).id())));
     }
     transaction.clear(KeyRange.all().gte(chunks(0)).lt(chunks(nowMs - ABANDONED_MS)));
   }
 
+  /** Makes a put or a delete depend on the key's revision, which is 0 for an absent key. Returns this. */
+  BlobClient onlyIf(LongPredicate accepted) {
+    condition = accepted;
+    return this;
+  }
+
+  /** Reads the value that a change replaces, and fails with {@code REVISION_MISMATCH} unless the condition holds. */
+  private Future<Buffer> replaced(Transaction transaction) {
+    return transaction.get(key).map(value -> {
+      long revision = ((TransactionClient) transaction).revisionOf(key);
+      if (!condition.test(revision)) {
+        throw ErrorCode.mismatch(revision, "the key has revision " + revision);
+      }
+      return value;
+    });
+  }
+
   Future<Boolean> delete() {
-    return partition.transact(transaction -> transaction.get(key).map(head -> {
+    return partition.transact(transaction -> replaced(transaction).map(head -> {
       clearFormer(transaction, head, clock.wallMs());
       transaction.delete(key);
       return head != null;
     }));
   }
 
-  /** Returns the blob as it is now, or null when there is none. */
-  Future<BlobStream> get() {
-    KeyRange all = KeyRange.all().gte(key).lt(key.copy().appendByte((byte) 1));
-    EntryIterator entries = partition.iterator(new ScanOptions().setRange(all).setPageSize(PAGE_CHUNKS));
-    return entries.next().map(head -> { // the chunks are of the same moment
-      if (head == null || !head.key().equals(key)) {
-        entries.close();
-        return null;
-      }
-      try {
-        entries.seek(chunksOf(idOf(head.value())));
-      } catch (BoroughException e) {
-        entries.close();
-        throw e;
-      }
-      return new BlobReader(
-          context, entries, head.value().getInt(25), head.value().getLong(17), head.revision(), head.expiresAt());
-    });
+  Future<BlobInfo> info() {
+    return partition.getEntry(key).map(head ->
+        head == null ? null : new BlobInfo(BlobHead.of(head.value()).length(), head.revision(), head.expiresAt()));
+  }
+
+  /** Returns a range of the blob as it is now, or null when there is none. */
+  Future<BlobStream> get(PartitionCalls calls, long offset, long length) {
+    ScanOptions all = new ScanOptions().setRange(KeyRange.all().gte(key).lt(key.copy().appendByte((byte) 1)))
+        .setPageSize((int) Math.min(PAGE_CHUNKS, length / CHUNK_BYTES + 2));
+    int firstEntries = offset < CHUNK_BYTES && length > 0 ? 2 : 1; // a small blob comes with its head
+    return BlobReader.open(context, () -> calls.pages(all, true).onStandby(firstEntries), key, offset, length);
   }
 
   /** Stores a stream, with a time to live unless that is null. */
@@ -156,6 +161,8 @@ final class BlobClient {
 
     Future<Long> write(ReadStream<Buffer> stream) {
       Promise<Void> read = Promise.promise();
+      lease.lost().onSuccess(code -> read.tryFail(code == ErrorCode.STOPPED
+          ? code.failure("the node was stopped during the upload; nothing has changed") : partsRemoved()));
       call(read, () -> {
         stream.exceptionHandler(read::tryFail);
         stream.endHandler(ended -> read.tryComplete());
@@ -167,7 +174,7 @@ final class BlobClient {
           .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
           .recover(cause -> {
-            call(read, stream::pause);
+            Sources.release(stream, cause);
             waiting = Buffer.buffer();
             return chunks == 0 ? Future.failedFuture(cause) : written
                 .transform(done -> partition.transact(this::abandon)) // after the last chunk
@@ -236,7 +243,7 @@ final class BlobClient {
      */
     private Future<Void> abandon(Transaction transaction) {
       return transaction.get(key).map(head -> {
-        if (head == null || head.length() != HEAD_BYTES || !idOf(head).equals(id)) {
+        if (!BlobHead.isHead(head) || !BlobHead.of(head).id().equals(id)) {
           transaction.clear(KeyRange.prefix(chunksOf(id)));
         }
         return null;
@@ -245,7 +252,7 @@ final class BlobClient {
 
     private Future<Long> publish(Transaction transaction) {
       Buffer firstKey = lease.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
-      return transaction.get(key).compose(former -> transaction.get(firstKey).map(first -> {
+      return replaced(transaction).compose(former -> transaction.get(firstKey).map(first -> {
         if (first == null && chunks > 0) {
           throw partsRemoved();
         }
@@ -253,7 +260,7 @@ final class BlobClient {
           transaction.delete(firstKey);
         }
         clearFormer(transaction, former, beganMs);
-        Buffer head = Buffer.buffer().appendByte(FORMAT).appendBuffer(id).appendLong(bytes).appendInt(chunks);
+        Buffer head = new BlobHead(id, bytes, chunks).toValue();
         if (ttl == null) {
           transaction.put(key, head);
         } else {

@@ -1,122 +1,219 @@
 package io.borough.impl.client.partition;
 
 import io.borough.BlobStream;
-import io.borough.Entry;
-import io.borough.EntryIterator;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.client.scan.PageSource;
+import io.borough.impl.client.scan.ScanPages;
+import io.borough.impl.message.StorageMessages.ScanEntry;
+import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.stream.PullStream;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Supplier;
 
 /**
- * Reads the chunks of a blob, one after the other.
+ * Reads a range of a blob from the snapshot in which it has found the head.
+ *
+ * <p>The scan is on standby until its second page, so its node may drop it. The reader then opens another, and goes on
+ * if that has the same head: the chunks of an id never change.
+ *
+ * <p>The head lacks the size of the chunks. So a range begins at the chunk that the usual size suggests, which shows
+ * the true size.
  *
  * <p>Thread: methods may be called from any thread; the fields belong to the context.
  */
 final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements BlobStream {
-  private final EntryIterator chunks;
-  private final long length;
-  private final long revision;
-  private final Instant expiresAt;
-  private int left;
-  private Buffer next; // was read and not delivered yet
+  private static final int UNKNOWN = -1;
+
+  private final Supplier<PageSource> scans;
+  private final ScanEntry stored;
+  private final BlobHead head;
+  private final long offset;
+  private final Queue<Buffer> ready = new ArrayDeque<>(); // at most a page
+  private PageSource pages;
+  private int nextChunk;
+  private int skipBytes; // of the next chunk
+  private long missingBytes; // of the range, which no page has brought yet
+  private boolean onStandby = true;
   private boolean reading;
 
-  /**
-   * Makes a stream.
-   *
-   * @param context on which handlers run
-   * @param chunks gives the chunks next; closed at the end
-   * @param left their number
-   * @param length of all chunks together
-   * @param revision of the blob
-   * @param expiresAt null for a blob without a time to live
-   */
-  BlobReader(Context context, EntryIterator chunks, int left, long length, long revision, Instant expiresAt) {
+  private BlobReader(Context context, Supplier<PageSource> scans, PageSource pages, ScanEntry stored, long offset,
+      long length) {
     super(context);
-    this.chunks = chunks;
-    this.length = length;
-    this.revision = revision;
-    this.expiresAt = expiresAt;
-    this.left = left;
+    this.scans = scans;
+    this.pages = pages;
+    this.stored = stored;
+    this.head = BlobHead.of(stored.value());
+    this.offset = offset;
+    this.nextChunk = (int) Math.min(offset / BlobClient.CHUNK_BYTES, head.chunks() - 1);
+    this.skipBytes = offset == 0 ? 0 : UNKNOWN;
+    this.missingBytes = Math.max(0, Math.min(length, head.length() - offset));
+  }
+
+  /**
+   * Reads the head of a blob.
+   *
+   * @param context the caller's, on which handlers run
+   * @param scans returns a new held scan of the key and its chunks
+   * @return null when the key is absent
+   */
+  static Future<BlobStream> open(Context context, Supplier<PageSource> scans, Buffer key, long offset, long length) {
+    Promise<BlobStream> opened = CallerContext.promise(context);
+    PageSource pages = scans.get();
+    pages.next(null)
+        .<BlobStream>map(first -> {
+          ScanEntry stored = headIn(first, key);
+          if (stored == null) {
+            pages.close();
+            return null;
+          }
+          BlobReader reader = new BlobReader(context, scans, pages, stored, offset, length);
+          reader.takeChunks(first);
+          return reader;
+        })
+        .onFailure(cause -> pages.close())
+        .onComplete(opened);
+    return opened.future();
+  }
+
+  private static ScanEntry headIn(ScanPage first, Buffer key) {
+    return first.entries().isEmpty() || !first.entries().get(0).key().equals(key) ? null : first.entries().get(0);
   }
 
   @Override
   protected Buffer poll() {
-    Buffer ready = next;
-    next = null;
-    return ready;
+    return ready.poll();
   }
 
   @Override
   protected void aborted(BoroughException cause) {
-    chunks.close();
+    free();
   }
 
   @Override
   protected void advance() {
-    if (reading || next != null || !isWanted()) {
+    if (reading || !ready.isEmpty() || !hadHandler()) {
       return;
     }
-    if (left == 0) {
-      chunks.close();
-      emitEnd();
-    } else {
+    if (missingBytes > 0) {
       reading = true;
-      chunks.next().onComplete(chunk -> run(() -> take(chunk)));
+      pages.next(nextKey()).onComplete(page -> run(() -> take(page)));
+    } else if (isWanted()) {
+      emitEnd();
     }
   }
 
-  private void take(AsyncResult<Entry> chunk) {
-    reading = false;
+  private Buffer nextKey() {
+    return BlobHead.chunksOf(stored.key(), head.id()).appendInt(nextChunk);
+  }
+
+  private void take(AsyncResult<ScanPage> page) {
+    boolean dropped = onStandby && page.failed() && Failures.of(page.cause()).code() == ErrorCode.SCAN_EXPIRED;
+    onStandby = false;
     if (isDone()) {
       return;
     }
-    if (chunk.succeeded() && chunk.result() != null) {
-      left--;
-      next = chunk.result().value();
+    if (dropped) {
+      reopen(page.cause()).onComplete(again -> run(() -> take(again)));
+    } else if (page.succeeded() && takeChunks(page.result())) {
+      reading = false;
       deliver();
     } else {
-      chunks.close();
-      emitFailure(chunk.failed() ? Failures.of(chunk.cause())
-          : ErrorCode.CORRUPT_DATA.failure("a blob lacks " + left + " chunks"));
+      free();
+      emitFailure(page.failed() ? Failures.of(page.cause())
+          : ErrorCode.CORRUPT_DATA.failure("a blob lacks chunk " + nextChunk + " of " + head.chunks()));
     }
+  }
+
+  /** Returns the next page from a new snapshot, or the old snapshot's failure if the blob has changed. */
+  private Future<ScanPage> reopen(Throwable expired) {
+    pages.close();
+    try {
+      pages = scans.get();
+    } catch (BoroughException e) { // the node was stopped
+      return Future.failedFuture(e);
+    }
+    return pages.next(null).compose(first -> {
+      ScanEntry now = headIn(first, stored.key());
+      return now != null && now.value().equals(stored.value()) ? pages.next(nextKey()) : Future.failedFuture(expired);
+    });
+  }
+
+  /** Takes what a page has of the range, and returns whether the page had the next chunk. */
+  private boolean takeChunks(ScanPage page) {
+    boolean found = false;
+    for (ScanEntry entry : page.entries()) {
+      if (missingBytes > 0 && entry.key().equals(nextKey())) {
+        found = true;
+        takeChunk(entry.value());
+      }
+    }
+    if (missingBytes == 0) {
+      pages.close();
+    }
+    return found;
+  }
+
+  private void takeChunk(Buffer chunk) {
+    if (skipBytes == UNKNOWN) {
+      int guessed = nextChunk;
+      long chunkBytes = head.chunkBytes(guessed, chunk.length());
+      nextChunk = (int) (offset / chunkBytes);
+      skipBytes = (int) (offset % chunkBytes);
+      if (nextChunk != guessed) {
+        return;
+      }
+    }
+    int bytes = (int) Math.min(missingBytes, chunk.length() - skipBytes);
+    if (bytes > 0) { // a damaged chunk may be too short
+      ready.add(bytes == chunk.length() ? chunk : chunk.getBuffer(skipBytes, skipBytes + bytes));
+      missingBytes -= bytes;
+    }
+    skipBytes = 0;
+    nextChunk++;
   }
 
   @Override
   public long length() {
-    return length;
+    return head.length();
   }
 
   @Override
   public long revision() {
-    return revision;
+    return stored.revision();
   }
 
   @Override
   public Instant expiresAt() {
-    return expiresAt;
+    return ScanPages.instant(stored.expiresMs());
   }
 
   @Override
   public ReadStream<Buffer> handler(Handler<Buffer> reader) {
-    super.handler(reader);
     if (reader == null) { // nobody reads on, even if the stream is paused: the snapshot is not needed any more
-      run(this::abandon);
+      run(this::closed);
     }
-    return this;
+    return super.handler(reader);
   }
 
-  private void abandon() {
-    if (!isDone()) {
-      endSilently();
-      chunks.close();
-    }
+  @Override
+  public boolean isReusable() {
+    return true; // an unread stream takes none of the node's scans
+  }
+
+  private void free() {
+    ready.clear();
+    pages.close();
   }
 }

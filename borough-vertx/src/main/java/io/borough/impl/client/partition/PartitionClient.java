@@ -37,19 +37,25 @@ import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.spi.Releasable;
+import io.borough.impl.spi.Sources;
+import io.borough.impl.stream.InboundStream;
 import io.borough.impl.topology.Feature;
+import io.borough.info.BlobInfo;
 import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /** Implements a partition: passes each call to the class that checks its arguments and sends it. Thread: any. */
@@ -139,16 +145,12 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream) {
-    return stream == null ? isNull("contents of the blob") : blob(key, blob -> blob.put(stream, null));
+    return putBlobIf(key, stream, revision -> true);
   }
 
   @Override
   public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream, Duration ttl) {
-    BoroughException bad = SizeLimits.ofTtl(ttl);
-    if (stream == null || bad != null) {
-      return stream == null ? isNull("contents of the blob") : calls.failed(bad);
-    }
-    return blob(key, blob -> {
+    return upload(key, stream, SizeLimits.ofTtl(ttl), blob -> {
       Feature.EXPIRING_BLOBS.require(calls.featureLevel());
       return blob.put(stream, ttl);
     });
@@ -156,7 +158,42 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<BlobStream> getBlob(Buffer key) {
-    return blob(key, BlobClient::get);
+    return getBlob(key, 0, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Future<BlobStream> getBlob(Buffer key, long offset, long length) {
+    return offset >= 0 && length >= 0 ? blob(key, blob -> blob.get(calls, offset, length)) : calls.failed(
+        ErrorCode.INVALID_ARGUMENT.failure("the offset " + offset + " or the length " + length + " is negative"));
+  }
+
+  @Override
+  public Future<BlobInfo> blobInfo(Buffer key) {
+    return blob(key, BlobClient::info);
+  }
+
+  /** Stores a blob if the key's revision, or 0, is accepted at the upload's end; else {@code REVISION_MISMATCH}. */
+  public Future<Long> putBlobIf(Buffer key, ReadStream<Buffer> stream, LongPredicate accepted) {
+    return upload(key, stream, null, blob -> blob.onlyIf(accepted).put(stream, null));
+  }
+
+  private Future<Long> upload(Buffer key, ReadStream<Buffer> stream, BoroughException badTtl,
+      Function<BlobClient, Future<Long>> put) {
+    if (stream == null) {
+      return isNull("contents of the blob");
+    }
+    Future<Long> stored = badTtl != null ? calls.failed(badTtl) : blob(key, put);
+    // After a refusal the application may use its stream again, so only a writer that would wait for ever is told.
+    if (stored.failed() && (stream instanceof HttpServerRequest
+        || stream instanceof Releasable own && !own.isReusable() && !(stream instanceof InboundStream))) {
+      Sources.giveBack(stream, stored.cause());
+    }
+    return stored;
+  }
+
+  /** Deletes a blob if the key's revision, or 0, is accepted; else {@code REVISION_MISMATCH}. */
+  public Future<Boolean> deleteBlobIf(Buffer key, LongPredicate accepted) {
+    return blob(key, blob -> blob.onlyIf(accepted).delete());
   }
 
   @Override

@@ -57,6 +57,11 @@ final class TransactionClient implements Transaction {
     return operations.watch(readValue(copy(key)));
   }
 
+  /** Returns the revision of a key that this run has read from the partition; 0 when the key was absent. */
+  long revisionOf(Buffer key) {
+    return read.get(key);
+  }
+
   private Future<Buffer> readValue(Buffer key) {
     if (over) {
       return isOver();

@@ -10,6 +10,7 @@ import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.topology.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ final class UploadLease {
   private final Buffer prefix;
   private final long slackMs;
   private final long ttlMs;
+  private final Promise<ErrorCode> lost = Promise.promise();
   private volatile boolean acquired;
   private volatile boolean stopped;
   private volatile Deadline silence;
@@ -67,6 +69,11 @@ final class UploadLease {
             ? Future.succeededFuture() : Future.failedFuture(cause));
   }
 
+  /** Completes when the lease has ended before {@link #stop}, with {@code STOPPED} if this node's stop is why. */
+  Future<ErrorCode> lost() {
+    return lost.future();
+  }
+
   boolean isAcquired() {
     return acquired;
   }
@@ -83,21 +90,31 @@ final class UploadLease {
   }
 
   private void renewLater() {
+    after(slackMs / RENEWALS_PER_SLACK, this::renew);
+  }
+
+  private void after(long delayMs, Runnable task) {
     try {
-      Contexts.setTimer(context, slackMs / RENEWALS_PER_SLACK, due -> renew());
+      Contexts.setTimer(context, delayMs, due -> task.run());
     } catch (RejectedExecutionException e) { // the writer's Vert.x was closed
       stop();
     }
   }
 
   private void renew() {
-    if (stopped || silence.hasPassed() || Contexts.isClosed(context)) { // a context's timer outlives its verticle
+    if (stopped) {
+      return;
+    }
+    if (silence.hasPassed() || Contexts.isClosed(context)) { // a context's timer outlives its verticle
+      after(ttlMs, () -> lost.complete(ErrorCode.UNAVAILABLE));
       return;
     }
     new BatchClient(partition).expect(prefix, Partition.PRESENT).putLease(prefix, ttlMs).write().onComplete(renewed -> {
       ErrorCode code = renewed.succeeded() ? null : Failures.of(renewed.cause()).code();
       if (code != ErrorCode.REVISION_MISMATCH && code != ErrorCode.STOPPED) {
         renewLater();
+      } else {
+        lost.complete(code);
       }
     });
   }

@@ -53,6 +53,7 @@ public final class ScanPages implements PageSource {
   private Function<ShardId, WireMessage> opener = this::opening;
   private BusId busId; // of the node with the snapshot, after the scan was opened
   private long scanId;
+  private int standbyEntries;
   private boolean closed;
 
   /**
@@ -78,6 +79,12 @@ public final class ScanPages implements PageSource {
   /** Makes a scan that is not open yet read this node's replica of a shard as it is. Returns this. */
   public ScanPages onOwnReplica(ShardId shard) {
     localShard = shard;
+    return this;
+  }
+
+  /** Makes a scan that is not open yet wait {@linkplain ScanOpen on standby} after so many entries. Returns this. */
+  public ScanPages onStandby(int firstEntries) {
+    standbyEntries = firstEntries;
     return this;
   }
 
@@ -149,7 +156,8 @@ public final class ScanPages implements PageSource {
   private ScanOpen opening(ShardId shard) {
     KeyRange range = options.getRange();
     return new ScanOpen(shard, localShard != null, partition, range.startInclusive(), range.endExclusive(),
-        options.isReverse(), hold ? -1 : options.getLimit(), options.isKeys(), options.isValues(), pageEntries(), hold);
+        options.isReverse(), hold ? -1 : options.getLimit(), options.isKeys(), options.isValues(), pageEntries(), hold,
+        standbyEntries);
   }
 
   @Override

@@ -44,6 +44,8 @@ public final class Blobs implements Workload {
           () -> partition.putBlob(KEY, new ListStream<>(List.of(content(id)), null)).map(true)).map(partition.name());
     });
     users.repeat("download", 500, (node, id) -> download(node.partition("blob/" + calls++ / USES)));
+    users.repeat("range", 1_000, (node, id) ->
+        downloadFrom(node.partition("blob/" + calls++ / USES), users.random().nextInt(BYTES - 1_000, BYTES)));
     users.repeat("expiring blob", 1_000, (node, id) -> {
       Partition partition = node.partition("blob/brief/" + id);
       Duration ttl = Duration.ofMillis(users.random().nextInt(1, 2_000));
@@ -59,14 +61,23 @@ public final class Blobs implements Workload {
 
   private Future<String> download(Partition partition) {
     return history.read(partition.name(),
-        () -> partition.getBlob(KEY).compose(blob -> blob == null ? Future.succeededFuture() : idOf(blob)), id -> id);
+        () -> partition.getBlob(KEY).compose(blob -> blob == null ? Future.succeededFuture() : idOf(blob, 0)),
+        id -> id);
   }
 
-  private static Future<String> idOf(BlobStream blob) {
+  /** Reads a range, which begins shortly before or after the end of the first chunk. */
+  private Future<String> downloadFrom(Partition partition, int offset) {
+    return history.read(partition.name(), () -> partition.getBlob(KEY, offset, BYTES)
+        .compose(blob -> blob == null ? Future.succeededFuture() : idOf(blob, offset)), id -> id);
+  }
+
+  private static Future<String> idOf(BlobStream blob, int offset) {
     return blob.collect(Collector.<Buffer, Buffer>of(Buffer::buffer, Buffer::appendBuffer, Buffer::appendBuffer))
         .map(bytes -> {
-          assertThat(bytes.equals(content(bytes.getLong(0)))).as("blob %d is whole", bytes.getLong(0)).isTrue();
-          return Long.toString(bytes.getLong(0));
+          long id = bytes.getLong(bytes.length() - Long.BYTES);
+          Buffer whole = content(id);
+          assertThat(bytes.equals(whole.getBuffer(offset, whole.length()))).as("blob %d is whole", id).isTrue();
+          return Long.toString(id);
         });
   }
 
