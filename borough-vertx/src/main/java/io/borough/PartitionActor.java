@@ -16,8 +16,8 @@ import io.vertx.core.Future;
  * written by the turn. An actor that declares its state as {@link Value values} and {@link Table tables} needs no code
  * to load or save it.
  *
- * <p>Thread: one context for all calls to an actor, in any threading model. Reads may overlap, other calls do not. The
- * actors of an instance run one at a time, except with {@link
+ * <p>Thread: each call to an actor has its own duplicate of one context, in any threading model. Reads may overlap,
+ * other calls do not. The actors of an instance run one at a time, except with {@link
  * io.borough.options.ActorOptions#setConcurrentWhenBlocked}.
  */
 public abstract class PartitionActor {

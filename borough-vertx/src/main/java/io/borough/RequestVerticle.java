@@ -63,9 +63,9 @@ public abstract class RequestVerticle extends VerticleBase {
   /**
    * Answers a request.
    *
-   * <p>Thread: this verticle's context, in any threading model; several requests may be open at once, also for one
-   * partition. The reply is sent when the future completes. A write is committed before the reply when the handler
-   * waited for the write.
+   * <p>Thread: a duplicate of this verticle's context for each request, in any threading model; several requests may
+   * be open at once, also for one partition. The reply is sent when the future completes. A write is committed before
+   * the reply when the handler waited for the write.
    *
    * <p>A {@link io.borough.error.HandlerException} is an answer, which reaches the caller as it is. So is a {@link
    * io.borough.error.RejectedException} that the handler makes, which tells the caller that nothing was written. When

@@ -1,9 +1,11 @@
 package io.borough;
 
+import io.borough.impl.spi.ContextOfCall;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.spi.context.storage.ContextLocal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -17,13 +19,14 @@ import java.util.function.Supplier;
 final class ServiceCallContext {
   private ServiceCallContext() {}
 
-  /** Calls a method at once on a duplicate of the current context, which holds the turn. */
+  /** Calls a method at once on a context that holds the turn: the call's own, or a duplicate of the current one. */
   static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Supplier<Future<T>> method) {
     if (actor.declaresState() && turnOf(actor) == turn) {
       return method.get(); // the node has made the call's context
     }
     ContextInternal current = ContextInternal.current();
-    ContextInternal context = current.duplicate(sharesLocals(current, turn));
+    ContextInternal context = turn instanceof ContextOfCall call && call.ownContext() == current ? current
+        : current.duplicate(sharesLocals(current, turn));
     ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).put(actor, turn);
     ContextInternal before = context.beginDispatch();
     try {
@@ -50,8 +53,16 @@ final class ServiceCallContext {
         : (ReadTurn) ContextInternal.LOCAL_MAP.get(context, ConcurrentHashMap::new).get(actor);
   }
 
-  /** Returns a context that runs its tasks on the event loop of the current one, which may be a worker's. */
+  /** Returns a context on the event loop of the current one, which may be a worker's, with the application's locals. */
   static Context eventLoop() {
-    return ContextInternal.current().toBuilder().withThreadingModel(ThreadingModel.EVENT_LOOP).build();
+    ContextInternal current = ContextInternal.current();
+    Context loop = current.toBuilder().withThreadingModel(ThreadingModel.EVENT_LOOP).build().duplicate();
+    current.owner().contextLocals().stream().filter(local -> local != ContextInternal.LOCAL_MAP)
+        .forEach(local -> share(local, current, loop));
+    return loop;
+  }
+
+  private static <T> void share(ContextLocal<T> local, Context from, Context to) {
+    local.put(to, local.get(from));
   }
 }

@@ -40,7 +40,8 @@ final class LoadedActor {
   /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */
   <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
     Promise<T> ended = Contexts.promise(context);
-    view.contextOr(context).runOnContext(now -> Future.succeededFuture().compose(begun -> {
+    Context own = view.ownContext() != null ? view.ownContext() : Contexts.duplicate(context);
+    own.runOnContext(now -> Future.succeededFuture().compose(begun -> {
       if (view.hasEnded()) {
         throw view.isOver();
       }

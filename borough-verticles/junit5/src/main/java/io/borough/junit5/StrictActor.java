@@ -11,6 +11,7 @@ import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.Timer;
 import io.borough.Turn;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
@@ -49,7 +50,7 @@ final class StrictActor extends PartitionActor {
   private final Supplier<? extends PartitionActor> actors;
   private final Supplier<Messenger> node;
   private final StrictMode mode;
-  private final Context context = Vertx.currentContext();
+  private final Context context = Contexts.duplicate(Vertx.currentContext()); // keeps no local of the activation
   private final LoadedActor kept;
   private final Random random = new Random(); // seeded by the partition, so that a test repeats
   private Future<Long> directWrite; // the last one before the activation; null when the partition is not checked
@@ -173,10 +174,7 @@ final class StrictActor extends PartitionActor {
     ReadView state = real.duplicateForActivation();
     ReadView view = real.duplicate(payload);
     view.readBy(reads);
-    if (real.contextOr(context) != context) { // it has what tracers and interceptors have put there for this call
-      ActorCalls.shareLocals(real.contextOr(context), view);
-    }
-    return Future.succeededFuture().map(begun -> new LoadedActor(actors.get(), context))
+    return Future.succeededFuture().map(begun -> new LoadedActor(Contexts.call(state.ownContext(), actors), context))
         .compose(rebuilt -> rebuilt.activate(state).compose(activated -> {
           state.end();
           FieldSnapshot before = new FieldSnapshot(rebuilt.actor(), kept.actor());
@@ -195,7 +193,10 @@ final class StrictActor extends PartitionActor {
   private void discard(PartitionActor rebuilt) {
     try {
       if (rebuilt != kept.actor()) { // a supplier may return one object
-        rebuilt.deactivate(Deactivation.IDLE);
+        Contexts.call(Contexts.duplicate(context), () -> {
+          rebuilt.deactivate(Deactivation.IDLE);
+          return null;
+        });
       }
     } catch (RuntimeException e) {
       LOG.warn("an actor failed when it was deactivated", e);

@@ -2,6 +2,7 @@ package io.borough.verticles.handler;
 
 import io.borough.Payload;
 import io.borough.Request;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.verticles.handler.turn.reply.ReplyForecast;
 import io.vertx.core.Context;
@@ -127,7 +128,7 @@ public final class HandlerPool {
         BooleanSupplier takesRequests) {
       this.takesRequests = takesRequests;
       this.name = name;
-      this.context = context;
+      this.context = Contexts.snapshot(context);
       this.handler = handler;
       this.maxOpen = maxOpen;
     }
@@ -136,8 +137,9 @@ public final class HandlerPool {
       return name;
     }
 
-    Context context() {
-      return context;
+    /** Returns a context for one request. It begins with the locals that the verticle has set while it started. */
+    Context newContext() {
+      return Contexts.copy(context);
     }
 
     private boolean hasRoom(int own, int partitions) {

@@ -28,6 +28,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -106,7 +107,7 @@ final class HandlerRunner {
         new OpenRequest(instance, pool.replies(), inbound, callers.payloadStreams(inbound.from()), requests.nowNanos());
     requests.begin(opened);
     try {
-      instance.context().runOnContext(ready -> handle(opened, leader));
+      instance.newContext().runOnContext(ready -> handle(opened, leader));
     } catch (RejectedExecutionException e) { // its verticle is being undeployed, and was not called
       end(opened, ErrorCode.UNAVAILABLE.failure("the handler has just been undeployed", e));
     }
@@ -133,7 +134,7 @@ final class HandlerRunner {
     }
   }
 
-  /** Runs on the handler's context. */
+  /** Runs on the request's own context. */
   private void handle(OpenRequest request, LeaderHint leader) {
     if (request.isEnded()) {
       return; // it ended while it waited for the handler's context
@@ -167,13 +168,13 @@ final class HandlerRunner {
   /** Calls the handler, within a span and through the interceptors if the node has any. */
   private Future<Payload> call(OpenRequest request, Request local) {
     HandlerPool.Instance handler = request.instance();
-    if (!ServedCall.isObserved(handler.context(), cluster.interceptors())) {
+    if (!ServedCall.isObserved(Vertx.currentContext(), cluster.interceptors())) {
       return handler.call(local);
     }
     MultiMap headers = local.payload().headers();
     CallTarget target =
         CallTarget.of(Kind.REQUEST, request.partition(), cluster.patternOf(request.partition()), headers);
-    ServedCall served = new ServedCall(handler.context(), cluster.interceptors(), target, headers,
+    ServedCall served = new ServedCall(Vertx.currentContext(), cluster.interceptors(), target, headers,
         ServedCall.Origin.ofCaller(local.principal()));
     request.observe(served);
     return served.run(() -> handler.call(local), request::isEnded, unused -> {

@@ -104,7 +104,8 @@ public final class TaskCaller {
         count(due.task(), begunNanos, late);
       }
     });
-    boolean taken = CallerContext.runLater(contexts.computeIfAbsent(name, any -> functionContext.get()), () -> {
+    Context ofAttempt = Contexts.duplicate(contexts.computeIfAbsent(name, any -> functionContext.get()));
+    boolean taken = CallerContext.runLater(ofAttempt, () -> {
       if (ended.future().isComplete() || !leads.getAsBoolean()) {
         ended.tryFail("the node does not lead the task's partition");
       } else {

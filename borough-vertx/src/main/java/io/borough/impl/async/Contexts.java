@@ -14,6 +14,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.PromiseInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.core.spi.context.storage.ContextLocal;
 import io.vertx.core.spi.tracing.VertxTracer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -125,9 +126,20 @@ public final class Contexts {
     return ((ContextInternal) context).duplicate();
   }
 
-  /** Returns a duplicate of a context with a copy of its locals. */
+  /** Returns a duplicate of a context, with a copy of its locals if that context is a duplicate itself. */
   public static Context copy(Context context) {
     return ((ContextInternal) context).duplicate(true);
+  }
+
+  /** Returns a duplicate with the locals that a verticle's context has now, which {@link #copy} would leave out. */
+  public static Context snapshot(Context verticle) {
+    Context sharing = duplicate(verticle);
+    ((VertxInternal) verticle.owner()).contextLocals().forEach(local -> share(local, verticle, sharing));
+    return copy(sharing);
+  }
+
+  private static <T> void share(ContextLocal<T> local, Context from, Context to) {
+    local.put(to, local.get(from));
   }
 
   /** Returns the values that belong to a context alone, and not to its duplicates. */

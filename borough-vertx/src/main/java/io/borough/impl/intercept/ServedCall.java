@@ -22,13 +22,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A call on the node that runs it, with its span and the incoming interceptors. It has a duplicate of its context: the
- * calls of one context overlap, and a tracer keeps the current span in the context.
+ * A call on the node that runs it, with its span and the incoming interceptors. A tracer keeps the current span in the
+ * call's context.
  *
  * <p>Thread: the context of the call, except {@link #end}.
  */
@@ -66,12 +65,12 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
   /**
    * Begins a call, and its span.
    *
-   * @param shared the context of the actor or handler
+   * @param own a duplicated context that no other call has
    * @param headers those that the actor or handler will see
    */
-  public ServedCall(Context shared, Interceptors all, CallTarget target, MultiMap headers, Origin origin) {
+  public ServedCall(Context own, Interceptors all, CallTarget target, MultiMap headers, Origin origin) {
     super(target, headers, origin.principal());
-    this.context = Contexts.duplicate(shared);
+    this.context = own;
     this.interceptors = all.incoming();
     this.origin = origin;
     boolean stored = target.kind() != Kind.REQUEST && target.kind() != Kind.READ;
@@ -100,19 +99,13 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
    * Runs code that prepares a call, in a span of its own if the call's headers name a trace. No interceptor sees it.
    *
    * @param step the end of the span's name
-   * @param code gets the context on which it runs, and its future completes within the call's time
+   * @param code returns a future that completes within the call's time
    */
-  public static <T> Future<T> prepare(Context shared, CallTarget target, MultiMap headers, String step,
-      Function<Context, Future<T>> code) {
-    Context own = Contexts.duplicate(shared);
+  public static <T> Future<T> prepare(Context own, CallTarget target, MultiMap headers, String step,
+      Supplier<Future<T>> code) {
     CallSpan span = CallSpan.received(own, SpanKind.RPC, TracingPolicy.PROPAGATE, target.pattern() + " " + step,
         target.attributes(), headers);
-    return code.apply(own).andThen(done -> span.end(done.failed() ? Failures.of(done.cause()) : null));
-  }
-
-  /** Returns the call's own context. */
-  public Context context() {
-    return context;
+    return code.get().andThen(done -> span.end(done.failed() ? Failures.of(done.cause()) : null));
   }
 
   /**

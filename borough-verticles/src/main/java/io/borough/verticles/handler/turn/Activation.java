@@ -5,6 +5,7 @@ import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Lanes;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
@@ -179,10 +180,11 @@ final class Activation {
 
   /** Tells the actor that it has ended. */
   void deactivate() {
+    Context own = Contexts.duplicate(context);
     if (mayAwait(context)) {
-      CallerContext.runLater(context, this::callDeactivate);
+      CallerContext.runLater(own, this::callDeactivate);
     } else {
-      callDeactivate();
+      Contexts.dispatch(own, this, Activation::callDeactivate);
     }
   }
 

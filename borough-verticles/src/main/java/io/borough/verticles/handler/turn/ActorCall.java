@@ -63,7 +63,8 @@ final class ActorCall {
   private final PayloadStreams streams;
   private final TurnObserver observer;
   private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
-  private Context turnContext; // of the actor whose turn was called; null before that
+  private Context own; // of the last turn or read, and of its streams; null before the first
+  private boolean received; // own was made for the request's streams, and the actor is yet to be called on it
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
@@ -115,10 +116,12 @@ final class ActorCall {
     return waitsForVersion;
   }
 
-  /** Returns what the caller has sent, with streams that belong to an actor's context. */
+  /** Returns what the caller has sent, with streams that belong to the context of the turn or read that follows. */
   Payload receive(Activation actor) {
     HandlerRequest message = request.message();
-    Payload payload = madeFor(actor, () -> streams.receive(message.payload()));
+    own = Contexts.duplicate(actor.context());
+    received = true;
+    Payload payload = Contexts.call(own, () -> streams.receive(message.payload()));
     for (String name : payload.streamNames()) {
       if (message.named() && message.digestOf(name) == null) {
         StreamHasher hasher = new StreamHasher(name);
@@ -129,9 +132,13 @@ final class ActorCall {
     return payload;
   }
 
-  /** Makes streams, which call the application's code on the context that is current when they are made. */
-  private <T> T madeFor(Activation actor, Supplier<T> make) {
-    return actor.context() == context ? make.get() : Contexts.call(actor.context(), make);
+  /** Returns a context for what outlives the actor's call. It has the call's locals, but not a service's turn. */
+  private Context afterCall() {
+    if (Contexts.localOfType(own, ReadView.class) != null) {
+      own = Contexts.copy(own);
+      Contexts.locals(own).values().removeIf(ReadView.class::isInstance);
+    }
+    return own;
   }
 
   /** Returns what the turn has read of the streams of a named request that came without their digests. */
@@ -141,9 +148,9 @@ final class ActorCall {
 
   /** Completes when the interceptors let the request have its stored reply. */
   Future<Void> admitReplay() {
-    Context lane = Lanes.beside(context);
+    Context lane = Contexts.duplicate(Lanes.beside(context));
     Supplier<Future<Void>> interceptors = observer.beginReplay(lane, request.message());
-    return interceptors == null ? Future.succeededFuture() : run(lane, interceptors).recover(cause ->
+    return interceptors == null ? Future.succeededFuture() : run(lane, interceptors, Purpose.OTHER).recover(cause ->
         Future.failedFuture(cause instanceof BoroughException known && known.code() == ErrorCode.TURN_FAILED
             ? ErrorCode.INTERNAL.failure("a request with this id has taken effect, and an interceptor failed", cause)
             : cause));
@@ -183,10 +190,10 @@ final class ActorCall {
    * Calls the actor. It has the time of {@link #callMs}. The future completes on the runner's context, whichever
    * thread completes the actor's, and fails with what the caller may be told.
    *
-   * @param lane the actor's context
+   * @param lane the actor's context, of which the call gets a duplicate
    */
   <T> Future<T> run(Context lane, Supplier<Future<T>> call) {
-    return run(lane, call, Purpose.OTHER);
+    return run(Contexts.duplicate(lane), call, Purpose.OTHER);
   }
 
   private <T> Future<T> run(Context lane, Supplier<Future<T>> call, Purpose purpose) {
@@ -198,14 +205,14 @@ final class ActorCall {
     Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(lane, () -> call(call, ended, turn, untilNanos));
+      CallerContext.runLater(lane, () -> call(lane, call, ended, turn, untilNanos));
       shared.deadlines().addLater(context, ended, callMs());
       ended.future().onFailure(cause -> interruptIfAbandoned(lane, cause, purpose));
     } else {
       if (mayBlock) {
         setDeadline(ended);
       }
-      call(call, ended, turn, untilNanos);
+      call(lane, call, ended, turn, untilNanos);
     }
     Future<T> result = ended.future();
     if (!mayBlock && !result.isComplete()) {
@@ -225,12 +232,12 @@ final class ActorCall {
   }
 
   /** Thread: the actor's context. */
-  private <T> void call(Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
+  private <T> void call(Context lane, Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
     if (Activation.mayAwait(context) && ended.future().isComplete()) {
       return; // the call has failed while its task waited
     }
     try {
-      Future<T> done = call.get();
+      Future<T> done = Contexts.call(lane, call);
       if (done == null) {
         ended.tryFail("the actor returned a null future");
       } else {
@@ -261,12 +268,17 @@ final class ActorCall {
 
   /** Activates an actor, as {@link #run} calls one. */
   Future<Void> runActivation(Context lane, ReadView state, Supplier<Future<Void>> call) {
-    return observer.activate(lane, request.message(), state, call, observed -> run(lane, observed));
+    Context ofActivation = Contexts.duplicate(lane);
+    state.runOn(ofActivation);
+    return observer.activate(ofActivation, request.message(), () -> run(ofActivation, call, Purpose.OTHER));
   }
 
-  private <T> Supplier<Future<T>> observed(Activation actor, ReadView view, Supplier<Future<T>> call) {
+  private <T> Future<T> runObserved(Activation actor, ReadView view, Supplier<Future<T>> call, Purpose purpose) {
+    own = received ? own : Contexts.duplicate(actor.context());
+    received = false;
+    view.runOn(own);
     view.discardBy(this::discardUnused);
-    return observer.begin(actor, view, call, this::discardUnused);
+    return run(own, observer.begin(actor, view, call, this::discardUnused), purpose);
   }
 
   private void discardUnused(Object result) {
@@ -281,8 +293,7 @@ final class ActorCall {
     TurnMetrics.Open turn = metrics.begun(request.message().partition(), queue);
     inTurn = true;
     turnBegunNanos = shared.ticker().nanos();
-    turnContext = actor.context();
-    return run(turnContext, observed(actor, view, call), Purpose.TURN).transform(done -> {
+    return runObserved(actor, view, call, Purpose.TURN).transform(done -> {
       inTurn = false;
       metrics.ended(turn);
       if (done.failed()) {
@@ -324,8 +335,8 @@ final class ActorCall {
       view.runBesideTurn(request.message());
     }
     shared.metrics().read(request.message().partition());
-    return run(reader.context(), observed(reader, view, () -> reader.call(view, actor -> actor.read(view))),
-        Purpose.READ).onComplete(ended -> {
+    return runObserved(reader, view, () -> reader.call(view, actor -> actor.read(view)), Purpose.READ)
+        .onComplete(ended -> {
           view.end();
           if (ended.failed() && Lanes.isStuck(reader.context())) { // no later read would reach it either
             reader.end(ActorEnd.FAILED);
@@ -410,7 +421,8 @@ final class ActorCall {
     Payload payload = replyParts == null ? encodeAtOnce(reply) : reply;
     PayloadParts parts;
     try {
-      parts = madeFor(writer, () -> streams.send(payload, replyParts));
+      parts = Contexts.call(payload.streamNames().isEmpty() ? own : afterCall(),
+          () -> streams.send(payload, replyParts));
     } catch (BoroughException e) {
       streams.discard(payload);
       throw e;
@@ -456,20 +468,20 @@ final class ActorCall {
 
   /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
   void committed(TurnView view, long revision, Runnable reply) {
+    Context ofHandlers = view.hasCommitHandlers() ? afterCall() : own;
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(turnContext, () -> callCommitHandlers(view, revision));
+      CallerContext.runLater(ofHandlers, () -> callCommitHandlers(view, revision));
       if (CallerContext.runLater(context, reply::run)) {
         return;
       }
     } else {
-      callCommitHandlers(view, revision);
+      Contexts.dispatch(ofHandlers, view, turn -> callCommitHandlers(turn, revision));
     }
     reply.run();
   }
 
   private void callCommitHandlers(TurnView view, long revision) {
-    observer.afterCommit(() -> view.committed(revision,
-        cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause)));
+    view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause));
   }
 
   /** Ends a read with the actor's reply or failure. */

@@ -1,6 +1,5 @@
 package io.borough.verticles.handler.turn;
 
-import io.borough.ActorCalls;
 import io.borough.Invocation.Kind;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
@@ -19,7 +18,6 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -61,10 +59,9 @@ final class TurnObserver {
       return code;
     }
     CallTarget target = new CallTarget(kind, partition, shared.pattern(), method, isKnown(kind, method, actor));
-    ServedCall call = new ServedCall(actor.context(), shared.interceptors(), target, payload.headers(),
+    ServedCall call = new ServedCall(view.ownContext(), shared.interceptors(), target, payload.headers(),
         new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false, view.principal()));
     served = call;
-    ActorCalls.shareLocals(call.context(), view);
     view.observe(call);
     return () -> call.run(code, view::hasEnded, discard);
   }
@@ -95,12 +92,12 @@ final class TurnObserver {
    *
    * @return what lets the interceptors decide whether it does; null when there is nothing to decide
    */
-  Supplier<Future<Void>> beginReplay(Context lane, HandlerRequest request) {
+  Supplier<Future<Void>> beginReplay(Context own, HandlerRequest request) {
     if (!ServedCall.isObserved(shared.context(), shared.interceptors())) {
       return null;
     }
     MultiMap headers = headersOf(request);
-    ServedCall call = new ServedCall(lane, shared.interceptors(),
+    ServedCall call = new ServedCall(own, shared.interceptors(),
         CallTarget.of(Kind.REQUEST, request.partition(), shared.pattern(), headers), headers,
         new ServedCall.Origin(null, true, true, request.principal()));
     served = call;
@@ -108,21 +105,13 @@ final class TurnObserver {
     return request.named() ? () -> call.run(Future::succeededFuture, () -> false, none -> { }) : null;
   }
 
-  /**
-   * Activates an actor, within the trace of the request that needs it.
-   *
-   * @param runner calls its argument within the request's time
-   */
-  Future<Void> activate(Context lane, HandlerRequest request, ReadView state, Supplier<Future<Void>> code,
-      Function<Supplier<Future<Void>>, Future<Void>> runner) {
-    if (Contexts.tracer(shared.context()) == null) {
-      return runner.apply(code);
+  /** Activates an actor, within the trace of the request that needs it. */
+  Future<Void> activate(Context own, HandlerRequest request, Supplier<Future<Void>> activation) {
+    if (Contexts.tracer(own) == null) {
+      return activation.get();
     }
     CallTarget target = new CallTarget(Kind.REQUEST, request.partition(), shared.pattern(), null, false);
-    return ServedCall.prepare(lane, target, headersOf(request), "activate", own -> {
-      ActorCalls.shareLocals(own, state);
-      return runner.apply(() -> Contexts.call(own, code));
-    });
+    return ServedCall.prepare(own, target, headersOf(request), "activate", activation);
   }
 
   private static MultiMap headersOf(HandlerRequest request) {
@@ -142,15 +131,6 @@ final class TurnObserver {
       served.committing(applied);
     }
     return applied;
-  }
-
-  /** Runs the application's code that follows the commit, within the turn's span. */
-  void afterCommit(Runnable code) {
-    if (served == null) {
-      code.run();
-    } else {
-      Contexts.dispatch(served.context(), code, Runnable::run);
-    }
   }
 
   /** Notes that the turn's write stores a refusal. */

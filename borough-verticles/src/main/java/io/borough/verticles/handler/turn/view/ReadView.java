@@ -13,6 +13,7 @@ import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.call.PartitionCalls;
@@ -30,6 +31,7 @@ import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.spi.ContextOfCall;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -54,7 +56,7 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues {
+public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall {
   /** The most turns that wait for one another. */
   static final int MAX_CHAIN = 32;
 
@@ -78,6 +80,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private volatile Set<TurnPages> scans; // the open ones, or null; a deadline closes them beside a blocked actor
   private ValueCache cache; // of the actor that is called
   private int hits;
+  private Context ownContext;
   private ServedCall served; // null without a tracer and interceptors
   private int stored; // the payloads that were given the headers of served
   private long nowMs;
@@ -122,6 +125,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     super(model);
     this.chain = model.chain;
     this.served = model.served;
+    this.ownContext = model.ownContext == null ? null : Contexts.copy(model.ownContext);
     this.awaitedBy = model.awaitedBy;
     this.holdsPartition = model.holdsPartition;
     this.cluster = model.cluster;
@@ -255,9 +259,14 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     served = call;
   }
 
-  /** Returns the context that has the call's span, or the actor's when the call has none of its own. */
-  public final Context contextOr(Context ofActor) {
-    return served == null ? ofActor : served.context();
+  /** Sets the duplicated context that this call alone has, before the actor is called. */
+  public final void runOn(Context own) {
+    ownContext = own;
+  }
+
+  @Override
+  public final Context ownContext() {
+    return ownContext;
   }
 
   /** Returns a payload, which may be null, with the headers that interceptors pass on. */
