@@ -134,6 +134,7 @@ class ArchitectureTest {
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
         "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
+        "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys

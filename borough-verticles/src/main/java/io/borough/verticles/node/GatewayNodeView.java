@@ -207,6 +207,11 @@ final class GatewayNodeView implements GatewayNode {
   }
 
   @Override
+  public String busTrouble() {
+    return network.messenger().trouble();
+  }
+
+  @Override
   public boolean onBus() {
     return !network.clusteredBus() || BusAddresses.isMember(network.vertx());
   }

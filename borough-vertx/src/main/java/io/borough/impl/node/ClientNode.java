@@ -41,6 +41,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -241,8 +242,13 @@ public final class ClientNode extends AbstractNode {
       return ring().map(known -> {
         List<Integer> leaderless = known.shards().stream().filter(shard -> shard.leader() == null)
             .map(ShardInfo::shard).toList();
-        return new Health(nodeId(), List.of(new Health.Check(Health.JOINED, null),
+        List<Health.Check> checks = new ArrayList<>(List.of(new Health.Check(Health.JOINED, null),
             new Health.Check("quorum", leaderless.isEmpty() ? null : "shards " + leaderless + " have no leader")));
+        String trouble = client.messenger().trouble();
+        if (trouble != null) {
+          checks.add(new Health.Check("bus", trouble));
+        }
+        return new Health(nodeId(), checks);
       }).recover(noRing -> notRunning());
     }
 

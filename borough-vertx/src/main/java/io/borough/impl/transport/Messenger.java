@@ -22,6 +22,11 @@ public interface Messenger {
   /** Returns this node's ticker, by which the deadlines of all messages are measured. */
   Ticker ticker();
 
+  /** Returns what the application does that cuts this node off from the others, as a clause; or null. Thread: any. */
+  default String trouble() {
+    return null;
+  }
+
   /**
    * Sends a message and returns the reply.
    *

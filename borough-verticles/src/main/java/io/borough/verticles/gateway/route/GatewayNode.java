@@ -116,6 +116,11 @@ public interface GatewayNode {
   /** Returns whether this node is on its event bus, by which it reaches the others. */
   boolean onBus();
 
+  /** Returns what the application does that cuts this node off from the others, as a clause; or null. Thread: any. */
+  default String busTrouble() {
+    return null;
+  }
+
   /** Checks that this node knows a leader for every shard, and fails with the shards that have none. */
   Future<Void> quorum();
 

@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The node is live when its event loops respond. It is ready when it is also UP in the ring and is not stopping,
  * knows a leader for every shard, has replicas that have caught up since it started, has the keys of JSON web tokens if
- * it takes such tokens, and no other cluster with its cluster's name uses its event bus. Thread: any.
+ * it takes such tokens, no other cluster with its cluster's name uses its event bus, and no interceptor of that bus
+ * cuts it off. Thread: any.
  */
 public final class HealthProbes {
   /** 2,000 ms: less than the usual timeout of monitoring systems. */
@@ -42,7 +43,7 @@ public final class HealthProbes {
     Future<Check> caughtUp = check("caught-up", node.caughtUp());
     return Future.all(quorum, caughtUp).map(both -> new Health(node.nodeId(), List.of(
         new Check("cluster", node.otherCluster()),
-        new Check("bus", node.onBus() ? null : "the node's event bus was ended from outside"),
+        new Check("bus", node.onBus() ? node.busTrouble() : "the node's event bus was ended from outside"),
         quorum.result(),
         new Check(Health.JOINED,
             node.stopping() ? "the node is stopping" : node.ready() ? null : "the node is not UP in the ring"),

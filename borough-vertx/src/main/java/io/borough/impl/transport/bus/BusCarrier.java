@@ -3,6 +3,7 @@ package io.borough.impl.transport.bus;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.bus.OwnMessages.Address;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;
@@ -12,12 +13,8 @@ import io.borough.impl.wire.WireReader;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.eventbus.MessageConsumerOptions;
-import io.vertx.core.eventbus.MessageProducer;
-import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,12 +32,11 @@ public final class BusCarrier implements Carrier {
    */
   public static final String CLIENT_HEADER = "borough-client";
 
-  private static final DeliveryOptions UNTRACED = new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
-
   private static final EscapingLog LOG = new EscapingLog(BusCarrier.class);
   private static final WireReader NOTHING = new WireReader(new byte[0]); // read where unreadable frames are counted
 
   private final Vertx vertx;
+  private final OwnMessages bus;
   private final String prefix;
   private final ClusterManagerView membership;
   private final BusSenders speakers;
@@ -54,6 +50,7 @@ public final class BusCarrier implements Carrier {
   /** Makes a carrier between nodes with the same cluster name. */
   public BusCarrier(Vertx vertx, String clusterName) {
     this.vertx = vertx;
+    this.bus = OwnMessages.of(vertx);
     this.prefix = "borough." + clusterName + ".";
     this.membership = new ClusterManagerView(vertx);
     this.speakers = new BusSenders(membership::nodes);
@@ -74,25 +71,23 @@ public final class BusCarrier implements Carrier {
     return prefix + "n." + peer;
   }
 
+  private Address address(String name, String process) {
+    return new Address(name, prefix + "control", process);
+  }
+
   @Override
   public Future<Void> open(Context messengerContext, BusId busId, Receiver frames) {
     context = messengerContext;
     own = busId;
     receiver = frames;
     speakers.isNode(own);
-    try {
-      vertx.eventBus().registerCodec(new Frame.Codec());
-    } catch (IllegalStateException e) {
-      if (!e.getMessage().contains(Frame.Codec.NAME)) { // else another node on this Vert.x has registered it
-        return Future.failedFuture(e);
-      }
-    }
+    OwnMessages.registerCodec(vertx.eventBus());
     registrations = new RegistrationRepair(context, membership, addressOf(own));
-    timer = vertx.setPeriodic(RegistrationRepair.CHECK_MS, tick -> registrations.check());
-    MessageConsumerOptions address = new MessageConsumerOptions()
-        .setAddress(addressOf(own))
-        .setMaxBufferedMessages(Integer.MAX_VALUE); // never paused, so that nothing is dropped
-    consumer = vertx.eventBus().consumer(address, this::received);
+    timer = vertx.setPeriodic(RegistrationRepair.CHECK_MS, tick -> {
+      OwnMessages.restoreCodec(vertx.eventBus());
+      registrations.check();
+    });
+    consumer = bus.consume(address(addressOf(own), instance()), this::received);
     membership.begins(own, addressOf(own));
     return consumer.completion()
         .onSuccess(done -> registrations.check())
@@ -136,11 +131,13 @@ public final class BusCarrier implements Carrier {
 
   @Override
   public List<Output> outputs(BusId peer) {
-    DeliveryOptions options = new DeliveryOptions()
-        .setCodecName(Frame.Codec.NAME)
-        .setTracingPolicy(TracingPolicy.IGNORE);
-    MessageProducer<Frame> producer = vertx.eventBus().sender(addressOf(peer), options);
-    return List.of(producer::write);
+    Address address = address(addressOf(peer), peer.instance());
+    return List.of(frame -> bus.send(address, frame));
+  }
+
+  @Override
+  public String trouble() {
+    return bus.trouble();
   }
 
   @Override
@@ -157,7 +154,7 @@ public final class BusCarrier implements Carrier {
   public Future<Void> close() {
     vertx.cancelTimer(timer);
     registrations.close();
-    return consumer.unregister().onComplete(ended -> membership.ends(own, addressOf(own)));
+    return bus.unregister(consumer).onComplete(ended -> membership.ends(own, addressOf(own)));
   }
 
   @Override
@@ -178,7 +175,7 @@ public final class BusCarrier implements Carrier {
     @Override
     public Future<Void> open(Listener listener) {
       for (String each : List.of(address, formerAddress + ".3", formerAddress)) { // version 4; 3; 1 and 2
-        consumers.add(vertx.eventBus().consumer(each, message -> received(message, listener)));
+        consumers.add(bus.consume(address(each, null), message -> received(message, listener)));
       }
       membership.begins(own, address);
       checks = vertx.setPeriodic(RegistrationRepair.CHECK_MS, tick -> repair.check());
@@ -218,7 +215,7 @@ public final class BusCarrier implements Carrier {
 
     @Override
     public void publish(byte[] announcement) {
-      vertx.eventBus().publish(address, announcement, UNTRACED);
+      bus.send(address(address, null), announcement);
     }
 
     @Override
@@ -236,7 +233,7 @@ public final class BusCarrier implements Carrier {
       vertx.cancelTimer(checks);
       repair.close();
       membership.ends(own, address);
-      return Future.join(consumers.stream().map(MessageConsumer::unregister).toList()).mapEmpty();
+      return Future.join(consumers.stream().map(bus::unregister).toList()).mapEmpty();
     }
   }
 }

@@ -47,8 +47,11 @@ final class UnannouncedNodes {
     return Future.all(now, former).compose(found -> {
       List<Future<String>> absent = new ArrayList<>();
       for (String instance : membership.nodes()) {
-        int present = Collections.frequency(now.result(), instance);
-        int older = Collections.frequency(former.result(), instance) - present;
+        // A node consumes both addresses, so a consumer of only one is the application's, or of an older version.
+        int ofAnyVersion = Collections.frequency(former.result(), instance);
+        int ofThisVersion = Collections.frequency(now.result(), instance);
+        int present = membership.isAlone() ? ofThisVersion : Math.min(ofThisVersion, ofAnyVersion);
+        int older = present > 0 ? 0 : ofAnyVersion; // one process has one version
         absent.add(absent(instance, present, older, announced.apply(instance)));
       }
       return Future.join(absent)
@@ -64,7 +67,7 @@ final class UnannouncedNodes {
     return membership.info(context, instance).map(info -> {
       String name = "the node on the Vert.x instance at " + info.host() + ":" + info.port();
       if (older > 0) {
-        return name + ", which runs an older version of Borough";
+        return name + ", which runs an older version of Borough, or whose application consumes " + formerAddress;
       }
       if (own && present == 0) {
         return "this node itself, whose consumer the cluster has lost";

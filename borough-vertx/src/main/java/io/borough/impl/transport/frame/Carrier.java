@@ -43,6 +43,11 @@ public interface Carrier {
     return false;
   }
 
+  /** Returns what the application does that cuts this node off from the others, as a clause; or null. Thread: any. */
+  default String trouble() {
+    return null;
+  }
+
   /** Returns the announcements, which are exchanged also with nodes of other clusters of the same name. */
   Announcements announcements();
 

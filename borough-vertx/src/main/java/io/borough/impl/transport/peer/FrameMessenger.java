@@ -167,6 +167,11 @@ public final class FrameMessenger implements Messenger {
   }
 
   @Override
+  public String trouble() {
+    return carrier.trouble();
+  }
+
+  @Override
   public Ticker ticker() {
     return ticker;
   }

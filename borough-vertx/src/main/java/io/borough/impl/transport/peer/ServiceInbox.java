@@ -2,21 +2,21 @@ package io.borough.impl.transport.peer;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.TaskBatch;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.bus.OwnMessages;
+import io.borough.impl.transport.bus.OwnMessages.Address;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.eventbus.MessageProducer;
-import io.vertx.core.tracing.TracingPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -42,8 +42,8 @@ final class ServiceInbox {
   private static final int MAX_BATCH = 1_024; // then other tasks of the thread run
 
   private final Vertx vertx;
-  private final String address;
-  private final MessageProducer<Object> producer;
+  private final Address address;
+  private final OwnMessages bus;
   private final Queue<Inbound<?>> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger size = new AtomicInteger(); // of waiting
   private final AtomicBoolean announced = new AtomicBoolean();
@@ -52,24 +52,26 @@ final class ServiceInbox {
 
   ServiceInbox(Vertx vertx, String address) {
     this.vertx = vertx;
-    this.address = address;
-    this.producer = vertx.eventBus().sender(address, new DeliveryOptions()
-        .setLocalOnly(true)
-        .setTracingPolicy(TracingPolicy.IGNORE));
+    this.address = Address.local(address);
+    this.bus = OwnMessages.of(vertx);
   }
 
   /** Delivers on the current context, until the context is undeployed or {@link #close} is called. */
   Future<Void> open(Handler<List<Inbound<?>>> handler) {
     Context context = vertx.getOrCreateContext();
-    Serving next = new Serving(context, handler, vertx.eventBus().localConsumer(address));
+    Serving next = new Serving(context, handler, bus.consume(address, announcement -> {
+      if (OwnMessages.areProtected()) {
+        deliver(context);
+      }
+    }));
     if (!serving.compareAndSet(null, next)) {
-      return Contexts.failed(context, ErrorCode.INVALID_ARGUMENT.failure(address + " is served already"));
+      bus.unregister(next.consumer);
+      return Contexts.failed(context, ErrorCode.INVALID_ARGUMENT.failure(address.name() + " is served already"));
     }
     // The hooks of other contexts run when the Vert.x begins to close, which is too early.
     if (Contexts.isDeployment(context)) {
       Contexts.addCloseHook(context, next);
     }
-    next.consumer.handler(announcement -> deliver());
     return next.consumer.completion();
   }
 
@@ -97,17 +99,25 @@ final class ServiceInbox {
 
   private void announceNow() {
     if (!waiting.isEmpty() && announced.compareAndSet(false, true)) {
-      producer.write(null).onFailure(cause -> refuseAll());
+      bus.send(address, null).onFailure(cause -> refuseAll());
+      Serving now = serving.get();
+      if (now == null) { // the write succeeds if the application consumes the address too
+        refuseAll();
+      } else if (!OwnMessages.areProtected()) { // an interceptor may lose the announcement, or move it to any thread
+        CallerContext.runLater(now.context, () -> deliver(now.context));
+      }
     }
   }
 
-  private void deliver() {
-    announced.set(false);
+  private void deliver(Context context) {
     Serving now = serving.get();
     if (now == null) {
       refuseAll();
       return;
+    } else if (now.context != context) {
+      return; // the announcement was published to the serving context too
     }
+    announced.set(false);
     List<Inbound<?>> batch = new ArrayList<>();
     Inbound<?> inbound;
     while (batch.size() < MAX_BATCH && (inbound = waiting.poll()) != null) {
@@ -123,7 +133,7 @@ final class ServiceInbox {
     try {
       now.handler.handle(batch);
     } catch (RuntimeException e) { // Vert.x reports it; the callers must not wait for their deadline
-      batch.forEach(each -> each.fail(ErrorCode.INTERNAL.failure(address + " failed: " + e, e)));
+      batch.forEach(each -> each.fail(ErrorCode.INTERNAL.failure(address.name() + " failed: " + e, e)));
       throw e;
     }
   }
@@ -138,7 +148,7 @@ final class ServiceInbox {
   }
 
   private BoroughException notServed() {
-    return ErrorCode.UNAVAILABLE.failure("nothing serves " + address);
+    return ErrorCode.UNAVAILABLE.failure("nothing serves " + address.name());
   }
 
   /** One registration of a service, which ends with its context. */
@@ -158,7 +168,7 @@ final class ServiceInbox {
       if (!serving.compareAndSet(this, null)) {
         return Future.succeededFuture();
       }
-      return consumer.unregister().onComplete(done -> refuseAll()); // an announcement may have been dropped
+      return bus.unregister(consumer).onComplete(done -> refuseAll()); // an announcement may have been dropped
     }
 
     @Override
