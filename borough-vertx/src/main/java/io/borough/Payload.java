@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -91,7 +92,7 @@ public interface Payload {
    *
    * <p>The receiver gets the bytes, and the end or the failure of the stream: a {@link
    * io.borough.error.HandlerException} as it is, any other failure as {@code STREAM_RESET}. When the receiver or its
-   * node fails, or the receiver does not want the stream, the stream is not read any further.
+   * node fails, or the receiver does not want the stream, the stream is released: see {@link #sent}.
    *
    * @param name 1 to 128 characters, different from the names of the payload's other streams
    * @param stream the bytes
@@ -104,9 +105,10 @@ public interface Payload {
    * Returns the stream with this name. A received stream is paused until a handler is set or it is piped. It fails with
    * {@code STREAM_RESET} when the sender's stream failed, and with {@code STREAM_BROKEN} when the connection to the
    * sender's node was lost. A received stream must be read, or abandoned: {@code stream.handler(null).resume()} does
-   * that once it has had a handler. A request's streams are reset when the request is answered or outlives its
-   * deadline. Any stream is reset when its reader has asked for nothing for {@code stream.unreadTimeoutMs}; a reader
-   * that paused for that long gets {@code STREAM_RESET}.
+   * that once it has had a handler. A request's streams fail with {@code STREAM_RESET} when the request fails or
+   * outlives its deadline, and when the reply and its streams are sent, unless the handler {@linkplain
+   * Request#keepReading keeps reading}. So does any stream whose reader has asked for nothing for {@code
+   * stream.unreadTimeoutMs}.
    *
    * @param name its name
    * @return the stream, or null when there is none of that name
@@ -146,6 +148,20 @@ public interface Payload {
    */
   default <T> ItemStream<T> items(String name, Class<T> type) {
     return new PayloadItems(this, false).read(name, type);
+  }
+
+  /**
+   * Tells the sender when an attached stream is no longer read, so that it can close the source: {@code
+   * reply.sent("body").eventually(file::close)}. May be called before or after the payload is sent.
+   *
+   * @param name the stream's name
+   * @return completes on the current context when the receiver has read the stream to its end. Fails when either side
+   *     gave the stream up, or the request or the reply could not be sent. It tells of the first time that this payload
+   *     is sent or replied with, and does not complete before that
+   * @throws IllegalArgumentException when the payload has no stream of that name
+   */
+  default Future<Void> sent(String name) {
+    return Unimplemented.future(this, "sent");
   }
 
   /**

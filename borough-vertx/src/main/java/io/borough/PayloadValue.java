@@ -4,7 +4,12 @@ import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.borough.impl.spi.ReplyMark;
+import io.borough.impl.spi.SentStreams;
+import io.borough.impl.spi.Sources;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
@@ -15,15 +20,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** The implementation of {@link Payload}. Used by one thread at a time. */
-final class PayloadValue implements Payload, ReplyMark {
+final class PayloadValue implements Payload, SentStreams, ReplyMark {
   private static final int MAX_STREAMS = 64;
   private static final int MAX_NAME_LENGTH = 128;
 
   private final Object body;
   private final MultiMap headers;
   private Map<String, ReadStream<Buffer>> streams = Collections.emptyMap(); // most payloads never need a map
+  private Map<String, CompletableFuture<Void>> outcomes; // of the streams; null until needed; guarded by this
   private Object tree; // of a body that is JSON text, once it was asked for; its holder may have changed it
   private PayloadItems items; // null until a stream is read as objects
   private boolean reply;
@@ -87,6 +94,7 @@ final class PayloadValue implements Payload, ReplyMark {
       throw new IllegalArgumentException("a payload has at most " + MAX_STREAMS + " streams: " + name);
     }
     streams = streams.isEmpty() ? new LinkedHashMap<>(2) : streams;
+    Sources.take(stream);
     streams.put(name, stream.pause()); // nothing may flow before the reader asks for it
     return this;
   }
@@ -107,6 +115,22 @@ final class PayloadValue implements Payload, ReplyMark {
   @Override
   public void markAsReply() {
     reply = true;
+  }
+
+  @Override
+  public Future<Void> sent(String name) {
+    if (!streams.containsKey(name)) {
+      throw new IllegalArgumentException("the payload has no stream \"" + name + "\", only " + streams.keySet());
+    }
+    Context context = Vertx.currentContext();
+    return context == null ? Future.fromCompletionStage(outcomeOf(name))
+        : Future.fromCompletionStage(outcomeOf(name), context);
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> outcomeOf(String name) {
+    outcomes = outcomes == null ? new LinkedHashMap<>(2) : outcomes;
+    return outcomes.computeIfAbsent(name, first -> new CompletableFuture<>());
   }
 
   @Override

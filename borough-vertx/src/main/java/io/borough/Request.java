@@ -8,7 +8,8 @@ import java.time.Instant;
  * A request for a partition, as its handler sees it on the node that leads the partition's shard.
  *
  * <p>Thread: the handler's context. After the handler's future has completed, or one second after the caller's
- * deadline, the request is over: streams that were not read to their end are reset.
+ * deadline, the request is over: streams that were not read to their end fail with {@code STREAM_RESET}. After a reply
+ * with streams they last until those have ended, and with {@link #keepReading} until their own ends.
  */
 public interface Request extends Call {
   /**
@@ -38,7 +39,21 @@ public interface Request extends Call {
    */
   Payload payload();
 
-  // The defaults describe a request without a caller, such as an application's test makes. Borough overrides them.
+  /**
+   * Lets the request's streams outlive the reply and the reply's streams. A handler calls this before it replies, and
+   * must then read each stream to its end or close it. The streams still fail when the handler fails or is too late.
+   *
+   * <p>{@link #partition} stays usable. When this node loses the partition's leadership or stops, the streams of both
+   * directions fail, and neither event waits for them. After its reply the request does not count against {@code
+   * maxRequestsInFlight}; its streams count against {@code stream.maxStreams}.
+   *
+   * @throws IllegalStateException when the handler has answered already
+   */
+  default void keepReading() {
+    throw Unimplemented.failure(this, "keepReading");
+  }
+
+  // These defaults describe a request without a caller, such as an application's test makes. Borough overrides them.
 
   @Override
   default String id() {

@@ -13,6 +13,9 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   /** One hour: for work that takes longer use a stream, or a second request for its result. */
   public static final long MAX_TIMEOUT_MS = 3_600_000;
 
+  /** 0, for none: a stream may rightly be silent for long, as that of a subscription is. */
+  public static final long DEFAULT_IDLE_TIMEOUT_MS = 0;
+
   /** False: calling a handler twice may do harm. */
   public static final boolean DEFAULT_IDEMPOTENT = false;
 
@@ -24,6 +27,8 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
 
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> TIMEOUT_MS = SCHEMA.int64("timeoutMs", DEFAULT_TIMEOUT_MS, 1, MAX_TIMEOUT_MS);
+  private static final Option<Long> IDLE_TIMEOUT_MS =
+      SCHEMA.int64("idleTimeoutMs", DEFAULT_IDLE_TIMEOUT_MS, 0, MAX_TIMEOUT_MS);
   private static final Option<Boolean> IDEMPOTENT = SCHEMA.flag("idempotent", DEFAULT_IDEMPOTENT);
   private static final Option<String> REQUEST_ID = SCHEMA.verbatim("requestId", DEFAULT_REQUEST_ID, 64);
   private static final Option<Boolean> READ = SCHEMA.flag("read", DEFAULT_READ);
@@ -65,7 +70,7 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
 
   /**
    * Sets the deadline of the reply. Past it the request fails, with {@code TIMEOUT} when a handler may have been
-   * called. The streams of the reply may flow for longer.
+   * called. The streams of the reply may flow for longer. For a long upload see {@link #setIdleTimeoutMs}.
    *
    * @param timeoutMs milliseconds from the call, 1 to 3,600,000; 5,000 by default
    * @return this
@@ -73,6 +78,28 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
    */
   public RequestOptions setTimeoutMs(long timeoutMs) {
     return set(TIMEOUT_MS, timeoutMs);
+  }
+
+  /** {@return for how many milliseconds the request's streams may make no progress; 0, the default, for no limit} */
+  public long getIdleTimeoutMs() {
+    return get(IDLE_TIMEOUT_MS);
+  }
+
+  /**
+   * Lets the request last for as long as its streams make progress, and fails it when they stall. Progress is a buffer
+   * that is sent or read, on any stream of the request or its reply.
+   *
+   * <p>While a stream of the request is open at the handler, the deadline of both sides is this long after the last
+   * progress. Before and after that it is the later of that time and {@link #setTimeoutMs}. After the reply, all open
+   * streams fail with {@code STREAM_RESET} when none has made progress for this long. An actor's turn still ends after
+   * {@code turnTimeoutMs}. A request with streams fails with {@code UNSUPPORTED} below feature level 13.
+   *
+   * @param idleTimeoutMs milliseconds, at most 3,600,000; 0, the default, for a fixed deadline
+   * @return this
+   * @throws IllegalArgumentException when out of that range
+   */
+  public RequestOptions setIdleTimeoutMs(long idleTimeoutMs) {
+    return set(IDLE_TIMEOUT_MS, idleTimeoutMs);
   }
 
   /** {@return whether the handler may be called more than once for the request; false by default} */

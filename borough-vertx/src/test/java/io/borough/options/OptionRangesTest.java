@@ -72,7 +72,8 @@ class OptionRangesTest {
         arguments("maxMovesPerNode", placement, 1, 64), arguments("maxMovesPerCluster", placement, 1, 1_024),
         arguments("snapshotBytesPerSecond", placement, 0, 64 * GIB), arguments("tickMs", placement, 10, 60_000),
         arguments("maxShards", placement, 0, 1_024), arguments("splitAfterMs", placement, 100, 604_800_000),
-        arguments("timeoutMs", request, 1, 3_600_000), arguments("timeoutMs", read, 1, 3_600_000));
+        arguments("timeoutMs", request, 1, 3_600_000), arguments("timeoutMs", read, 1, 3_600_000),
+        arguments("idleTimeoutMs", request, 0, 3_600_000));
   }
 
   /** Both ends are in, what is past them is out, also where an int would have wrapped around. */

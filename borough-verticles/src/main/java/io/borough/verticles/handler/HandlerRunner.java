@@ -13,6 +13,7 @@ import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.CallTarget;
+import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
@@ -50,6 +51,7 @@ final class HandlerRunner {
   private final NodeId nodeId;
   private final HandlerPool handlers;
   private final OpenRequests requests;
+  private final KeptStreams kept;
   private final HandlerFailureLog failureLog;
   private final int maxOpen;
   private final Supplier<Context> functionContext;
@@ -63,7 +65,7 @@ final class HandlerRunner {
    * @param functionContext creates the context of the handler function
    */
   HandlerRunner(ClusterClient cluster, Callers callers, Membership membership, ByteBudget budget, NodeId nodeId,
-      HandlerPool handlers, OpenRequests requests, HandlerFailureLog failureLog, int maxOpen,
+      HandlerPool handlers, OpenRequests requests, KeptStreams kept, HandlerFailureLog failureLog, int maxOpen,
       Supplier<Context> functionContext) {
     this.cluster = cluster;
     this.callers = callers;
@@ -72,6 +74,7 @@ final class HandlerRunner {
     this.nodeId = nodeId;
     this.handlers = handlers;
     this.requests = requests;
+    this.kept = kept;
     this.failureLog = failureLog;
     this.maxOpen = maxOpen;
     this.functionContext = functionContext;
@@ -160,7 +163,7 @@ final class HandlerRunner {
       LocalRequest local = new LocalRequest(cluster, callers, request.inbound(), leader, payload);
       call(request, local).onComplete(reply -> {
         local.end();
-        completed(request, reply);
+        completed(request, local, reply);
       });
     }
   }
@@ -185,7 +188,7 @@ final class HandlerRunner {
   }
 
   /** Runs on the thread that completes the handler's future. */
-  private void completed(OpenRequest request, AsyncResult<Payload> reply) {
+  private void completed(OpenRequest request, LocalRequest local, AsyncResult<Payload> reply) {
     Throwable failure = BoroughException.unwrap(reply.cause());
     if (reply.failed()) {
       failureLog.failed(request, failure);
@@ -195,10 +198,10 @@ final class HandlerRunner {
         request.streams().discard(reply.result()); // the request has timed out
       }
     } else if (reply.failed()) {
-      request.streams().abandon();
       fail(request, failure);
+      request.streams().abandon();
     } else {
-      reply(request, reply.result());
+      reply(request, local, reply.result());
     }
   }
 
@@ -208,16 +211,28 @@ final class HandlerRunner {
     }
   }
 
-  private void reply(OpenRequest request, Payload result) {
+  private void reply(OpenRequest request, LocalRequest local, Payload result) {
     PayloadStreams streams = request.streams();
     Payload payload = result == null ? Payload.of(null) : result;
+    boolean keepsReading = local.keepsReading;
     try {
+      if (keepsReading) {
+        payload = PayloadCopies.of(payload);
+        payload.headers().set(HandlerReply.KEEPS_READING, "true");
+      }
       HandlerReply reply = new HandlerReply(streams.send(payload));
       request.forecast().replied(reply.heldBytes(), budget);
       request.report(null);
       request.inbound().reply(reply);
-      streams.abandonAfterSent(); // resets unread streams of the request after the reply was sent
+      if (keepsReading) {
+        kept.add(request.partition(), local.leader, streams);
+      } else {
+        streams.abandonAfterSent();
+      }
     } catch (Throwable e) { // the caller must receive a failure
+      if (streams.sent().isEmpty()) {
+        streams.discard(payload);
+      }
       streams.abandon();
       Throwable unsendable = e instanceof BoroughException known ? Failures.received(known) : e; // no answer
       failureLog.failed(request, unsendable);
@@ -246,6 +261,8 @@ final class HandlerRunner {
     private final ClusterClient cluster;
     private final Partition partition;
     private final Payload payload;
+    private final LeaderHint leader;
+    private volatile boolean keepsReading;
 
     LocalRequest(ClusterClient cluster, Callers callers, Inbound<HandlerRequest> inbound, LeaderHint leader,
         Payload payload) {
@@ -253,6 +270,15 @@ final class HandlerRunner {
       this.cluster = cluster;
       this.partition = cluster.localPartition(inbound.message().partition(), leader);
       this.payload = payload;
+      this.leader = leader;
+    }
+
+    @Override
+    public void keepReading() {
+      if (hasEnded()) {
+        throw new IllegalStateException("keepReading() must be called before the handler's future completes");
+      }
+      keepsReading = true;
     }
 
     @Override

@@ -99,7 +99,7 @@ final class OpenRequest {
 
   /** Returns the payload for the handler, or null when the request has ended. */
   Payload receive() {
-    Payload payload = streams.receive(message().payload());
+    Payload payload = streams.receive(message(), inbound);
     if (state.compareAndSet(State.WAITING, State.CALLED)) {
       instance.begun();
       return payload;

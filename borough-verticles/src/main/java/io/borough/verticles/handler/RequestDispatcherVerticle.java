@@ -115,7 +115,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     OpenRequests requests = new OpenRequests(vertx, failureLog, ticker);
     gate = new RequestGate(vertx, ticker, requests, routes);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
-        handlers, requests, failureLog, maxOpen, functionContext);
+        handlers, requests, new KeptStreams(context, routes), failureLog, maxOpen, functionContext);
     routes.onLeader(leader -> registry.leadershipChanged(leader.shard()));
     routes.onLeadershipLost(registry::leadershipChanged);
     registry.setFunctionRunners(functionRunners.values());

@@ -8,6 +8,7 @@ import io.borough.impl.message.HandlerMessages.PauseRequests;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.options.RequestOptions;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,8 @@ final class RequestGate {
   private static final long POLL_MS = 5;
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(100); // from this age on a request is long
   private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** Only an upload with an idle timeout gets older. It may never end, so no pause waits for it. */
+  private static final long ENDLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(RequestOptions.MAX_TIMEOUT_MS);
   /** A caller of long requests may be between two of them when a pause begins. So those of this time are tolerated. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -93,7 +96,9 @@ final class RequestGate {
   private void awaitIdle(Inbound<PauseRequests> inbound, Pause pause) {
     PauseRequests asked = inbound.message();
     long now = ticker.nanos();
-    List<OpenRequest> open = requests.all().filter(request -> shardOf(request).equals(asked.shard())).toList();
+    List<OpenRequest> open = requests.all()
+        .filter(request -> shardOf(request).equals(asked.shard()) && now - request.beganNanos() < ENDLESS_NANOS)
+        .toList();
     List<OpenRequest> slow = open.stream().filter(request -> now - request.beganNanos() >= LONG_NANOS).toList();
     for (OpenRequest request : slow) {
       if (now - request.beganNanos() >= LASTING_NANOS) {

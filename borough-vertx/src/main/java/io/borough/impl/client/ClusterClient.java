@@ -45,6 +45,7 @@ import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.FeedMessages.RecentWrites;
 import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.spi.SentStreams;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.info.ExportInfo;
@@ -198,20 +199,24 @@ public final class ClusterClient {
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions, List<String> chain,
       CallOrigin origin) {
     if (requestOptions == null) {
-      return state.failed(ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
+      return unsent(payload, ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
     try {
       SizeLimits.name(partition);
     } catch (IllegalArgumentException e) {
-      return state.failed(ErrorCode.NAME_INVALID.failure(e.getMessage()));
+      return unsent(payload, ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
       RequestOptions options = withPrincipal(requestOptions, origin);
       return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, chain, origin)
           : state.parts().requests().request(partition, payload, options, chain, origin);
     } catch (Throwable e) {
-      return state.failed(RequestClient.metIn(partition, Failures.of(e)));
+      return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
     }
+  }
+
+  private Future<Payload> unsent(Payload payload, BoroughException failure) {
+    return state.failed(SentStreams.unsent(payload, failure));
   }
 
   /** Returns the options with the principal of the calling turn or route, unless theirs is set. */
@@ -235,7 +240,7 @@ public final class ClusterClient {
       try {
         return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), chain, origin);
       } catch (Throwable e) {
-        return state.failed(RequestClient.metIn(partition, Failures.of(e)));
+        return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
       }
     });
   }

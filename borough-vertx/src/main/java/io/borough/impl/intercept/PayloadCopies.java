@@ -1,6 +1,7 @@
 package io.borough.impl.intercept;
 
 import io.borough.Payload;
+import io.borough.impl.spi.SentStreams;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -13,8 +14,15 @@ public final class PayloadCopies {
 
   /** Returns a payload with the same body and streams, and with a copy of the headers. */
   public static Payload of(Payload payload) {
+    return of(payload, payload.rawBody(), MultiMap.caseInsensitiveMultiMap().addAll(payload.headers()));
+  }
+
+  /** Returns a payload with the same streams, whose ends complete {@link Payload#sent} of the original too. */
+  public static Payload of(Payload payload, Object body, MultiMap headers) {
     Map<String, ReadStream<Buffer>> streams = new LinkedHashMap<>();
     payload.streamNames().forEach(name -> streams.put(name, payload.stream(name)));
-    return Payload.received(payload.rawBody(), MultiMap.caseInsensitiveMultiMap().addAll(payload.headers()), streams);
+    Payload copy = Payload.received(body, headers, streams);
+    SentStreams.forward(copy, payload);
+    return copy;
   }
 }

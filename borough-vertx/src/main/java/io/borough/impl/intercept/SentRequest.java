@@ -11,6 +11,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.spi.SentStreams;
 import io.borough.impl.stream.InboundStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -34,6 +35,7 @@ public final class SentRequest extends InterceptedCall {
   private static final String REPLAYED = "borough-replayed";
 
   private final Context context;
+  private final Payload payload;
 
   /**
    * Makes a request.
@@ -42,6 +44,7 @@ public final class SentRequest extends InterceptedCall {
    */
   public SentRequest(Vertx vertx, CallTarget target, Payload payload, Principal principal) {
     super(target, payload.headers(), principal);
+    this.payload = payload;
     this.context = CallerContext.of(vertx);
   }
 
@@ -79,11 +82,8 @@ public final class SentRequest extends InterceptedCall {
     InterceptorChain<Invocation, Payload> chain = new InterceptorChain<>(interceptors, this, context,
         rest -> Vertx.currentContext() == calling ? runNow(rest) : CallerContext.run(context, rest),
         () -> reply.future().isComplete() ? reply.future() : sender.apply(Math.max(1, deadline.remainingMs())));
-    Timer late = Contexts.timer(context, deadline.remainingMs() + GRACE_MS);
-    late.onSuccess(over -> fail(reply, chain.reached(),
-        ErrorCode.TIMEOUT.failure("an interceptor had not finished by the request's deadline")));
+    failAfter(deadline.remainingMs() + GRACE_MS, reply, chain);
     chain.run().onComplete(done -> {
-      late.cancel();
       if (done.succeeded()) {
         reply.tryComplete(done.result());
       } else {
@@ -93,12 +93,29 @@ public final class SentRequest extends InterceptedCall {
     return reply.future();
   }
 
+  /** Bounds the time of the interceptors. An open request ends by its own deadline, which progress may have moved. */
+  private void failAfter(long ms, Promise<Payload> reply, InterceptorChain<Invocation, Payload> chain) {
+    Timer late = Contexts.timer(context, ms);
+    reply.future().onComplete(done -> late.cancel());
+    late.onSuccess(over -> {
+      Future<Payload> sent = chain.reached();
+      if (sent != null && !sent.isComplete()) {
+        sent.onComplete(done -> failAfter(GRACE_MS, reply, chain));
+      } else {
+        fail(reply, sent, ErrorCode.TIMEOUT.failure("an interceptor had not finished by the request's deadline"));
+      }
+    });
+  }
+
   private static boolean runNow(Runnable task) {
     task.run();
     return true;
   }
 
   private void fail(Promise<Payload> reply, Future<Payload> sent, BoroughException failure) {
+    if (sent == null && !reply.future().isComplete()) {
+      SentStreams.unsent(payload, failure);
+    }
     if (reply.tryFail(Failures.metIn("a request to partition " + target().partition(), failure)) && sent != null) {
       sent.onSuccess(unused -> unused.streamNames().forEach(name -> {
         if (unused.stream(name) instanceof InboundStream stream) {

@@ -38,13 +38,21 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param firstOpen of a request that is numbered in a session of its sender: the lowest number that the sender may
    *     send again. 0 for other requests, and from an earlier build
    * @param principal null for nobody
+   * @param idleTimeoutMs how far each progress of the streams moves the deadline; 0 for a fixed deadline
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
       boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen,
-      @Nullable Principal principal) implements HandlerMessages {
+      @Nullable Principal principal, long idleTimeoutMs) implements HandlerMessages {
     public HandlerRequest {
       chain = List.copyOf(chain);
       digests = List.copyOf(digests);
+    }
+
+    /** A request with a fixed deadline. */
+    public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
+        boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen,
+        Principal principal) {
+      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen, principal, 0);
     }
 
     /** A request without a principal. */
@@ -74,7 +82,8 @@ public sealed interface HandlerMessages extends RecordMessage {
     @Override
     public void writeTo(WireWriter wire) {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
-      boolean followsTerm = !digests.isEmpty() || firstOpen != 0 || principal != null;
+      boolean followsDigests = firstOpen != 0 || principal != null || idleTimeoutMs != 0;
+      boolean followsTerm = !digests.isEmpty() || followsDigests;
       if (!chain.isEmpty() || term != 0 || followsTerm) {
         wire.list(chain, WireWriter::text);
       }
@@ -84,11 +93,16 @@ public sealed interface HandlerMessages extends RecordMessage {
       if (followsTerm) {
         wire.list(digests, WireWriter::message);
       }
-      if (firstOpen != 0 || principal != null) {
+      if (followsDigests) {
         wire.int64(firstOpen);
       }
       if (principal != null) {
         wire.text(principal.name()).text(principal.encodedClaims());
+      } else if (idleTimeoutMs != 0) {
+        wire.text("").text(""); // no principal has an empty name
+      }
+      if (idleTimeoutMs != 0) {
+        wire.int64(idleTimeoutMs);
       }
     }
 
@@ -119,7 +133,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       Buffer made = Buffer.buffer(17).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
           .appendLong(id.getLeastSignificantBits());
       return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, chain, term, List.of(), 0,
-          principal);
+          principal, idleTimeoutMs);
     }
 
     static HandlerRequest readFrom(WireReader wire) {
@@ -133,9 +147,12 @@ public sealed interface HandlerMessages extends RecordMessage {
       long term = wire.remaining() == 0 ? 0 : wire.int64();
       List<StreamDigest> digests = wire.remaining() == 0 ? List.of() : wire.list(StreamDigest::readFrom);
       long firstOpen = wire.remaining() == 0 ? 0 : wire.int64();
-      Principal principal = wire.remaining() == 0 ? null : principalOf(wire.text(), wire.text());
-      return new HandlerRequest(
-          shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen, principal);
+      String name = wire.remaining() == 0 ? null : wire.text();
+      String claims = name == null ? null : wire.text();
+      long idleTimeoutMs = wire.remaining() == 0 ? 0 : wire.int64();
+      Principal principal = name == null || name.isEmpty() && idleTimeoutMs != 0 ? null : principalOf(name, claims);
+      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests,
+          firstOpen, principal, idleTimeoutMs);
     }
 
     /** Returns a principal that was read, or throws a {@link WireFormatException}. */
@@ -180,6 +197,9 @@ public sealed interface HandlerMessages extends RecordMessage {
   record HandlerReply(PayloadParts payload) implements HandlerMessages {
     /** The header with the revision of what a turn has written. */
     public static final String REVISION = "borough-revision";
+
+    /** The header of a reply whose handler still reads the request's streams, so that a route keeps them open. */
+    public static final String KEEPS_READING = "borough-keeps-reading";
 
     @Override
     public void writeTo(WireWriter wire) {

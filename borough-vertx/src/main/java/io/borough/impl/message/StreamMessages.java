@@ -28,7 +28,7 @@ public sealed interface StreamMessages extends RecordMessage {
    * message loses no credit.
    *
    * @param grantedBytes a frame of less than 256 bytes counts as 256; {@link Long#MAX_VALUE} reports that the reader
-   *     has taken everything, the end too
+   *     has taken everything, the end too, and 0 that it has taken something
    */
   record StreamCredit(long streamId, long grantedBytes) implements StreamMessages {
     @Override

@@ -26,6 +26,7 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.spi.BatchCall;
 import io.borough.impl.spi.ValueWarnings;
 import io.borough.impl.stream.OrderedWriter;
+import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
@@ -195,6 +196,11 @@ public abstract class AbstractNode implements Borough {
   /** Returns the messenger of the running node, for the test kit. */
   public final FrameMessenger messenger() {
     return (FrameMessenger) client.messenger();
+  }
+
+  /** Returns the transport of streams, for tests. */
+  public final StreamTransport streams() {
+    return client.streams();
   }
 
   /** Returns the membership of the running node, for the test kit. */

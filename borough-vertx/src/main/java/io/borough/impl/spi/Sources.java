@@ -76,12 +76,11 @@ public final class Sources {
     }
   }
 
-  /** Pauses a source that is to be read later. It may have been {@linkplain #giveBack given back} before. */
+  /** Notes that a source is to be read later. It may have been {@linkplain #giveBack given back} before. */
   public static void take(ReadStream<?> source) {
     if (source instanceof HttpServerRequest upload) {
       AWAITED.remove(upload.response());
     }
-    source.pause();
   }
 
   private static void drainAfterResponse(Vertx vertx, HttpServerRequest upload) {

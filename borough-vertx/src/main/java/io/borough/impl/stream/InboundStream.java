@@ -1,6 +1,7 @@
 package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -45,6 +46,21 @@ public interface InboundStream extends ReadStream<Buffer> {
 
   /** Abandons the stream with a failure, which the sender gets, and the exception handler at once. */
   void abandon(BoroughException cause);
+
+  /** As {@link #abandon(BoroughException)}, but only an exception handler of the stream gets the failure. */
+  void cutOff(BoroughException cause);
+
+  /**
+   * Has the stream fail when its verticle is undeployed. Otherwise it is abandoned, because a reader that asks again
+   * after a failure would outlive its verticle.
+   */
+  void failOnUndeploy();
+
+  /** Completes on any thread when the stream has ended for its sender, in whichever way. */
+  Future<Void> ended();
+
+  /** Reports the stream's progress to a deadline, and to the sender. Called before the stream is read. */
+  void watch(IdleDeadline deadline);
 
   /** Passes all that the reader gets to a hasher too. Called on the stream's context, before the stream is read. */
   void hashInto(StreamHasher hasher);

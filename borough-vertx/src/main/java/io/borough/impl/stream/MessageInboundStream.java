@@ -2,6 +2,7 @@ package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.StreamMessages.StreamCredit;
@@ -10,7 +11,9 @@ import io.borough.impl.topology.BusId;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -23,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class MessageInboundStream extends PullStream<Buffer, InboundStream> implements InboundStream, Closeable {
   private static final Handler<Buffer> DISCARD = bytes -> { }; // for a stream that is resumed without a handler
+  private static final long REPORT_NANOS = 10_000_000; // the least time between two reports of progress
 
   private final MessageStreams streams;
   private final BusId peer;
@@ -30,6 +34,9 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private final Context context;
   private final Ticker ticker;
   private final AtomicBoolean over = new AtomicBoolean(); // the other end needs no further message
+  private final Promise<Void> ended = Promise.promise();
+  private volatile IdleDeadline deadline; // null without an idle timeout
+  private volatile boolean failsOnUndeploy;
   private volatile boolean fetched; // demand was asked for
   private volatile boolean abandoned;
   private volatile boolean passedOn; // piped to another stream, whose reader alone counts
@@ -41,6 +48,8 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private long nextSeq;
   private boolean endSeen;
   private BoroughException failure;
+  private boolean cutOff; // the failure is no fault, so the context is not told of it
+  private long reportedNanos; // when the writer was last told of progress
 
   MessageInboundStream(MessageStreams streams, BusId peer, long streamId, Context context) {
     super(context);
@@ -50,6 +59,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     this.context = context;
     this.ticker = streams.ticker();
     this.askedNanos = ticker.nanos();
+    this.reportedNanos = askedNanos;
   }
 
   BusId peer() {
@@ -162,20 +172,64 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
 
   @Override
   public void abandon(BoroughException cause) {
+    abandon(cause, false);
+  }
+
+  @Override
+  public void cutOff(BoroughException cause) {
+    abandon(cause, true);
+  }
+
+  private void abandon(BoroughException cause, boolean quietly) {
     reset(cause);
     go(() -> {
       if (!isDone()) { // it may have failed before, and then the reader gets that failure
         dropUnread();
+        cutOff |= quietly;
         failure = failure == null ? cause : failure;
         deliver();
       }
     });
   }
 
+  @Override
+  public void release(Throwable cause) {
+    if (!over.get()) {
+      reset(ErrorCode.STREAM_RESET.failure("the reader gave the stream up: " + Failures.messageOf(cause)));
+    }
+    abandon();
+  }
+
+  @Override
+  public boolean isReusable() {
+    return true;
+  }
+
+  @Override
+  public void failOnUndeploy() {
+    failsOnUndeploy = true;
+  }
+
+  @Override
+  public Future<Void> ended() {
+    return ended.future();
+  }
+
+  @Override
+  public void watch(IdleDeadline next) {
+    deadline = next;
+    next.opened();
+    ended().onComplete(done -> next.closed());
+  }
+
   /** Called when the context's verticle is undeployed. */
   @Override
   public void close(Completable<Void> completion) {
-    abandon();
+    if (failsOnUndeploy || passedOn) {
+      cutOff(streams.contextGone());
+    } else {
+      abandon();
+    }
     completion.succeed();
   }
 
@@ -196,6 +250,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       giveUp(ErrorCode.STREAM_BROKEN.failure("the writer sent more than it was granted"));
     } else {
       nextSeq++;
+      progress();
       streams.received(bytes.length());
       unread.add(bytes);
       deliver();
@@ -210,6 +265,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
       giveUp(ErrorCode.STREAM_BROKEN.failure("the stream ended after " + nextSeq + " of " + frames + " frames"));
     } else {
       endSeen = true;
+      progress();
       deliver();
     }
   }
@@ -249,6 +305,16 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     long total = window.consume(bytes.length(), streams.windowBytes(peer));
     if (total >= 0 && !over.get() && !endSeen) {
       streams.sendMessage(peer, new StreamCredit(streamId, total));
+    } else if (deadline != null && !over.get() && ticker.nanos() - reportedNanos >= REPORT_NANOS) {
+      reportedNanos = ticker.nanos(); // a slow reader may take longer than the idle timeout for half a window
+      streams.sendMessage(peer, new StreamCredit(streamId, SendCredit.NOTHING_MORE));
+    }
+    progress();
+  }
+
+  private void progress() {
+    if (deadline != null) {
+      deadline.progress();
     }
   }
 
@@ -280,10 +346,13 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   private void finish() {
     if (failure != null) {
       streams.letGo(this);
-      if (hasBegun() || hasExceptionHandler()) {
+      if (cutOff) {
+        emitFailure(failure);
+      } else if (hasBegun() || hasExceptionHandler()) {
         emitFailureOrReport(failure);
       }
     } else if (endSeen && hasBegun() && demand() > 0) {
+      progress();
       if (over()) {
         streams.sendMessage(peer, new StreamCredit(streamId, SendCredit.ALL_TAKEN));
       }
@@ -319,6 +388,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     streams.removeAndReset(() -> streams.remove(this), peer,
         new StreamReset(streamId, false, cause.code().number(), cause.getMessage()));
     Contexts.removeCloseHook(context, this);
+    ended.complete();
     return true;
   }
 
@@ -329,6 +399,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     }
     streams.remove(this);
     Contexts.removeCloseHook(context, this);
+    ended.complete();
     return true;
   }
 }

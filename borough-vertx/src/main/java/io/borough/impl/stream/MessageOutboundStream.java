@@ -2,13 +2,14 @@ package io.borough.impl.stream;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.message.StreamMessages.StreamEnd;
 import io.borough.impl.message.StreamMessages.StreamReset;
+import io.borough.impl.spi.Releasable;
+import io.borough.impl.spi.Sources;
 import io.borough.impl.topology.BusId;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
@@ -35,12 +36,14 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   private final long streamId;
   private final ReadStream<Buffer> source;
   private final Context context;
-  private final Promise<Void> ended;
+  private final boolean offered;
+  private final Promise<Void> ended = Promise.promise(); // of no context: it must complete when that is gone too
   private final long begunNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private final AtomicLong unsentCost = new AtomicLong(); // of the buffers that the source has given
   private final AtomicInteger queuedEvents = new AtomicInteger(); // of the source, which wait for the context
   private volatile boolean paused = true;
+  private volatile IdleDeadline deadline; // null without an idle timeout
 
   private final SendCredit credit = new SendCredit();
   private final Deque<Buffer> unsent = new ArrayDeque<>(); // a frame or two: the source is paused while there are any
@@ -54,18 +57,24 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     /** The source has not been resumed yet. */
     WAITING,
     FLOWING,
-    OVER
+    /** Has ended while it waited, and the source belongs to the caller again. */
+    UNUSED,
+    OVER;
+
+    boolean hasEnded() {
+      return this == UNUSED || this == OVER;
+    }
   }
 
   MessageOutboundStream(MessageStreams streams, BusId peer, long streamId, ReadStream<Buffer> source,
-      Context context) {
+      Context context, boolean offered) {
     this.streams = streams;
     this.peer = peer;
     this.streamId = streamId;
     this.source = source;
     this.context = context;
     this.begunNanos = streams.ticker().nanos();
-    this.ended = Contexts.promise(context);
+    this.offered = offered;
   }
 
   /** Takes over the paused source. Called on the stream's context. */
@@ -77,6 +86,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       inbound.passOn(true);
     }
     try {
+      Sources.take(source);
       source.pause();
       source.exceptionHandler(failure -> passOn(() -> sourceFailed(failure)));
       source.endHandler(end -> passOn(this::sourceEnded));
@@ -118,6 +128,16 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   @Override
   public Future<Void> ended() {
     return ended.future();
+  }
+
+  @Override
+  public boolean isUnused() {
+    return state.get() == State.UNUSED;
+  }
+
+  @Override
+  public void watch(IdleDeadline next) {
+    deadline = next;
   }
 
   BusId peer() {
@@ -168,7 +188,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   // The stream's own context
 
   private void add(Buffer buffer) {
-    if (state.get() == State.OVER) {
+    if (state.get().hasEnded()) {
       return;
     }
     unsent.add(buffer);
@@ -201,11 +221,16 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
 
   private void spend(long total) {
     boolean first = state.compareAndSet(State.WAITING, State.FLOWING);
-    if (!first && state.get() == State.OVER) {
+    if (!first && state.get().hasEnded()) {
       return;
     }
     credit.grant(total);
+    progress();
     if (first) {
+      if (deadline != null) {
+        deadline.opened();
+        ended().onComplete(done -> deadline.closed());
+      }
       readSource();
     }
     if (credit.isAllTaken() && endSent) {
@@ -217,11 +242,21 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     send();
   }
 
+  private void progress() {
+    if (deadline != null) {
+      deadline.progress();
+    }
+  }
+
   private void send() {
+    if (state.get().hasEnded()) {
+      return; // the source was released, and must not be resumed
+    }
     while (!unsent.isEmpty() && credit.available() > 0) {
       Buffer frame = nextFrame((int) Math.min(streams.maxFrameBytes(), credit.available()));
       credit.spend(frame.length());
       streams.sendMessage(peer, new StreamData(streamId, seq++, frame));
+      progress();
     }
     if (!unsent.isEmpty() || endSent) {
       return;
@@ -230,6 +265,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
       giveUp(sourceFailure);
     } else if (sourceEnded) {
       endSent = true;
+      progress();
       streams.sendMessage(peer, new StreamEnd(streamId, seq));
     } else if (paused && credit.available() > 0) {
       paused = false;
@@ -277,7 +313,7 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     if (failure.code() == ErrorCode.OVERLOADED && state.get() == State.WAITING) {
       streams.refuse(this);
     }
-    if (state.getAndSet(State.OVER) != State.OVER) {
+    if (setEnded()) {
       reset(failure);
       end(failure);
     }
@@ -290,38 +326,49 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
   }
 
   private void end(BoroughException failure) {
-    boolean released = CallerContext.run(context, () -> {
-      release();
+    Runnable ending = () -> {
+      if (!isUnused()) {
+        release(failure);
+      }
       ended.fail(failure);
-    });
-    if (!released) {
-      ended.fail(failure);
+    };
+    if (!CallerContext.run(context, ending)) {
+      ending.run();
     }
   }
 
   @Override
   public boolean withdraw() {
     BoroughException withdrawn = ErrorCode.STREAM_RESET.failure("the sender withdrew the stream");
-    if (!state.compareAndSet(State.WAITING, State.OVER)) {
+    if (state.compareAndSet(State.WAITING, State.UNUSED)) {
+      reset(withdrawn);
+      ended.fail(withdrawn);
+    } else {
       giveUp(withdrawn);
-      return false;
     }
-    letGo(); // at once, because the source may be sent again next
-    reset(withdrawn);
-    ended.fail(withdrawn);
-    return !sourceEnded; // a source calls its end handler only once
+    if (source instanceof MessageInboundStream inbound) {
+      inbound.passOn(false);
+    }
+    return isUnused() && !sourceEnded; // a source calls its end handler only once
   }
 
   /** Called when the context's verticle is undeployed. */
   @Override
   public void close(Completable<Void> completion) {
+    state.compareAndSet(State.WAITING, State.FLOWING); // nobody is left to take an offered source back
     giveUp(ErrorCode.STREAM_RESET.failure("the sender was undeployed"));
     completion.succeed();
   }
 
+  /** Returns false when the stream had ended before. */
+  private boolean setEnded() {
+    return !state.getAndUpdate(now -> now.hasEnded() ? now
+        : offered && now == State.WAITING ? State.UNUSED : State.OVER).hasEnded();
+  }
+
   /** Returns whether this call ended the stream. */
   private boolean over() {
-    if (state.getAndSet(State.OVER) == State.OVER) {
+    if (!setEnded()) {
       return false;
     }
     streams.remove(this);
@@ -329,34 +376,10 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     return true;
   }
 
-  private void release() {
+  private void release(BoroughException cause) {
     unsent.clear();
-    if (source instanceof InboundStream inbound) {
-      inbound.abandon();
-    } else if (!sourceEnded) {
-      detach();
-    }
-  }
-
-  private void detach() {
-    try {
-      source.handler(null);
-    } catch (Throwable e) {
-      Contexts.reportException(context, Failures.of(e)); // as below
-    }
-    letGo();
-  }
-
-  private void letGo() {
-    if (source instanceof MessageInboundStream inbound) {
-      inbound.passOn(false);
-    }
-    try {
-      source.pause();
-      source.endHandler(null);
-      source.exceptionHandler(null);
-    } catch (Throwable e) {
-      Contexts.reportException(context, Failures.of(e)); // a source that fails here has a bug, which its owner must see
+    if (!sourceEnded || source instanceof Releasable) { // another source may be closed after its end
+      Sources.release(source, cause);
     }
   }
 }

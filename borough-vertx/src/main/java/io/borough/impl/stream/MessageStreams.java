@@ -94,9 +94,18 @@ public final class MessageStreams implements StreamTransport {
 
   @Override
   public OutboundStream send(BusId peerBusId, ReadStream<Buffer> source) {
+    return begin(peerBusId, source, false);
+  }
+
+  @Override
+  public OutboundStream offer(BusId peerBusId, ReadStream<Buffer> source) {
+    return begin(peerBusId, source, true);
+  }
+
+  private OutboundStream begin(BusId peerBusId, ReadStream<Buffer> source, boolean offered) {
     Context context = CallerContext.of(vertx);
     long id = lastId.incrementAndGet();
-    MessageOutboundStream stream = new MessageOutboundStream(this, peerBusId, id, source, context);
+    MessageOutboundStream stream = new MessageOutboundStream(this, peerBusId, id, source, context, offered);
     BoroughException refusal = admit();
     sending.put(new Key(peerBusId, id), stream);
     watch(peerBusId);

@@ -15,13 +15,13 @@ public interface OutboundStream {
    * frame or the reader's node was lost, {@code OVERLOADED} when there were too many streams, {@code STOPPED} when this
    * node stops.
    *
-   * <p>Completes on the context on which the stream was made.
+   * <p>Completes on the context on which the stream was made, when the source has been released.
    */
   Future<Void> ended();
 
   /**
-   * Stops sending and leaves the source paused and without handlers. To be called on the context on which the stream
-   * was made when the source is to be sent again.
+   * Stops sending. A source that has not begun to flow stays paused, and the caller sends it again or releases it. To
+   * be called on the context on which the stream was made.
    *
    * @return whether nothing was read from the source, so that it can be sent to another node
    */
@@ -29,4 +29,10 @@ public interface OutboundStream {
 
   /** Ends the stream with a failure, which the reader gets after what was sent. Does nothing when it has ended. */
   void giveUp(BoroughException failure);
+
+  /** Returns whether the stream has ended before it began to flow, and has left its source to the caller. */
+  boolean isUnused();
+
+  /** Reports the stream's progress to a deadline. Called before the reader knows the stream. */
+  void watch(IdleDeadline deadline);
 }

@@ -11,6 +11,8 @@ final class SendCredit {
   static final int MIN_COST = 256;
   /** The grant that reports that the reader has consumed everything, including the end. */
   static final long ALL_TAKEN = Long.MAX_VALUE;
+  /** The grant that only reports that the reader makes progress. */
+  static final long NOTHING_MORE = 0;
 
   private long granted;
   private long spent;

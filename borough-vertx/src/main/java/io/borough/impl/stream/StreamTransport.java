@@ -15,12 +15,17 @@ public interface StreamTransport {
    * Begins to send a stream. The source is paused and not read before the reader has granted credit. Its methods are
    * called on the current context; it may call its handlers on another. It must not change a buffer that it has given.
    *
-   * <p>When either end abandons the stream, the source is paused and its handlers are removed; an {@link InboundStream}
-   * is abandoned.
+   * <p>When either end abandons the stream, the source is {@linkplain io.borough.impl.spi.Sources#release released}.
    *
    * @param peerBusId the node that reads the stream; this node's own for a reader in the same node
    */
   OutboundStream send(BusId peerBusId, ReadStream<Buffer> source);
+
+  /**
+   * Begins to send a stream that another node may get instead. Its source is released only if it has begun to flow, so
+   * the caller must {@linkplain OutboundStream#withdraw withdraw} a stream that fails before that.
+   */
+  OutboundStream offer(BusId peerBusId, ReadStream<Buffer> source);
 
   /**
    * Returns the reading end of a stream that another node or this one sends.

@@ -36,7 +36,8 @@ public enum Feature {
   TASK_SETTINGS(FeatureLevel.LEVEL_12, "an operator's setting for tasks"),
   VIEW_TOTALS(FeatureLevel.LEVEL_12, "a view with totals"),
   RECENT_WRITES(FeatureLevel.LEVEL_12, "a list of recent writes"),
-  EXPORTS_WITH_TASKS(FeatureLevel.LEVEL_13, "an export that names tasks");
+  EXPORTS_WITH_TASKS(FeatureLevel.LEVEL_13, "an export that names tasks"),
+  IDLE_TIMEOUTS(FeatureLevel.LEVEL_13, "an upload with an idle timeout");
 
   private final int firstLevel;
   private final String description;

@@ -7,6 +7,7 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.wire.WireMessage;
+import java.util.function.LongSupplier;
 
 /**
  * A message that has arrived, with the means to reply to it.
@@ -29,6 +30,9 @@ public interface Inbound<M extends WireMessage> {
 
   /** Returns the caller's deadline by {@link #ticker}; for a one-way message, a minute after its arrival. */
   long deadlineNanos();
+
+  /** Takes the deadline from a function from now on. A call within a node has its caller's deadline in any case. */
+  default void moveDeadline(LongSupplier deadlineNanos) {}
 
   /** Returns the ticker of the node at which the message has arrived. */
   Ticker ticker();

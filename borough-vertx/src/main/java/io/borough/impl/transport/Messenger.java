@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Sends messages to the services of this node and of other nodes, and delivers the messages that arrive.
@@ -38,6 +39,17 @@ public interface Messenger {
    * @param timeoutMs how long to wait, 1 or more; sent along, so that the receiver knows the deadline
    */
   <R extends WireMessage> Future<R> request(BusId busId, WireMessage message, long timeoutMs);
+
+  /**
+   * Sends a message whose deadline may move while the call is open.
+   *
+   * @param timeoutMs the time that the receiver is told
+   * @param deadlineNanos returns the present deadline on any thread; null for a fixed one
+   */
+  default <R extends WireMessage> Future<R> request(BusId busId, WireMessage message, long timeoutMs,
+      LongSupplier deadlineNanos) {
+    return request(busId, message, timeoutMs);
+  }
 
   /** Sends a one-way message, at most once, in order with everything else that the same thread sends to that node. */
   void send(BusId busId, WireMessage message);

@@ -46,6 +46,9 @@ public final class HttpExchange {
   private final long startNanos;
   private long deadlineNanos;
   private long timeoutMs;
+  private long idleTimeoutMs; // 0 for a deadline that the body does not move
+  private long bytesRead; // of the body, at the last check of the deadline
+  private boolean deadlineHandedOver;
   private ErrorCode timeoutCode = ErrorCode.READ_TIMEOUT;
   private String route = "other";
   private Grant client; // null until the credentials were checked, and for probes
@@ -227,6 +230,21 @@ public final class HttpExchange {
     deadlineNanos = ticker.nanos() + timeoutMs * 1_000_000;
   }
 
+  /** Has each part of the body leave at least so much time until the deadline; 0 for a fixed deadline. */
+  public void setIdleTimeoutMs(long ms) {
+    idleTimeoutMs = ms;
+    setTimeoutMs(Math.max(timeoutMs, ms));
+  }
+
+  public long idleTimeoutMs() {
+    return idleTimeoutMs;
+  }
+
+  /** Leaves the deadline to a call that sees the progress of the body's reader, and whose end the route answers. */
+  public void handOverDeadline() {
+    deadlineHandedOver = true;
+  }
+
   /** Returns the time to the deadline; at least 1. */
   public long remainingMs() {
     return Math.max(1, (deadlineNanos - ticker.nanos()) / 1_000_000);
@@ -316,7 +334,11 @@ public final class HttpExchange {
 
   /** Sends a timeout when the deadline has passed and no response was started. */
   void checkDeadline(long nowNanos) {
-    if (nowNanos - deadlineNanos > GRACE_NANOS && isOpen()) {
+    if (idleTimeoutMs > 0 && request.bytesRead() != bytesRead) {
+      bytesRead = request.bytesRead();
+      deadlineNanos = nowNanos + Math.max(deadlineNanos - nowNanos, idleTimeoutMs * 1_000_000);
+    }
+    if (nowNanos - deadlineNanos > GRACE_NANOS && !deadlineHandedOver && isOpen()) {
       stalled(timeoutCode.failure(timeoutCode == ErrorCode.TIMEOUT
           ? "no response within " + timeoutMs + " ms; the request may still be executed"
           : "no response within " + timeoutMs + " ms; nothing was written"));

@@ -110,6 +110,7 @@ public sealed class RequestBodyStream extends PullStream<Buffer, RequestBodyStre
 
   @Override
   protected void aborted(BoroughException cause) {
+    takeStart();
     arrived.clear();
   }
 

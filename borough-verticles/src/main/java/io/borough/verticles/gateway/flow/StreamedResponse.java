@@ -20,12 +20,19 @@ public final class StreamedResponse {
   private final HttpExchange exchange;
   private final HttpServerResponse response;
   private final ReadStream<Buffer> body;
+  private Future<Void> mayEnd = Future.succeededFuture();
 
   public StreamedResponse(Context context, HttpExchange exchange, ReadStream<Buffer> body) {
     this.context = context;
     this.exchange = exchange;
     this.response = exchange.response();
     this.body = body;
+  }
+
+  /** Holds the end of the response back until a future has completed, in whichever way. */
+  public StreamedResponse endAfter(Future<Void> other) {
+    mayEnd = other;
+    return this;
   }
 
   /**
@@ -37,11 +44,11 @@ public final class StreamedResponse {
     response.drainHandler(ready -> drained(read));
     response.writeHead();
     body.exceptionHandler(cause -> onContext(exchange::reset));
-    body.endHandler(end -> onContext(() -> {
+    body.endHandler(end -> mayEnd.onComplete(done -> onContext(() -> {
       if (!exchange.isEnded()) {
         HttpResponses.endStreamed(exchange, Buffer.buffer());
       }
-    }));
+    })));
     body.handler(chunk -> onContext(() -> write(chunk, read)));
     body.resume();
   }

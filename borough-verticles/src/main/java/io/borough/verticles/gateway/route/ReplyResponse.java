@@ -10,6 +10,7 @@ import io.borough.verticles.gateway.flow.HeldResponses;
 import io.borough.verticles.gateway.flow.RequestBodyStream;
 import io.borough.verticles.gateway.flow.StreamedResponse;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -41,10 +42,23 @@ final class ReplyResponse {
     this.emptyStatus = emptyStatus;
   }
 
-  void begin(Payload reply) {
+  /**
+   * Sends a reply.
+   *
+   * @param uploaded completes when the handler no longer reads the request's body, which ends with the response
+   */
+  void begin(Payload reply, Future<Void> uploaded) {
     ReadStream<Buffer> body = reply.stream(RequestRoute.STREAM);
     reply.streamNames().stream().filter(name -> !name.equals(RequestRoute.STREAM))
         .forEach(name -> abandon(reply.stream(name)));
+    if (body != null) {
+      send(reply, body, uploaded);
+    } else {
+      uploaded.onSuccess(read -> send(reply, null, uploaded)).onFailure(exchange::fail);
+    }
+  }
+
+  private void send(Payload reply, ReadStream<Buffer> body, Future<Void> uploaded) {
     if (!exchange.isOpen()) { // the client has disconnected, or the deadline has passed
       abandon(body);
       return;
@@ -54,7 +68,7 @@ final class ReplyResponse {
       RequestRoute.copyHeaders(reply.headers(), headers);
       headers.forEach(header -> response.headers().add(header.getKey(), header.getValue()));
       if (body != null) {
-        stream(body);
+        stream(body, uploaded);
       } else {
         whole(reply.rawBody());
       }
@@ -69,14 +83,14 @@ final class ReplyResponse {
         body == null ? null : BodyCodec.encode(body).bytes());
   }
 
-  private void stream(ReadStream<Buffer> body) {
+  private void stream(ReadStream<Buffer> body, Future<Void> uploaded) {
     exchange.setEndless();
     exchange.onEnd(() -> {
       requestBody.abandon();
       abandon(body);
     });
     response.putHeader(HttpHeaders.CONTENT_TYPE, contentType()).setChunked(true);
-    new StreamedResponse(context, exchange, body).begin(() -> { });
+    new StreamedResponse(context, exchange, body).endAfter(uploaded).begin(() -> { });
   }
 
   private String contentType() {

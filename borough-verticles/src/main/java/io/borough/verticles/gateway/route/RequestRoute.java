@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.intercept.TraceHeaders;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
@@ -88,6 +89,7 @@ public final class RequestRoute {
   }
 
   void request(HttpExchange exchange, PartitionRoutes.Target target) {
+    exchange.setIdleTimeoutMs(target.parameters().idleTimeoutMs());
     target.parameters().end();
     HttpServerRequest request = exchange.request();
     String method = methodOf(target);
@@ -181,13 +183,21 @@ public final class RequestRoute {
     Context context = context();
     RequestOptions options = new RequestOptions().setTimeoutMs(exchange.remainingMs())
         .setRequestId(requestId(exchange.request()))
+        .setIdleTimeoutMs(exchange.idleTimeoutMs())
         .setRead(read);
     // A body that has waited for memory goes on in the context of another request, which has another span.
     return principalOf(exchange)
+        .andThen(known -> {
+          if (options.getIdleTimeoutMs() > 0) {
+            exchange.handOverDeadline();
+          }
+        })
         .compose(principal -> Contexts.call(exchange.context(),
             () -> node.request(target.partition(), payload, options.setPrincipal(principal))))
         .map(reply -> {
-          new ReplyResponse(context, exchange, body, responses, method == null ? 200 : 204).begin(reply);
+          Future<Void> uploaded = !read && reply.headers().contains(HandlerReply.KEEPS_READING) ? payload.sent(STREAM)
+              : Future.succeededFuture();
+          new ReplyResponse(context, exchange, body, responses, method == null ? 200 : 204).begin(reply, uploaded);
           return null;
         });
   }

@@ -71,6 +71,16 @@ public final class QueryParameters {
     return timeoutMs;
   }
 
+  /** Returns for how long a request's streams may make no progress; 0 for no limit. */
+  public long idleTimeoutMs() {
+    String text = text("idleTimeoutMs");
+    long idleMs = text == null ? 0 : millis("idleTimeoutMs", text);
+    if (idleMs < 0 || idleMs > RequestOptions.MAX_TIMEOUT_MS) {
+      throw bad("idleTimeoutMs", idleMs + " is not within 0 to " + RequestOptions.MAX_TIMEOUT_MS);
+    }
+    return idleMs;
+  }
+
   public Consistency consistency() {
     String text = text("consistency");
     if (text == null || text.equals("linearizable")) {

@@ -9,6 +9,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Lanes;
 import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -37,9 +38,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -121,7 +120,7 @@ final class ActorCall {
     HandlerRequest message = request.message();
     own = Contexts.duplicate(actor.context());
     received = true;
-    Payload payload = Contexts.call(own, () -> streams.receive(message.payload()));
+    Payload payload = Contexts.call(own, () -> streams.receive(message, request.inbound()));
     for (String name : payload.streamNames()) {
       if (message.named() && message.digestOf(name) == null) {
         StreamHasher hasher = new StreamHasher(name);
@@ -174,11 +173,11 @@ final class ActorCall {
   }
 
   private Future<Boolean> compareStreams(List<StreamDigest> digests) {
-    Payload payload = streams.receive(request.message().payload());
+    Payload payload = streams.receive(request.message(), request.inbound());
     List<Future<Boolean>> each = digests.stream()
         .map(digest -> StreamComparison.run(payload.stream(digest.name()), digest, Contexts.promise(context))).toList();
     Future<Boolean> same = Future.all(each).map(all -> each.stream().allMatch(Future::result));
-    return request.inbound().ticker().environment().timeout(same, Math.max(1, request.inbound().remainingMs()));
+    return request.inbound().ticker().environment().timeout(same, Math.max(1, request.longestMs()));
   }
 
   /** Releases the streams of a request that the actor is not called for. */
@@ -361,7 +360,7 @@ final class ActorCall {
       if (!shared.replies().mayHold(bytes)) {
         throw ByteBudget.exhausted();
       }
-    } catch (BoroughException e) {
+    } catch (RuntimeException | Error e) { // also by the code of the reply's body
       streams.discard(payload);
       throw e;
     }
@@ -371,9 +370,7 @@ final class ActorCall {
     if (payload.streamNames().isEmpty()) {
       return Payload.received(null, payload.headers(), Map.of());
     }
-    Map<String, ReadStream<Buffer>> ofReply = new LinkedHashMap<>();
-    payload.streamNames().forEach(name -> ofReply.put(name, payload.stream(name)));
-    return Payload.received(null, payload.headers(), ofReply);
+    return PayloadCopies.of(payload, null, payload.headers());
   }
 
   /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */

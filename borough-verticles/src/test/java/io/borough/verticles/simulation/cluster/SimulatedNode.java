@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.ClientNode;
+import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.options.BoroughOptions;
@@ -238,6 +239,10 @@ public final class SimulatedNode {
 
   public FrameMessenger messenger() {
     return borough.messenger();
+  }
+
+  public StreamTransport streams() {
+    return borough.streams();
   }
 
   public RoutingTable routes() {

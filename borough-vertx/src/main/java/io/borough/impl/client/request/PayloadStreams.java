@@ -4,13 +4,19 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamRef;
+import io.borough.impl.spi.SentStreams;
+import io.borough.impl.spi.Sources;
+import io.borough.impl.stream.IdleDeadline;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.Inbound;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -19,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Encodes and decodes the payloads of one request and its reply on one node, and owns their streams.
@@ -61,12 +68,20 @@ public final class PayloadStreams {
     if (payload.streamNames().isEmpty()) {
       return encoded;
     }
-    List<StreamRef> refs = new ArrayList<>();
+    Map<String, OutboundStream> streams = new LinkedHashMap<>();
     for (String name : payload.streamNames()) {
       OutboundStream stream = transport.send(peerBusId, payload.stream(name));
-      sent.add(stream);
-      refs.add(new StreamRef(name, stream.streamId()));
+      stream.ended().onComplete(ended -> SentStreams.report(payload, name, ended.cause()));
+      streams.put(name, stream);
     }
+    return add(streams, encoded);
+  }
+
+  /** Takes over streams that are being sent, and adds them to an encoded payload. */
+  PayloadParts add(Map<String, OutboundStream> streams, PayloadParts encoded) {
+    sent.addAll(streams.values());
+    List<StreamRef> refs = new ArrayList<>();
+    streams.forEach((name, stream) -> refs.add(new StreamRef(name, stream.streamId())));
     return new PayloadParts(encoded.kind(), encoded.typeName(), encoded.body(), encoded.headers(), refs);
   }
 
@@ -99,6 +114,18 @@ public final class PayloadStreams {
     return headers;
   }
 
+  /** Decodes a request. With an idle timeout, the progress of its streams moves the deadline of its call. */
+  public Payload receive(HandlerRequest request, Inbound<?> call) {
+    Payload payload = receive(request.payload());
+    received.forEach(InboundStream::failOnUndeploy);
+    if (request.idleTimeoutMs() > 0) {
+      IdleDeadline deadline = new IdleDeadline(call.ticker(), request.idleTimeoutMs(), call.deadlineNanos());
+      received.forEach(stream -> stream.watch(deadline));
+      call.moveDeadline(deadline::nanos);
+    }
+    return payload;
+  }
+
   /** Decodes a payload that the other side sent. Its streams are paused. */
   public Payload receive(PayloadParts parts) {
     // A body that cannot be decoded fails before any stream is taken.
@@ -124,18 +151,17 @@ public final class PayloadStreams {
     }
   }
 
-  /**
-   * Withdraws the streams that were sent to a node that has not accepted them.
-   *
-   * @return whether nothing was read from them, so that they can be sent to another node
-   */
-  boolean withdraw() {
-    boolean untouched = true;
-    for (OutboundStream stream : sent) {
-      untouched &= stream.withdraw();
-    }
-    sent.clear();
-    return untouched;
+  /** Fails the streams of both directions when none of them makes progress. Called when the reply has come. */
+  void failWhenStalled(Context context, IdleDeadline deadline) {
+    deadline.progress();
+    received.forEach(stream -> stream.watch(deadline));
+    deadline.onStall(context, ended(), this::abandon);
+  }
+
+  /** Completes on any thread when the streams of both directions have ended, in whichever way. */
+  public Future<?> ended() {
+    return Future.join(Stream.concat(received.stream().map(InboundStream::ended),
+        sent.stream().map(OutboundStream::ended)).toList());
   }
 
   /** Returns the streams that were sent. */
@@ -143,33 +169,38 @@ public final class PayloadStreams {
     return sent;
   }
 
-  /** Abandons every stream of both directions that has not ended. */
+  /** Fails every stream of both directions that has not ended, because the request has failed. */
   public void abandon() {
-    received.forEach(InboundStream::abandon);
-    sent.forEach(OutboundStream::withdraw);
-  }
-
-  /** Abandons the received streams with a failure, which both sides get. Thread: any. */
-  public void abandon(BoroughException cause) {
-    received.forEach(stream -> stream.abandon(cause));
-  }
-
-  /** Releases the streams of a payload that is not sent. */
-  public void discard(Payload payload) {
-    for (String name : payload.streamNames()) {
-      ReadStream<Buffer> stream = payload.stream(name);
-      transport.send(peerBusId, stream).withdraw();
-      if (stream instanceof InboundStream inbound) {
-        inbound.abandon();
-      }
+    if (!received.isEmpty() || !sent.isEmpty()) {
+      BoroughException cause = ErrorCode.STREAM_RESET.failure("the request has failed before the stream's end");
+      sent.forEach(stream -> stream.giveUp(cause));
+      received.forEach(stream -> stream.cutOff(cause));
     }
   }
 
-  /** Abandons the received streams that were not read to their end, after every sent stream has ended. */
+  /** Fails every stream of both directions that has not ended, for a reason that its reader cannot know. Any thread. */
+  public void abandon(BoroughException cause) {
+    sent.forEach(stream -> stream.giveUp(cause));
+    received.forEach(stream -> stream.abandon(cause));
+  }
+
+  /** Releases the streams of a reply that is not sent. */
+  public void discard(Payload payload) {
+    for (String name : payload.streamNames()) {
+      BoroughException cause = ErrorCode.STREAM_RESET.failure("the reply with this stream was not sent");
+      Sources.release(payload.stream(name), cause);
+      SentStreams.report(payload, name, cause);
+    }
+  }
+
+  /** Fails the received streams that were not read to their end, after every sent stream has ended. */
   public void abandonAfterSent() {
     if (!received.isEmpty()) {
-      Future.join(sent.stream().map(OutboundStream::ended).toList())
-          .onComplete(ended -> received.forEach(InboundStream::abandon));
+      Future.join(sent.stream().map(OutboundStream::ended).toList()).onComplete(ended -> {
+        BoroughException cause = ErrorCode.STREAM_RESET.failure(
+            "the request was answered before its stream was read to the end; a handler may call keepReading()");
+        received.forEach(stream -> stream.cutOff(cause));
+      });
     }
   }
 }

@@ -19,6 +19,8 @@ import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.spi.ReplyMark;
+import io.borough.impl.spi.SentStreams;
+import io.borough.impl.stream.IdleDeadline;
 import io.borough.impl.stream.RepeatableStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.stream.StreamTransport;
@@ -30,13 +32,11 @@ import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.streams.ReadStream;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -80,24 +80,25 @@ public final class RequestClient {
       CallOrigin origin) {
     String named = options.getRequestId();
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
-      return failed(partition, ErrorCode.INVALID_ARGUMENT.failure(
+      return unsent(partition, payload, ErrorCode.INVALID_ARGUMENT.failure(
           "requestId: more than " + RequestIds.MAX_BYTES + " bytes, or with control characters"));
     }
     if (options.isRead() && !hasTurns.test(partition) && router.reaches(partition)) {
-      return failed(partition, ErrorCode.NO_HANDLER.failure(
+      return unsent(partition, payload, ErrorCode.NO_HANDLER.failure(
           "no node has actors for partition " + partition + ", and only actors answer reads; " + patterns.get()));
     }
     Payload sent = headed(payload == null ? Payload.of(null) : payload, options);
     RetryPolicy policy = policy(partition, options);
-    RequestSession.Numbered turn =
-        policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(options.getTimeoutMs()) : null;
+    long timeoutMs = Math.max(options.getTimeoutMs(), options.getIdleTimeoutMs());
+    long longestMs = options.getIdleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : timeoutMs; // of a turn
+    RequestSession.Numbered turn = policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(longestMs) : null;
     Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
     Sending sending = new Sending(partition, sent, requestId, turn, options, chain);
     if (origin == null) {
-      return send(sending, policy, options.getTimeoutMs());
+      return send(sending, policy, timeoutMs);
     }
-    Future<Payload> reply = options.isRead() ? send(sending, policy, options.getTimeoutMs())
-        : sendWhenCleared(sending, policy, options.getTimeoutMs(), origin);
+    Future<Payload> reply = options.isRead() ? send(sending, policy, timeoutMs)
+        : sendWhenCleared(sending, policy, timeoutMs, origin);
     origin.requested(partition, requestId, reply);
     return reply;
   }
@@ -106,17 +107,21 @@ public final class RequestClient {
     Deadline deadline = Deadline.after(router.ticker(), timeoutMs);
     sending.encodeNow();
     return origin.awaitClearance(timeoutMs)
-        .onFailure(cause -> sending.release())
+        .onFailure(cause -> sending.end(Failures.of(cause)))
         .compose(cleared -> send(sending, policy, Math.max(1, deadline.remainingMs())));
   }
 
   private Future<Payload> send(Sending sending, RetryPolicy policy, long timeoutMs) {
-    return router.<WireMessage>call(sending.partition, sending::attempt, policy, null, timeoutMs)
+    return router.<WireMessage>request(sending.partition, sending::attempt, policy, timeoutMs, sending.begin(timeoutMs))
         .map(answer -> sending.received(answer.busId(), answer.reply()))
         .recover(failure -> {
-          sending.end();
+          sending.end(Failures.of(failure));
           return failed(sending.partition, Failures.of(failure));
         });
+  }
+
+  private Future<Payload> unsent(String partition, Payload payload, BoroughException failure) {
+    return failed(partition, SentStreams.unsent(payload, failure));
   }
 
   private Future<Payload> failed(String partition, BoroughException failure) {
@@ -149,10 +154,7 @@ public final class RequestClient {
     return copy;
   }
 
-  /**
-   * One request with its attempts. Its streams are sent to one node at a time, and to another node only when nothing
-   * was read from them, or when they can be repeated.
-   */
+  /** One request with its attempts. */
   private final class Sending {
     private final String partition;
     private final Payload payload;
@@ -163,6 +165,10 @@ public final class RequestClient {
     private final Principal principal; // null for nobody
     private final List<String> chain;
     private final List<StreamDigest> digests;
+    private final OfferedStreams offered; // null without streams
+    private final long idleMs;
+    private final boolean moves; // the progress of an upload moves the deadline
+    private IdleDeadline idle; // null without an idle timeout
     private PayloadParts encoded; // null when each attempt encodes the payload
     private PayloadStreams streams;
     private BusId receiver; // of the last attempt
@@ -178,6 +184,9 @@ public final class RequestClient {
       this.requestId = requestId;
       this.named = !options.getRequestId().isEmpty();
       this.digests = named && payload.rawBody() == null ? digestsOf(payload) : List.of(); // a body is compared itself
+      this.offered = payload.streamNames().isEmpty() ? null : new OfferedStreams(transport, payload);
+      this.idleMs = options.getIdleTimeoutMs();
+      this.moves = idleMs > 0 && OfferedStreams.hasUpload(payload);
     }
 
     private static List<StreamDigest> digestsOf(Payload payload) {
@@ -197,34 +206,31 @@ public final class RequestClient {
           ? new PayloadParts(parts.kind(), parts.typeName(), body.copy(), parts.headers(), List.of()) : parts;
     }
 
-    /** Withdraws the streams of the last attempt, and returns the payload of the next one. */
-    private Payload withdrawn() {
-      boolean untouched = streams.withdraw();
-      Map<String, ReadStream<Buffer>> next = new LinkedHashMap<>();
-      for (String name : payload.streamNames()) {
-        if (payload.stream(name) instanceof RepeatableStream stream) {
-          next.put(name, stream.again());
-        } else if (untouched) {
-          next.put(name, payload.stream(name));
-        } else {
-          throw ErrorCode.STREAM_RESET.failure(
-              "the request's streams had begun to flow to a node that did not take it");
-        }
+    /** Begins the request's time, and returns its moving deadline; null when the deadline is fixed. */
+    LongSupplier begin(long timeoutMs) {
+      if (idleMs > 0) {
+        idle = new IdleDeadline(router.ticker(), idleMs, Deadline.after(router.ticker(), timeoutMs).nanos());
       }
-      return Payload.received(payload.rawBody(), payload.headers(), next);
+      return moves ? idle::nanos : null;
     }
 
     WireMessage attempt(ShardId shard, BusId busId) {
       if (principal != null) { // a node of an earlier version would run the request for nobody
         Feature.PRINCIPALS.require(router.routes().featureLevel());
       }
-      Payload next = streams == null ? payload : withdrawn();
+      if (moves) { // a node of an earlier version would keep to the first deadline
+        Feature.IDLE_TIMEOUTS.require(router.routes().featureLevel());
+      }
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
-      PayloadParts parts = encoded == null ? streams.send(next) : streams.send(next, encoded);
+      PayloadParts parts = encoded == null ? streams.encode(payload) : encoded;
+      if (offered != null) {
+        parts = streams.add(offered.offerTo(busId, idle), parts);
+      }
       LeaderHint leader = router.routes().leaderOf(shard);
       HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, chain,
-          leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal);
+          leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
+          moves ? idleMs : 0);
       return read ? new ReadTurnRequest(request) : request;
     }
 
@@ -239,16 +245,23 @@ public final class RequestClient {
         streams.abandon();
         streams = new PayloadStreams(transport, from, maxBodyBytes);
       }
+      Payload decoded;
       try {
-        Payload answer = streams.receive(parts);
-        ((ReplyMark) answer).markAsReply();
-        return answer;
+        decoded = streams.receive(parts);
+        ((ReplyMark) decoded).markAsReply();
       } catch (Throwable e) {
         streams.refuse(parts);
         // The code of a rejection would say that the request had no effect.
         throw ErrorCode.UNREADABLE_REPLY.failure(
             "the request has run, but its reply cannot be read: " + Failures.messageOf(e), e);
       }
+      if (offered != null) {
+        offered.settle(null);
+      }
+      if (idle != null) {
+        streams.failWhenStalled(CallerContext.of(vertx), idle);
+      }
+      return decoded;
     }
 
     /** Lets the shard release the reply, because the request is not sent again. */
@@ -258,8 +271,11 @@ public final class RequestClient {
       }
     }
 
-    void end() {
+    void end(BoroughException failure) {
       release();
+      if (offered != null) {
+        offered.settle(failure);
+      }
       if (streams != null) {
         streams.abandon();
       }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Sends a request to the node that {@link RoutingTable#replicaFor} names, usually the leader of the partition's shard,
@@ -85,7 +86,17 @@ public final class RequestRouter {
    */
   public <R extends WireMessage> Future<RoutedReply<R>> call(String partition,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, long timeoutMs) {
-    return send(partition, PartitionHash.of(partition), request, kind, fence, null, timeoutMs);
+    return send(partition, PartitionHash.of(partition), request, kind, fence, null, timeoutMs, null);
+  }
+
+  /**
+   * Sends a request whose deadline may move while an attempt is open, otherwise as {@link #call} does.
+   *
+   * @param movingNanos returns the present deadline on any thread; null for a fixed one
+   */
+  public <R extends WireMessage> Future<RoutedReply<R>> request(String partition,
+      BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs, LongSupplier movingNanos) {
+    return send(partition, PartitionHash.of(partition), request, kind, null, null, timeoutMs, movingNanos);
   }
 
   /**
@@ -96,18 +107,19 @@ public final class RequestRouter {
    */
   public <R extends WireMessage> Future<RoutedReply<R>> write(String partition, ClientSessions.Write write,
       BiFunction<ShardId, BusId, WireMessage> request, long timeoutMs) {
-    return send(partition, PartitionHash.of(partition), request, RetryPolicy.WRITE, null, write, timeoutMs);
+    return send(partition, PartitionHash.of(partition), request, RetryPolicy.WRITE, null, write, timeoutMs, null);
   }
 
   private <R extends WireMessage> Future<RoutedReply<R>> send(String partition, long point,
       BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, LeaderHint fence, ClientSessions.Write write,
-      long timeoutMs) {
+      long timeoutMs, LongSupplier movingNanos) {
     Context context = CallerContext.of(vertx);
     if (waiting.size() >= maxWaiting) {
       return CallerContext.failed(vertx, Failures.metIn(RoutedCall.describe(partition, kind),
           ErrorCode.OVERLOADED.failure(maxWaiting + " calls of this node wait for a leader")));
     }
     RoutedCall<R> call = new RoutedCall<>(shared, context, partition, point, request, kind, fence, write, timeoutMs);
+    call.moveDeadline(movingNanos);
     if (fence == null && kind.mayRedirect()) {
       asking.add(call); // until it completes
       checkLater();
@@ -123,12 +135,12 @@ public final class RequestRouter {
    */
   public <R extends WireMessage> Future<RoutedReply<R>> callAt(
       long point, BiFunction<ShardId, BusId, WireMessage> request, RetryPolicy kind, long timeoutMs) {
-    return send("", point, request, kind, null, null, timeoutMs);
+    return send("", point, request, kind, null, null, timeoutMs, null);
   }
 
   /** Sends a message to the leader of the system shard, otherwise as {@link #call} does. */
   public <R extends WireMessage> Future<R> callCoordinator(WireMessage request, RetryPolicy kind, long timeoutMs) {
-    return this.<R>send(null, 0, (shard, busId) -> request, kind, null, null, timeoutMs).map(RoutedReply::reply);
+    return this.<R>send(null, 0, (shard, busId) -> request, kind, null, null, timeoutMs, null).map(RoutedReply::reply);
   }
 
   /**

@@ -27,6 +27,7 @@ import java.util.BitSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -54,6 +55,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
   private final Promise<RoutedReply<R>> promise;
   private volatile Asked asked; // the last attempt
   private volatile ShardId awaited; // the shard that the call waits for, or has waited for; null before
+  private LongSupplier movingNanos; // the deadline of an attempt; null when that is fixed
   private int attempts;
   private int movedCount; // of refusals with PARTITION_MOVED while this node had the ring of movedEpoch
   private long movedEpoch;
@@ -103,6 +105,11 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
 
   Future<RoutedReply<R>> future() {
     return promise.future();
+  }
+
+  /** Gives the attempts a deadline that moves. No attempt begins after the call's own deadline. */
+  void moveDeadline(LongSupplier nanos) {
+    movingNanos = nanos;
   }
 
   /** Sends the call, to a node that depends on how often it was sent before. */
@@ -155,7 +162,7 @@ final class RoutedCall<R extends WireMessage> implements WaitingCalls.Waiter {
     int number = attempts;
     asked = new Asked(number, shard.shard(), busId, shared.messenger().ticker().nanos());
     open = true;
-    shared.messenger().<R>request(busId, message, kind.attemptMs(remainingMs))
+    shared.messenger().<R>request(busId, message, kind.attemptMs(remainingMs), movingNanos)
         .onComplete(answer -> {
           open &= number != attempts;
           if (answer.succeeded() && number != attempts && mayBeRepeated(answer.result())) {

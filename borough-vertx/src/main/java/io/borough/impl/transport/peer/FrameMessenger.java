@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -187,8 +188,14 @@ public final class FrameMessenger implements Messenger {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the caller knows the reply class of its message
   public <R extends WireMessage> Future<R> request(BusId to, WireMessage message, long timeoutMs) {
+    return request(to, message, timeoutMs, null);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // the caller knows the reply class of its message
+  public <R extends WireMessage> Future<R> request(BusId to, WireMessage message, long timeoutMs,
+      LongSupplier movingNanos) {
     Context context = CallerContext.of(vertx);
     if (stopped) {
       return Contexts.failed(context, ErrorCode.STOPPED.failure("this node has stopped"));
@@ -202,6 +209,9 @@ public final class FrameMessenger implements Messenger {
     } else if (call == null) {
       return Contexts.failed(context,
           ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply"));
+    }
+    if (movingNanos != null) {
+      call.movingNanos = movingNanos;
     }
     if (to.equals(busId)) {
       connections.watchOwnCall(timeoutMs);

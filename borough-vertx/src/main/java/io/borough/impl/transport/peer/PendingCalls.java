@@ -24,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -105,7 +106,7 @@ public final class PendingCalls {
   /** Fails each call whose deadline has passed. */
   void expire(long nowNanos) {
     for (Call call : calls.values()) {
-      if (nowNanos - call.deadlineNanos >= 0) {
+      if (nowNanos - call.deadlineNanos() >= 0) {
         call.failCaller(ErrorCode.TIMEOUT.failure("no reply from " + call.busId + " in time"));
       }
     }
@@ -124,6 +125,7 @@ public final class PendingCalls {
     final long id;
     final BusId busId;
     final long deadlineNanos;
+    volatile LongSupplier movingNanos; // replaces that deadline; null for most calls
     private Promise<WireMessage> waiting; // null when the call has ended: a service may keep the call for long
     private final CallBytes bytes;
     private MessageType type; // null in a call to another node, as is the message
@@ -164,7 +166,7 @@ public final class PendingCalls {
 
     @Override
     public long deadlineNanos() {
-      return deadlineNanos;
+      return movingNanos == null ? deadlineNanos : movingNanos.getAsLong();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** A call from another node, whose bytes are reserved until it is answered. Any thread may answer. */
 final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
@@ -26,6 +27,7 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   private final M message;
   private final CallBytes bytes;
   private final long deadlineNanos;
+  private volatile LongSupplier movingNanos; // replaces that deadline; null for most calls
 
   /** Where answers go: by tasks of the messenger to the sender of frames, and resets to this node's streams. */
   record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes, Ticker ticker) {}
@@ -58,7 +60,12 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
 
   @Override
   public long deadlineNanos() {
-    return deadlineNanos;
+    return movingNanos == null ? deadlineNanos : movingNanos.getAsLong();
+  }
+
+  @Override
+  public void moveDeadline(LongSupplier nanos) {
+    movingNanos = nanos;
   }
 
   @Override

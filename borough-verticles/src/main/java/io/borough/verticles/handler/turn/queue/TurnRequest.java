@@ -11,6 +11,7 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.transport.Inbound;
+import io.borough.options.RequestOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
@@ -76,7 +77,12 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
    * wait could end them again and again.
    */
   public long workMs() {
-    return Math.max(MIN_MS, inbound.remainingMs());
+    return Math.max(MIN_MS, longestMs());
+  }
+
+  /** Returns how long the caller may yet wait. With an idle timeout, it resets the streams of a turn that stalls. */
+  public long longestMs() {
+    return message.idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs();
   }
 
   /** Returns how long the partition is kept from direct writes at most: while its actor is made, and for the turn. */
@@ -89,7 +95,7 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
     if (trigger == null && !read) {
       return workMs();
     }
-    long remainingMs = inbound.remainingMs();
+    long remainingMs = longestMs();
     return Math.max(1, trigger == null ? remainingMs : Math.min(TRIGGER_MS, remainingMs - STORING_MS));
   }
 

@@ -32,6 +32,7 @@ import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.ContextOfCall;
+import io.borough.impl.spi.SentStreams;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -340,8 +341,8 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
       waiting.add(partition.name());
     }
     if (waiting.contains(otherPartition) || waiting.size() > MAX_CHAIN) {
-      return Future.failedFuture(ErrorCode.WOULD_DEADLOCK.failure("partition " + otherPartition
-          + " is asked by turns that wait for one another: " + String.join(" -> ", waiting)));
+      return Future.failedFuture(SentStreams.unsent(request, ErrorCode.WOULD_DEADLOCK.failure("partition "
+          + otherPartition + " is asked by turns that wait for one another: " + String.join(" -> ", waiting))));
     }
     return cluster.request(otherPartition, withPassedOn(request), options, waiting, new TurnCalls(this, outlet));
   }

@@ -1,0 +1,93 @@
+package io.borough.impl.client.request;
+
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.spi.SentStreams;
+import io.borough.impl.spi.Sources;
+import io.borough.impl.stream.IdleDeadline;
+import io.borough.impl.stream.OutboundStream;
+import io.borough.impl.stream.RepeatableStream;
+import io.borough.impl.stream.StreamTransport;
+import io.borough.impl.topology.BusId;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The streams of a request through all of its attempts. They are offered to one node at a time, and to another node
+ * only when nothing was read from them, or when they can be repeated.
+ *
+ * <p>Thread: the caller's context.
+ */
+final class OfferedStreams {
+  private final StreamTransport transport;
+  private final Payload payload;
+  private final Map<String, OutboundStream> offers = new LinkedHashMap<>(); // of the last attempt
+  private final Map<String, ReadStream<Buffer>> sources = new LinkedHashMap<>(); // of these offers
+
+  OfferedStreams(StreamTransport transport, Payload payload) {
+    this.transport = transport;
+    this.payload = payload;
+  }
+
+  /** Returns whether a payload has a stream whose bytes are not all in memory. */
+  static boolean hasUpload(Payload payload) {
+    return payload.streamNames().stream().anyMatch(name -> !(payload.stream(name) instanceof RepeatableStream));
+  }
+
+  /**
+   * Withdraws the streams of the last attempt, and returns those of the next one by their names.
+   *
+   * @param deadline gets their progress; null for none
+   * @throws BoroughException {@code STREAM_RESET} when they cannot be sent again
+   */
+  Map<String, OutboundStream> offerTo(BusId receiver, IdleDeadline deadline) {
+    offers.forEach((name, offer) -> {
+      if (!offer.withdraw() && !(payload.stream(name) instanceof RepeatableStream)) {
+        throw ErrorCode.STREAM_RESET.failure("the request's streams had begun to flow to a node that did not take it");
+      }
+    });
+    for (String name : payload.streamNames()) {
+      ReadStream<Buffer> given = payload.stream(name);
+      sources.put(name, offers.containsKey(name) && given instanceof RepeatableStream held ? held.again() : given);
+      OutboundStream offer = transport.offer(receiver, sources.get(name));
+      offer.watch(deadline);
+      offers.put(name, offer);
+      offer.ended().onComplete(ended -> {
+        if (!offer.isUnused() && !(given instanceof RepeatableStream)) { // no other attempt can send it
+          SentStreams.report(payload, name, ended.cause());
+        }
+      });
+    }
+    return offers;
+  }
+
+  /**
+   * Notes that no attempt follows. The streams of a failed request end now, and those of an answered one may flow on.
+   *
+   * @param failure of the request, or null
+   */
+  void settle(BoroughException failure) {
+    if (offers.isEmpty()) {
+      SentStreams.unsent(payload, failure);
+    }
+    offers.forEach((name, offer) -> {
+      if (failure != null) {
+        offer.giveUp(ErrorCode.STREAM_RESET.failure("the request has failed: " + failure.getMessage(), failure));
+      }
+      offer.ended().onComplete(ended -> {
+        if (offer.isUnused()) {
+          offer.withdraw();
+          if (failure == null) {
+            Sources.release(sources.get(name), ended.cause());
+          } else {
+            Sources.giveBack(sources.get(name), failure);
+          }
+        }
+        SentStreams.report(payload, name, offer.isUnused() && failure != null ? failure : ended.cause());
+      });
+    });
+  }
+}
