@@ -38,8 +38,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +53,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * instances, and a node and a client use sockets. All start and stop while interceptors pass nothing on.
  */
 @NodeTest
+@TestMethodOrder(OrderAnnotation.class)
 class ApplicationBusTest {
+  /** A lost frame may be noticed only during a later call, so the cases that lose some come last. */
+  private static final int LOSES_FRAMES = Order.DEFAULT + 1;
   private static final Buffer KEY = Buffer.buffer("key");
   private static final Handler<DeliveryContext<Object>> SWALLOWS = delivery -> { };
 
@@ -174,6 +180,7 @@ class ApplicationBusTest {
   }
 
   @Test
+  @Order(LOSES_FRAMES)
   void nodesServeBesideTheCodecsOfTheApplication() {
     buses().forEach(bus -> {
       bus.codecSelector(body -> "missing").unregisterCodec(Frame.Codec.NAME);
@@ -202,6 +209,7 @@ class ApplicationBusTest {
   }
 
   @Test
+  @Order(LOSES_FRAMES)
   void anInterceptorThatPicksOutFramesShowsInTheHealthUntilItIsGone() {
     outbound(INSTANCES.get(2).eventBus(), passesIf(delivery -> !delivery.message().address().contains(".n.")));
     List<Borough> cutOff = List.of(NODES.get(2), NODES.get(4));
