@@ -124,7 +124,7 @@ public interface Borough {
   }
 
   /**
-   * Returns the shared node that {@link #shared(Vertx, BoroughOptions)} has made.
+   * Returns the shared node that {@link #shared(Vertx, BoroughOptions)} or a {@link BoroughVerticle} has made.
    *
    * @param vertx the application's Vert.x
    * @return the node, which may not have started yet
@@ -171,12 +171,18 @@ public interface Borough {
   }
 
   /**
-   * Joins the cluster found at the addresses: for a node that was started alone and holds no data.
+   * Joins the cluster found at the addresses: for a node that was started alone and holds no data, or is not started.
+   *
+   * <p>A running node restarts, with its id, its ports and its deployments, and its calls fail with {@code STOPPED}
+   * meanwhile. A Vert.x of the node's own is replaced, so the deployments are made again and have new ids. A node that
+   * is not started, and whose folder has data or other members, starts as with these addresses in {@code base}.
    *
    * <p>Fails with {@link io.borough.error.RejectedException} {@code INVALID_ARGUMENT} when an address is malformed,
-   * {@code UNSUPPORTED} when the node holds data, {@code WRONG_CLUSTER} when the nodes there have another cluster name;
-   * with {@link io.borough.error.UnavailableException} {@code NODE_UNREACHABLE} when no node answers within {@code
-   * startTimeoutMs}. After a failure the node is as it was before.
+   * {@code UNSUPPORTED} when the running node holds data or its ring has other nodes, {@code WRONG_CLUSTER} when the
+   * nodes there answer on sockets with another cluster name; with {@link io.borough.error.UnavailableException} {@code
+   * NODE_UNREACHABLE} when no node answers within {@code startTimeoutMs}. After these failures the node is as it was
+   * before. A node whose start fails after the cluster has admitted it, as with {@code INCOMPATIBLE_SCHEMA}, is a
+   * stopped member of that cluster.
    *
    * @param addresses host:port, as in {@code base}; at least one
    * @return completes when the node is UP in that cluster's ring
@@ -217,9 +223,9 @@ public interface Borough {
    * stops the node, and then undeploys the node's handlers and actors.
    *
    * <p>After {@code Vertx.close()} this method has nothing left to do, and {@link #start()} fails with {@code
-   * STOPPED}. {@link Vertx#undeploy} of the verticle that started the node does not stop the node. Unless the node is
-   * {@linkplain #shared(Vertx, BoroughOptions) shared} it undeploys the handlers that the verticle has deployed: stop
-   * the node before.
+   * STOPPED}. {@link Vertx#undeploy} of the verticle that started the node does not stop the node, except for a {@link
+   * BoroughVerticle}. Unless the node is {@linkplain #shared(Vertx, BoroughOptions) shared} it undeploys the handlers
+   * that the verticle has deployed: stop the node before.
    *
    * <p>Open calls fail: reads with {@code STOPPED}, writes that were already sent with {@code CONNECTION_LOST}.
    *
@@ -361,7 +367,8 @@ public interface Borough {
   /**
    * Deploys verticles that answer requests on this node. {@link Vertx#undeploy(String)} undeploys them.
    *
-   * <p>These handlers answer for the partitions that no pattern matches. Each such request goes to the least busy of
+   * <p>These handlers answer for the partitions that no pattern matches, unless they {@linkplain
+   * RequestVerticle#RequestVerticle(String) have a pattern} themselves. Each such request goes to the least busy of
    * all instances on the node that leads its partition's shard, whichever call deployed the instance: classes that
    * serve different partitions need {@link #deploy(String, Supplier, DeploymentOptions)}. Every node that may lead
    * needs the same handlers: where none is deployed a request fails with {@code NO_HANDLER}.

@@ -23,6 +23,9 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,6 +43,7 @@ final class ApplicationDeployer {
   private final PatternHandlers patterns;
   private final DeploymentRegistry registry;
   private final SchemaGate gate;
+  private final Map<String, Supplier<Future<String>>> repeatable = new LinkedHashMap<>(); // by id; guarded by this
   private volatile boolean shared;
 
   ApplicationDeployer(BoroughOptions options, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
@@ -133,6 +137,35 @@ final class ApplicationDeployer {
       moved.fail(ErrorCode.STOPPED.failure("the node's Vert.x was closed"));
     }
     return deployed;
+  }
+
+  /** Makes a deployment, and keeps it for {@link #repetition} if it would end with the node's own Vert.x. */
+  Future<String> remembering(Supplier<Future<String>> deploy) {
+    return given != null ? deploy.get() : deploy.get().andThen(done -> {
+      if (done.succeeded()) {
+        remember(done.result(), deploy);
+      }
+    });
+  }
+
+  private synchronized void remember(String id, Supplier<Future<String>> deploy) {
+    repeatable.put(id, deploy);
+    forgetUndeployed();
+  }
+
+  private void forgetUndeployed() {
+    try {
+      repeatable.keySet().retainAll(ownVertx.get().deploymentIDs());
+    } catch (BoroughException stopped) { // and has undeployed all
+      repeatable.clear();
+    }
+  }
+
+  /** Returns what makes the present deployments again, after a stop has closed the node's own Vert.x. */
+  synchronized Supplier<Future<?>> repetition() {
+    forgetUndeployed();
+    List<Supplier<Future<String>>> present = List.copyOf(repeatable.values());
+    return () -> Future.all(present.stream().map(this::remembering).toList());
   }
 
   /** From now on deployments belong to the Vert.x, and not to the verticle that makes them. */

@@ -22,11 +22,13 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.TaskInterface;
+import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.node.NodeLifecycle;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.Health;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
@@ -40,6 +42,7 @@ import io.borough.verticles.node.NodeBootstrap;
 import io.borough.verticles.node.NodeEvents;
 import io.borough.verticles.node.RealMachine;
 import io.borough.verticles.schema.SchemaGate;
+import io.borough.verticles.storage.DataCheck;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -76,6 +79,7 @@ final class DataNode extends AbstractNode {
   private Handler<Void> leftHandler; // guarded by this
   private LeaveRequester leaving; // guarded by this; null while the node is not leaving
   private volatile boolean hasLeft; // this node has left its ring permanently
+  private volatile LoneJoin joining; // the last one; null before the first
   private volatile NodeId nodeId;
   private volatile NodeBootstrap parts; // of the last start; null before the first
   private volatile SharedDeployments shared; // null unless this is the shared node of its Vert.x
@@ -168,6 +172,10 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<Void> start() {
+    return afterJoin(this::startBare);
+  }
+
+  private Future<Void> startBare() {
     if (!life.isBegun()) {
       gate.startsBare(shared != null);
     }
@@ -191,6 +199,10 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<Void> start(Supplier<Future<?>> deployments) {
+    return afterJoin(() -> startWith(deployments));
+  }
+
+  private Future<Void> startWith(Supplier<Future<?>> deployments) {
     gate.startsWith(deployments, !life.isBegun());
     Promise<Void> mayDeploy = Promise.promise();
     Future<?> deployed = CallerContext.returning(mayDeploy.future())
@@ -206,26 +218,121 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<Void> stop() {
-    return life.stop().onComplete(done -> stopped());
+    if (isJoining()) {
+      joining.cancel();
+      life.stop();
+    }
+    return afterJoin(() -> life.stop().onComplete(done -> stopped()));
+  }
+
+  private boolean isJoining() {
+    return joining != null && !joining.ended().isComplete();
+  }
+
+  /** A join stops and starts the node, and changes its folder in between. */
+  private Future<Void> afterJoin(Supplier<Future<Void>> step) {
+    return isJoining() ? CallerContext.returning(joining.ended()).transform(ended -> step.get()) : step.get();
   }
 
   @Override
   public synchronized Future<Void> join(List<String> addresses) {
-    if (life.isBegun()) {
-      return refused(ErrorCode.UNSUPPORTED.failure("join: the node is a member of a cluster already"));
-    }
-    List<String> before = options.getBase();
+    List<String> base;
     try {
       if (addresses.isEmpty()) {
         throw new IllegalArgumentException("no addresses");
       }
-      options.setBase(addresses);
+      base = new BoroughOptions().setBase(addresses).getBase();
     } catch (RuntimeException e) { // malformed, or null
       return refused(ErrorCode.INVALID_ARGUMENT.failure("join: " + Failures.messageOf(e), e));
     }
+    if (life.isBegun() || isJoining()) {
+      return joinFromOwnCluster(base);
+    }
+    List<String> before = options.getBase();
+    options.setBase(base);
     return life.stop() // a start that failed makes way for this one
         .compose(stopped -> start())
-        .onFailure(cause -> options.setBase(before));
+        .recover(cause -> {
+          options.setBase(before);
+          return Failures.of(cause).code() == ErrorCode.WRONG_CLUSTER && parts.wasAlone()
+              ? joinAfterRestart(base, cause) : Future.failedFuture(cause);
+        });
+  }
+
+  /** Only a node that runs can find whether it holds data. One that does stays stopped, with the first refusal. */
+  private Future<Void> joinAfterRestart(List<String> base, Throwable refusal) {
+    return life.stop().compose(stopped -> start()).compose(alone -> joinFromOwnCluster(base))
+        .recover(cause -> stop().transform(stopped ->
+            Future.failedFuture(Failures.of(cause).code() == ErrorCode.UNSUPPORTED ? refusal : cause)));
+  }
+
+  private synchronized Future<Void> joinFromOwnCluster(List<String> base) {
+    if (isJoining()) {
+      return refused(ErrorCode.UNSUPPORTED.failure("join: the node is joining a cluster already"));
+    }
+    joining = new LoneJoin(options, machine, new Joiner(life.started()));
+    joining.begin(base);
+    return CallerContext.returning(joining.ended());
+  }
+
+  /** This node, for a join. */
+  private final class Joiner implements LoneJoin.Node {
+    private final Future<Void> started;
+    private volatile Supplier<Future<?>> deployments; // null until the first stop
+
+    Joiner(Future<Void> started) {
+      this.started = started;
+    }
+
+    @Override
+    public Future<Void> caughtUp() { // the list passes each shard's read barrier, unless it finds data before
+      return started.compose(up -> routes().ring().nodes().size() > 1 ? Future.succeededFuture() : listFrom(null));
+    }
+
+    private Future<Void> listFrom(String after) {
+      return cluster().partitions("", after, 1, options.getStartTimeoutMs()).compose(names -> names.isEmpty()
+          ? Future.succeededFuture() : isDerived(names.get(0)) ? listFrom(names.get(0))
+          : Future.failedFuture(LoneJoin.refusal(DataCheck.holding(names.get(0)))));
+    }
+
+    private boolean isDerived(String partition) {
+      String views = OwnPartitions.VIEWS.prefix();
+      return partition.equals(OwnPartitions.SCHEMAS.prefix()) || partition.equals(views)
+          || keptViews().stream().anyMatch(name -> partition.equals(views + name))
+          || registry.schedules().owns(partition);
+    }
+
+    @Override
+    public RoutingTable routes() {
+      return client.routes();
+    }
+
+    @Override
+    public DataCheck dataCheck() {
+      return new DataCheck(parts.stores(), this::isDerived);
+    }
+
+    @Override
+    public Future<Void> stop() {
+      if (deployments == null) {
+        deployments = deployer.repetition();
+      }
+      return life.stop();
+    }
+
+    @Override
+    public Future<Void> start(Runnable connected) {
+      gate.checkAgain();
+      return startWith(() -> {
+        connected.run();
+        return deployments.get();
+      });
+    }
+
+    @Override
+    public Future<String> refusedByOtherCluster() {
+      return client.refusals().byOtherCluster();
+    }
   }
 
   @Override
@@ -299,14 +406,15 @@ final class DataNode extends AbstractNode {
 
   @Override
   public Future<String> deploy(Supplier<? extends RequestVerticle> handler, DeploymentOptions deploymentOptions) {
-    return once("", handler, deploymentOptions, () -> deployer.deployHandlers(handler, deploymentOptions));
+    return once("", handler, deploymentOptions,
+        () -> deployer.remembering(() -> deployer.deployHandlers(handler, deploymentOptions)));
   }
 
   @Override
   public Future<String> deploy(String partitions, Supplier<? extends RequestVerticle> handler,
       DeploymentOptions deploymentOptions) {
     return once(partitions, handler, deploymentOptions,
-        () -> deployer.deployHandlers(partitions, handler, deploymentOptions));
+        () -> deployer.remembering(() -> deployer.deployHandlers(partitions, handler, deploymentOptions)));
   }
 
   @Override
@@ -357,7 +465,8 @@ final class DataNode extends AbstractNode {
   @Override
   public Future<String> deployActor(String partitions, Supplier<? extends PartitionActor> actor,
       DeploymentOptions deploymentOptions) {
-    Supplier<Future<String>> deploy = () -> deployer.deployActors(partitions, actor, deploymentOptions);
+    Supplier<Future<String>> deploy =
+        () -> deployer.remembering(() -> deployer.deployActors(partitions, actor, deploymentOptions));
     return actor instanceof ServiceSupplier ? deploy.get() // deployService knows the application's supplier
         : once(partitions, actor, deploymentOptions, deploy);
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.BoroughVerticle;
+import io.borough.Channel;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
@@ -30,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -179,6 +181,62 @@ class DeployedHandlersTest {
     assertThat(await(ask("open/a"))).isEqualTo("late");
     await(undeployed.future());
     assertThat(events).containsExactly("answer", "stop");
+  }
+
+  /** Answers with a future that it is given. */
+  private static final class Given extends RequestVerticle {
+    private final Promise<Void> called = Promise.promise();
+    private final Future<Payload> reply;
+
+    Given(String pattern, Future<Payload> reply) {
+      super(pattern);
+      this.reply = reply;
+    }
+
+    @Override
+    protected Future<Payload> handle(Request request) {
+      called.complete();
+      return reply;
+    }
+  }
+
+  @Test
+  void aRequestWaitsForTheSuccessorOfAHandlerThatIsBeingUndeployed(Vertx vertx) {
+    assertThat(failureCode(ask("next/a"))).isEqualTo(ErrorCode.NO_HANDLER); // so the wait of a node's start is over
+    Promise<Payload> late = Promise.promise();
+    Given former = new Given("next/*", late.future());
+    String id = await(vertx.deployVerticle(former));
+    Future<String> first = ask("next/a");
+    await(former.called.future());
+    Future<Void> undeployed = vertx.undeploy(id);
+    Future<String> second = ask("next/a");
+    await(ask("taken/a")); // which the dispatcher takes after it
+    await(vertx.deployVerticle(new Given("next/*", Future.succeededFuture(Payload.of("new")))));
+    assertThat(await(second)).isEqualTo("new");
+    late.complete(Payload.of("old"));
+    await(undeployed);
+    assertThat(await(first)).isEqualTo("old");
+  }
+
+  @Test
+  void aReplysStreamMayEndBeforeItsHandlerIsUndeployedAndFailsOtherwise(Vertx vertx) {
+    Channel<String> brief = Channel.create();
+    Channel<String> endless = Channel.create();
+    String id = await(vertx.deployVerticle(new Named("streams/*") {
+      @Override
+      protected Future<Payload> handle(Request request) {
+        return Future.succeededFuture(Payload.of(null).items("brief", String.class, brief.reader())
+            .items("endless", String.class, endless.reader()));
+      }
+    }, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER).setWorkerPoolName("streams")));
+    Payload reply = await(borough.request("streams/a", Payload.of("?")));
+    Future<List<String>> ended = reply.items("brief", String.class).collect(Collectors.toList());
+    Future<List<String>> cutOff = reply.items("endless", String.class).collect(Collectors.toList());
+    Future<Void> undeployed = vertx.undeploy(id);
+    vertx.setTimer(100, passed -> brief.end("last"));
+    assertThat(await(ended)).containsExactly("last");
+    assertThat(failureCode(cutOff)).isEqualTo(ErrorCode.STREAM_RESET);
+    await(undeployed);
   }
 
   @Test

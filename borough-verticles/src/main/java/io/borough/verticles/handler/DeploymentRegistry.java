@@ -96,6 +96,13 @@ public final class DeploymentRegistry {
     return add(actors);
   }
 
+  /** Holds all deployed actors as {@link #addHeldActors} does, and returns them. */
+  public List<Actors> holdActors() {
+    List<Actors> all = deployments.values().stream().filter(Actors.class::isInstance).map(Actors.class::cast).toList();
+    all.forEach(actors -> actors.setHeld(true));
+    return all;
+  }
+
   /** Lets held actors take requests, and announces their version. */
   public void release(Actors actors) {
     declareMeters(actors);

@@ -104,6 +104,11 @@ public final class ScheduleRegistry {
     return List.copyOf(undeclared);
   }
 
+  /** Returns whether a partition is that of one of these schedules. */
+  public synchronized boolean owns(String partition) {
+    return schedules.keySet().stream().map(ScheduleClient::partitionOf).anyMatch(partition::equals);
+  }
+
   private void begin(String name) {
     Host run = host;
     Cron cron = schedules.get(name);

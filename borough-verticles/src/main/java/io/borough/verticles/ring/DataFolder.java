@@ -160,6 +160,9 @@ public final class DataFolder implements AutoCloseable {
       }
       node = record;
       ring = readRing();
+      if (record.hasCluster()) {
+        AbandonedCluster.deleteIn(shards());
+      }
     }
     PrivateFiles.makeFolder(shards());
     makePrivate();
@@ -311,6 +314,14 @@ public final class DataFolder implements AutoCloseable {
     }
     write(ringFile(), RingFile.toBytes(next));
     ring = next;
+  }
+
+  /** Removes all that names the node's cluster, except its replicas. */
+  void forgetCluster() throws IOException {
+    Files.deleteIfExists(schemas());
+    save(node.withoutCluster());
+    Files.deleteIfExists(ringFile());
+    ring = null;
   }
 
   private static void write(Path file, byte[] bytes) {

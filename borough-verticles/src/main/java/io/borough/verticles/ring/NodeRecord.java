@@ -82,6 +82,11 @@ public record NodeRecord(
         folder, life);
   }
 
+  /** Returns the record of a node that has given up its cluster of one node. */
+  NodeRecord withoutCluster() {
+    return new NodeRecord(1, clusterName, "", nodeId, incarnation, null, false, ports, left, folder, life);
+  }
+
   public NodeRecord withPorts(Ports next) {
     return new NodeRecord(format, clusterName, clusterId, nodeId, incarnation, systemGroup, founding, next, left,
         folder, life);

@@ -115,6 +115,11 @@ public final class SchemaGate {
     return check;
   }
 
+  /** Lets the next start check all deployed actors again, because it may be in another cluster. */
+  public synchronized void checkAgain() {
+    registry.holdActors().forEach(actors -> waiting.putIfAbsent(actors, Future.succeededFuture(actors.schema())));
+  }
+
   /** Completes when the open checks of later deployments have ended. Fails while a pattern's last one is refused. */
   public synchronized Future<Void> checked() {
     return Future.all(List.copyOf(later.values())).mapEmpty();

@@ -94,6 +94,7 @@ final class RocksStore implements ShardStore {
   private volatile Consumer<List<NewMessage>> onMessages; // null for none
   private volatile Consumer<QueueChanges> onTasks; // null for none
   private volatile Deadline holdEnd; // null until a hold is applied
+  private volatile Runnable beforeClose = () -> { };
   private boolean closed;
 
   private RocksStore(ShardId shard, StoreFolder folder, RocksSettings settings, SessionTable.Bounds sessionBounds,
@@ -565,6 +566,11 @@ final class RocksStore implements ShardStore {
     }
   }
 
+  /** Sets what is called when the store has applied its last entry and can still be read. */
+  void beforeClose(Runnable listener) {
+    beforeClose = listener;
+  }
+
   @Override
   public synchronized void close() {
     if (!closed) {
@@ -573,6 +579,7 @@ final class RocksStore implements ShardStore {
       } catch (StorageException e) { // the journals stay, and are read at the next start
         LOG.debug("The journals are not written: {}", e.getMessage());
       }
+      beforeClose.run();
       closed = true;
       try {
         if (failure == null) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -41,6 +42,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
   private final WriteBuffers buffers;
   private final FeedServer feeds;
   private volatile IntSupplier shards = () -> 1;
+  private volatile Consumer<ShardId> beforeClose = shard -> { };
   private boolean closed;
 
   /** Creates the objects that stores share outside of a node. */
@@ -91,6 +93,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
         settings.shareFilesAmong(Math.max(shards.getAsInt(), taken.size()));
         store = RocksStore.open(shard, root, snapshot, settings, sessionBounds, scans, buffers, feeds.windows(),
             () -> forget(shard));
+        store.beforeClose(() -> beforeClose.accept(shard));
         stores.put(shard, store);
         return store;
       } finally {
@@ -101,6 +104,11 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     } finally {
       lock.readLock().unlock();
     }
+  }
+
+  /** Sets who is told when a store has applied its last entry and can still be read. */
+  void beforeEachClose(Consumer<ShardId> listener) {
+    beforeClose = listener;
   }
 
   private void forget(ShardId shard) {

@@ -1,5 +1,6 @@
 package io.borough.impl.node;
 
+import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.info.Health;
@@ -71,6 +72,11 @@ public final class NodeLifecycle {
       started = null;
     }
     return CallerContext.returning(stopped);
+  }
+
+  /** Returns the outcome of the current start, or {@code STOPPED} when there is none. */
+  public synchronized Future<Void> started() {
+    return started != null ? started : Future.failedFuture(ErrorCode.STOPPED.failure("the node was stopped"));
   }
 
   /** Returns the run of a node that was started and has neither failed nor been stopped. */

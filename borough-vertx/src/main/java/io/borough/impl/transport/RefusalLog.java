@@ -3,6 +3,8 @@ package io.borough.impl.transport;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.BusId;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -13,9 +15,14 @@ import java.util.function.BiConsumer;
 /**
  * Counts frames, messages, hellos and connections that are refused, and logs them at a limited rate.
  *
- * <p>Thread: the messenger's, except for {@link #count} and {@link #onRefusal}.
+ * <p>Thread: the messenger's, except for {@link #count}, {@link #onRefusal} and {@link #byOtherCluster}.
  */
 public final class RefusalLog {
+  /** What the reason begins with when another node has refused this one's connection. */
+  public static final String BY_PEER = "it refuses this node: ";
+  /** What a node of any release begins its reason with when the cluster names differ. */
+  public static final String OTHER_NAME = "the cluster of ";
+
   private static final EscapingLog LOG = new EscapingLog(RefusalLog.class);
   private static final Duration LOG_PERIOD = Duration.ofMinutes(1);
   private static final int MAX_NAMED = 64;
@@ -27,6 +34,7 @@ public final class RefusalLog {
   private final LogLimiter unreadable = new LogLimiter(1, LOG_PERIOD);
   private final LogLimiter messages = new LogLimiter(1, LOG_PERIOD);
   private final LogLimiter connections = new LogLimiter(1, LOG_PERIOD);
+  private final Promise<String> byOtherCluster = Promise.promise();
   private volatile BiConsumer<String, String> listener = (sender, why) -> { };
 
   /**
@@ -41,6 +49,11 @@ public final class RefusalLog {
   /** Returns how many frames, messages, hellos and connections were refused. */
   public long count() {
     return count.get();
+  }
+
+  /** Completes with the address and the reason when a node of another cluster name first refuses this one. */
+  public Future<String> byOtherCluster() {
+    return byOtherCluster.future();
   }
 
   /** Counts a frame of another cluster. */
@@ -97,6 +110,9 @@ public final class RefusalLog {
   /** Counts a connection that is refused, by this node or by the other one. */
   public void connection(String address, String why) {
     count.incrementAndGet();
+    if (!address.isEmpty() && why != null && why.startsWith(BY_PEER + OTHER_NAME)) { // this node has dialled it
+      byOtherCluster.tryComplete(address + ": " + why);
+    }
     if (connections.allows()) {
       LOG.warn("There is no connection with " + shown(address) + ": " + shown(why) + " (" + count
           + " refused so far)");

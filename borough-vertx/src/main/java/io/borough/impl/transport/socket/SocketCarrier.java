@@ -6,6 +6,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.security.CertificateIdentity;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Lane;
@@ -162,7 +163,7 @@ public final class SocketCarrier implements Carrier {
       switch (kind) {
         case SocketConnection.HELLO -> met(connection, SocketHello.readFrom(packet));
         case SocketConnection.REFUSAL -> {
-          receiver.refused(connection.dialed(), "it refuses this node: " + packet.text());
+          receiver.refused(connection.dialed(), RefusalLog.BY_PEER + packet.text());
           connection.close();
         }
         default -> throw new WireFormatException("it does not say who it is");
@@ -211,7 +212,7 @@ public final class SocketCarrier implements Carrier {
   private PeerIdentity identify(NetSocket socket, SocketHello hello, boolean isDialed) {
     if (!hello.clusterName().equals(config.clusterName())) {
       throw new WireFormatException(
-          "the cluster of " + hello.busId() + " is " + hello.clusterName() + ", not " + config.clusterName());
+          RefusalLog.OTHER_NAME + hello.busId() + " is " + hello.clusterName() + ", not " + config.clusterName());
     }
     if (isDialed && !hello.isNode()) {
       throw new WireFormatException(hello.busId() + " is a client, and only a node accepts connections");
