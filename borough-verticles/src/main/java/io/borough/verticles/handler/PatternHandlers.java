@@ -15,7 +15,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -24,6 +26,7 @@ import org.slf4j.Logger;
  */
 public final class PatternHandlers implements DeployedHandlers.Node {
   private static final long DRAIN_MS = 30_000; // as HttpServer.shutdown(): a request with a stream may never end
+  private static final long STREAMS_MS = 5_000; // less, because many replies are meant to go on for ever
   private static final long POLL_MS = 10;
   private static final Logger LOG = EscapingLogger.of(PatternHandlers.class);
 
@@ -69,6 +72,7 @@ public final class PatternHandlers implements DeployedHandlers.Node {
     private final RequestVerticle handler;
     private final Context context;
     private final HandlerPool.Instance instance;
+    private final AtomicInteger replyStreams = new AtomicInteger();
     private volatile boolean started;
     private volatile boolean draining;
 
@@ -89,29 +93,43 @@ public final class PatternHandlers implements DeployedHandlers.Node {
     }
 
     private Future<Payload> answer(Request request) {
-      return handler.answer(request);
+      Future<Payload> reply = handler.answer(request);
+      return reply == null ? null : reply.onSuccess(this::countStreams);
+    }
+
+    private void countStreams(Payload reply) {
+      if (reply != null) {
+        for (String name : reply.streamNames()) {
+          replyStreams.incrementAndGet();
+          reply.sent(name).onComplete(ended -> replyStreams.decrementAndGet());
+        }
+      }
     }
 
     @Override
     public Future<Void> drain() {
       registry.noteUndeployment();
       draining = true;
-      Promise<Void> drained = Promise.promise();
-      poll(CallerContext.ofNode(context.owner()), Deadline.after(ticker, DRAIN_MS), drained);
-      return drained.future();
+      return awaitNone("requests", instance::open, DRAIN_MS)
+          .compose(answered -> awaitNone("streams of replies", replyStreams::get, STREAMS_MS))
+          .andThen(drained -> remove());
     }
 
-    private void poll(Context timers, Deadline end, Promise<Void> drained) {
+    private Future<Void> awaitNone(String what, IntSupplier open, long limitMs) {
+      Context timers = CallerContext.ofNode(context.owner()); // those of the handler end with it
+      return Future.future(done -> poll(timers, what, open, Deadline.after(ticker, limitMs), done));
+    }
+
+    private void poll(Context timers, String what, IntSupplier open, Deadline end, Promise<Void> done) {
       registry.noteUndeployment();
-      boolean busy = isRunning.getAsBoolean() && instance.open() > 0;
-      if (busy && !end.hasPassed()) {
-        Contexts.setTimer(timers, POLL_MS, timer -> poll(timers, end, drained));
+      int left = isRunning.getAsBoolean() ? open.getAsInt() : 0;
+      if (left > 0 && !end.hasPassed()) {
+        Contexts.setTimer(timers, POLL_MS, timer -> poll(timers, what, open, end, done));
         return;
-      } else if (busy) {
-        LOG.warn("{} is undeployed with requests that are still open after {} ms", instance.name(), DRAIN_MS);
+      } else if (left > 0) {
+        LOG.warn("{} is undeployed although {} of its {} are open", instance.name(), left, what);
       }
-      remove();
-      drained.complete();
+      done.complete();
     }
 
     @Override
