@@ -7,26 +7,37 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
+import io.borough.impl.http.BlobRoute;
 import io.borough.impl.http.ErrorResponse;
+import io.borough.impl.http.HandlerCall;
+import io.borough.impl.http.NameTemplate;
+import io.borough.impl.http.RouteExchange;
 import io.borough.impl.http.ServiceRoute;
+import io.borough.impl.http.SocketRoute;
+import io.borough.impl.http.StreamRoute;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Handlers for the router of an application. Needs vertx-web. */
 public final class BoroughWeb {
   private static final EscapingLog LOG = new EscapingLog(BoroughWeb.class);
   private static final String REQUEST_ID = "Idempotency-Key";
+  private static final long STREAM_TIMEOUT_MS = 60_000; // as long as proxies usually wait
 
   private BoroughWeb() {}
 
@@ -144,6 +155,140 @@ public final class BoroughWeb {
       route.call(routing.request(), partition.apply(routing), method, routing.body().buffer(), requestOptions(routing))
           .onFailure(routing::fail);
     };
+  }
+
+  /**
+   * Returns a handler that serves blobs: GET and HEAD with ranges, PUT and DELETE, all with conditions on the entity
+   * tag. <b>Whoever reaches the route may use each of its methods</b>, so check the user before it.
+   *
+   * <pre>{@code
+   * router.route("/media/:camera/:name").handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
+   * }</pre>
+   *
+   * <p>The key's extension gives the content type of audio, video, pictures and plain text. No blob runs as a page. An
+   * asynchronous handler before this one must pause the request. Failures go to the {@link #failureHandler()}.
+   *
+   * @param borough any node or client
+   * @param partition the partition's name, in which {@code :name} stands for that path parameter. A parameter with a
+   *     slash or a control character is refused with {@code NAME_INVALID}
+   * @param key the blob's key, in the same form
+   * @return a handler that needs no {@code BodyHandler}
+   * @throws IllegalArgumentException when a name is empty, or nothing separates two of its parameters
+   */
+  public static Handler<RoutingContext> blobHandler(Borough borough, String partition, String key) {
+    BlobRoute route = new BlobRoute(borough, partition, key);
+    return routing -> exchangeOf(routing).serve(route::serve);
+  }
+
+  /**
+   * Returns a handler that passes a request's body to a partition's handler as the stream {@code "body"}, and answers
+   * with the reply's stream of that name, or else with its body. Both streams flow at once, and fail after a minute
+   * without progress. The reply to a GET must begin within a minute, and may then be silent for any time.
+   *
+   * <pre>{@code
+   * router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
+   * }</pre>
+   *
+   * <p>The call has the {@link #requestOptions request's principal and id}. Its headers are the content type, {@code
+   * X-*}, {@code Borough-Query}, and {@code Borough-Param-NAME} for each path parameter. A page of another origin is
+   * refused unless a {@code CorsHandler} names it. Failures are treated as by {@link #send}.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @return a handler that needs no {@code BodyHandler}
+   */
+  public static Handler<RoutingContext> streamHandler(Borough borough, String partition) {
+    Handler<RoutingContext> downloads =
+        streamHandler(borough, partition, new RequestOptions().setTimeoutMs(STREAM_TIMEOUT_MS));
+    Handler<RoutingContext> uploads =
+        streamHandler(borough, partition, new RequestOptions().setIdleTimeoutMs(STREAM_TIMEOUT_MS));
+    return routing -> (routing.request().method() == HttpMethod.GET ? downloads : uploads).handle(routing);
+  }
+
+  /**
+   * Does what {@link #streamHandler(Borough, String)} does, with other timeouts or further headers.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param options of every call; are copied
+   * @return a handler that needs no {@code BodyHandler}
+   * @throws IllegalArgumentException when the options have an id or a principal, or are those of a read
+   */
+  public static Handler<RoutingContext> streamHandler(Borough borough, String partition, RequestOptions options) {
+    return callHandler(borough, partition, options, StreamRoute::serve);
+  }
+
+  /**
+   * Returns a handler that connects a WebSocket with a partition's handler, with backpressure in both directions;
+   * otherwise as {@link #streamHandler(Borough, String)}. The partition's handler replies within a minute, and the
+   * socket may then be silent for any time.
+   *
+   * <pre>{@code
+   * router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
+   * }</pre>
+   *
+   * <p>Each text message is a line of the request's stream, and so one item. A reply of items or text is sent as one
+   * text message for each line. Binary messages are bytes without boundaries. The socket closes with 1000 at the
+   * reply's end, and after a failure with 4000 plus its HTTP status.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @return a handler for a GET route
+   */
+  public static Handler<RoutingContext> socketHandler(Borough borough, String partition) {
+    return socketHandler(borough, partition, new RequestOptions().setTimeoutMs(STREAM_TIMEOUT_MS));
+  }
+
+  /**
+   * Does what {@link #socketHandler(Borough, String)} does, with other timeouts or further headers.
+   *
+   * @param borough any node or client
+   * @param partition as for {@link #blobHandler}
+   * @param options of every call; are copied
+   * @return a handler for a GET route
+   * @throws IllegalArgumentException when the options have an id or a principal, or are those of a read
+   */
+  public static Handler<RoutingContext> socketHandler(Borough borough, String partition, RequestOptions options) {
+    return callHandler(borough, partition, options, SocketRoute::serve);
+  }
+
+  /**
+   * Sends a stream as the response, as fast as the client reads. Unlike {@code response.send(stream)}, it resets the
+   * response when the stream fails, so that the client does not take a part for the whole. A failure before the
+   * response has begun goes to the {@link #failureHandler()}. When the client leaves, a stream of Borough's is closed.
+   *
+   * @param routing a request whose response has its status and headers
+   * @param body the bytes
+   * @return completes when the stream is no longer read, so that a file can be closed; a failure needs no answer
+   */
+  public static Future<Void> send(RoutingContext routing, ReadStream<Buffer> body) {
+    return exchangeOf(routing).send(Objects.requireNonNull(body, "body"));
+  }
+
+  private static Handler<RoutingContext> callHandler(Borough borough, String partition, RequestOptions options,
+      BiFunction<RouteExchange, HandlerCall, Future<Void>> route) {
+    Objects.requireNonNull(borough, "borough");
+    NameTemplate partitions = new NameTemplate(partition);
+    RequestOptions common = new RequestOptions(options);
+    if (!common.getRequestId().isEmpty() || common.getPrincipal() != null || common.isRead()) {
+      throw new IllegalArgumentException("each request has its own id and principal, and a read takes no stream");
+    }
+    return routing -> exchangeOf(routing).serve(exchange -> {
+      RequestOptions own = requestOptions(routing);
+      return route.apply(exchange, new HandlerCall(borough, partitions, exchange,
+          new RequestOptions(common).setRequestId(own.getRequestId()).setPrincipal(own.getPrincipal())));
+    });
+  }
+
+  private static RouteExchange exchangeOf(RoutingContext routing) {
+    RouteExchange exchange = new RouteExchange(routing.request(), routing.pathParams(), routing.body().buffer(),
+        cause -> routing.fail(Failures.of(cause).httpStatus(), cause));
+    if (routing.response().ended() || routing.response().closed()) {
+      exchange.end();
+    } else {
+      routing.addEndHandler(over -> exchange.end());
+    }
+    return exchange;
   }
 
   private static void nameUser(RoutingContext routing) {

@@ -23,11 +23,17 @@ public final class ErrorResponse {
 
   static void send(HttpServerResponse response, BoroughException failure, Map<String, String> headers) {
     Buffer body = failure.toJson().toBuffer();
-    OF_THE_BODY.forEach(response.headers()::remove);
+    forgetBody(response);
     headers.forEach(response::putHeader);
     response.setStatusCode(failure.httpStatus())
         .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
         .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length()))
         .end(body);
+  }
+
+  /** Removes the headers of the body that a route had meant to send. */
+  static void forgetBody(HttpServerResponse response) {
+    OF_THE_BODY.forEach(response.headers()::remove);
+    response.headers().remove(HttpHeaders.CONTENT_LENGTH).remove(HttpHeaders.CONTENT_TYPE);
   }
 }

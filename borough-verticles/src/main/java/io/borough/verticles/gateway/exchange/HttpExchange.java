@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Lease;
 import io.borough.verticles.access.Grant;

@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.exchange;
 
+import io.borough.impl.http.UnreadBodyDrain;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;

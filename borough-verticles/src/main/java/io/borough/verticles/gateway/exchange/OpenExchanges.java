@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.exchange;
 
 import io.borough.impl.async.Ticker;
+import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.verticles.access.AuditLog;
 import io.borough.verticles.metrics.HttpLoad;
 import io.vertx.core.Vertx;

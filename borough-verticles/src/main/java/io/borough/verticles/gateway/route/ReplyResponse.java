@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.http.PassedHeaders;
 import io.borough.impl.stream.InboundStream;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.HeldResponses;
@@ -65,7 +66,7 @@ final class ReplyResponse {
     }
     try {
       MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-      RequestRoute.copyHeaders(reply.headers(), headers);
+      PassedHeaders.copy(reply.headers(), headers);
       headers.forEach(header -> response.headers().add(header.getKey(), header.getValue()));
       if (body != null) {
         stream(body, uploaded);

@@ -7,6 +7,7 @@ import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.request.RequestIds;
+import io.borough.impl.http.PassedHeaders;
 import io.borough.impl.intercept.TraceHeaders;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
 import io.borough.impl.topology.Feature;
@@ -22,12 +23,9 @@ import io.borough.verticles.gateway.syntax.ContentKind;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -172,7 +170,7 @@ public final class RequestRoute {
 
   private Future<Void> send(HttpExchange exchange, PartitionRoutes.Target target, Payload payload,
       RequestBodyStream body, boolean read) {
-    copyHeaders(exchange.request().headers(), payload.headers());
+    PassedHeaders.copy(exchange.request().headers(), payload.headers());
     String method = methodOf(target);
     if (method != null) {
       payload.headers().set(ServiceActor.METHOD, method);
@@ -226,26 +224,5 @@ public final class RequestRoute {
 
   private Context context() {
     return vertx.getOrCreateContext();
-  }
-
-  /**
-   * Copies the headers that pass between HTTP and payloads, in both directions: the content type, {@code Borough-*} and
-   * {@code X-*}.
-   *
-   * @throws io.borough.error.BoroughException {@code HANDLER_FAILED} when a header has characters that HTTP forbids
-   */
-  static void copyHeaders(MultiMap from, MultiMap to) {
-    for (Map.Entry<String, String> header : from) {
-      String name = header.getKey();
-      try {
-        if (name.equalsIgnoreCase(HttpHeaders.CONTENT_TYPE.toString())) {
-          to.set(name, header.getValue());
-        } else if (RequestHeaders.hasPrefix(name, "Borough-") || RequestHeaders.hasPrefix(name, "X-")) {
-          to.add(name, header.getValue());
-        }
-      } catch (IllegalArgumentException e) {
-        throw ErrorCode.HANDLER_FAILED.failure("a header of the reply cannot be sent: " + e.getMessage());
-      }
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.verticles.gateway.syntax;
 
+import io.borough.impl.http.UnreadBodyDrain;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -11,12 +12,7 @@ public final class RequestHeaders {
 
   /** Returns the content length of a request, or -1 when it has none. */
   public static long declaredLength(HttpServerRequest request) {
-    String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-    try {
-      return length == null ? -1 : Long.parseLong(length);
-    } catch (NumberFormatException e) {
-      return Long.MAX_VALUE; // the server has refused non-numbers, so the number is too large
-    }
+    return UnreadBodyDrain.declaredLength(request);
   }
 
   /** Returns whether a browser has sent a request other than GET or HEAD: it adds one of these headers. */

@@ -1,6 +1,5 @@
-package io.borough.verticles.gateway.exchange;
+package io.borough.impl.http;
 
-import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -18,7 +17,7 @@ public final class UnreadBodyDrain {
   /** 64 KiB: often received already, and cheaper to read than a new connection. */
   private static final long SMALL_BYTES = 64L * 1_024;
 
-  private static final long MAX_BYTES = 16L * 1_024 * 1_024;
+  static final long MAX_BYTES = 16L * 1_024 * 1_024;
   private static final long MAX_MS = 3_000;
 
   /** HTTP/2's code for a stream whose request the server need not read to its end. */
@@ -36,6 +35,16 @@ public final class UnreadBodyDrain {
     this.closeAtEnd = request.response().headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true);
   }
 
+  /** Returns the content length of a request, or -1 when it has none. */
+  public static long declaredLength(HttpServerRequest request) {
+    String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+    try {
+      return length == null ? -1 : Long.parseLong(length);
+    } catch (NumberFormatException e) {
+      return Long.MAX_VALUE; // the server has refused non-numbers, so the number is too large
+    }
+  }
+
   /** Returns whether a part of the request's body was not read. */
   public static boolean isUnread(HttpServerRequest request) {
     if (request.isEnded() || request.version() == HttpVersion.HTTP_2) {
@@ -49,23 +58,27 @@ public final class UnreadBodyDrain {
    * Returns whether the connection must close after the response: much of the body is unread, or the client waits for
    * {@code 100 Continue} and could send its next request instead of the body.
    */
-  static boolean requiresClose(HttpServerRequest request) {
+  public static boolean requiresClose(HttpServerRequest request) {
     if (request.version() == HttpVersion.HTTP_2 || !isUnread(request)) {
       return false;
     }
-    long length = RequestHeaders.declaredLength(request);
+    long length = declaredLength(request);
     return length < 0 || length > SMALL_BYTES || request.headers().contains(HttpHeaders.EXPECT);
   }
 
   /** Discards the rest of a request's body, if there is any. */
-  static void start(Vertx vertx, HttpServerRequest request) {
+  public static void start(Vertx vertx, HttpServerRequest request) {
+    start(vertx, request, MAX_MS);
+  }
+
+  static void start(Vertx vertx, HttpServerRequest request, long maxMs) {
     if (isUnread(request)) {
-      new UnreadBodyDrain(vertx, request).begin();
+      new UnreadBodyDrain(vertx, request).begin(maxMs);
     }
   }
 
-  private void begin() {
-    timer = vertx.setTimer(MAX_MS, timeout -> breakOff());
+  private void begin(long maxMs) {
+    timer = vertx.setTimer(maxMs, timeout -> breakOff());
     request.handler(this::count).exceptionHandler(closed -> vertx.cancelTimer(timer)).endHandler(ended -> end());
     request.resume();
   }

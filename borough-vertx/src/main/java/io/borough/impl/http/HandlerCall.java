@@ -1,0 +1,79 @@
+package io.borough.impl.http;
+
+import io.borough.Borough;
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.spi.Sources;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.streams.ReadStream;
+
+/** The request to a partition's handler that an HTTP request or a WebSocket of an application's server leads to. */
+public final class HandlerCall {
+  private static final String STREAM = "body";
+
+  private final Borough borough;
+  private final String partition;
+  private final RequestOptions options;
+  private final Payload payload = Payload.of(null);
+
+  /**
+   * What a route sends of a reply.
+   *
+   * @param stream null when the reply has only a body
+   * @param body null when it has none
+   * @param uploaded completes when the handler lets the route end the request's stream
+   */
+  record Reply(MultiMap headers, String contentType, ReadStream<Buffer> stream, Buffer body, Future<Void> uploaded) {}
+
+  /** Prepares the call, or throws why the HTTP request is refused. */
+  public HandlerCall(Borough borough, NameTemplate partitions, RouteExchange exchange, RequestOptions options) {
+    HttpServerRequest request = exchange.request();
+    BrowserRules.checkOrigin(request);
+    if (request.headers().names().stream().anyMatch(PassedHeaders::isOwn)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("this route takes no header that begins with Borough-");
+    }
+    this.borough = borough;
+    this.partition = partitions.partition(exchange.parameters());
+    this.options = options;
+    PassedHeaders.copy(request.headers(), payload.headers());
+    options.getHeaders().names().forEach(payload.headers()::remove); // the application's headers win
+    exchange.parameters().forEach((name, value) -> pass("Borough-Param-" + name, value));
+    pass("Borough-Query", request.query());
+  }
+
+  private void pass(String header, String value) {
+    if (value != null && value.chars().anyMatch(Character::isISOControl)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the path or the query has a control character");
+    } else if (value != null) {
+      payload.headers().set(header, value);
+    }
+  }
+
+  /** Sends the request. The caller reads or releases the reply's stream. */
+  Future<Reply> send(ReadStream<Buffer> body) {
+    return borough.request(partition, payload.stream(STREAM, body), options).map(reply -> {
+      reply.streamNames().stream().filter(name -> !name.equals(STREAM)).forEach(name -> Sources.release(
+          reply.stream(name), ErrorCode.STREAM_RESET.failure("an HTTP client gets only the stream " + STREAM)));
+      Future<Void> uploaded = reply.headers().contains(HandlerReply.KEEPS_READING) ? sent() : Future.succeededFuture();
+      return new Reply(reply.headers().remove(HandlerReply.KEEPS_READING), contentTypeOf(reply), reply.stream(STREAM),
+          reply.rawBody() == null ? null : BodyCodec.encode(reply.rawBody()).bytes(), uploaded);
+    });
+  }
+
+  /** Completes when the handler has read the request's stream to its end. */
+  Future<Void> sent() {
+    return payload.sent(STREAM);
+  }
+
+  private static String contentTypeOf(Payload reply) {
+    String given = reply.headers().get(HttpHeaders.CONTENT_TYPE);
+    return given != null ? given : BrowserRules.OCTET_STREAM;
+  }
+}

@@ -1,0 +1,210 @@
+package io.borough.impl.http;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.ForcedClose;
+import io.borough.impl.spi.Sources;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.streams.ReadStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * One request to a streaming route of an application. However its response ends, the body's reader is told, and the
+ * rest of the body is drained.
+ *
+ * <p>Thread: the request's context, unless a method says otherwise.
+ */
+public final class RouteExchange {
+  private static final long DRAIN_MS = 30_000;
+  /** HTTP/2's code for a stream that breaks off. */
+  private static final long INTERNAL_ERROR = 2;
+
+  private final HttpServerRequest request;
+  private final HttpServerResponse response;
+  private final Context context;
+  private final Map<String, String> parameters;
+  private final Buffer readBody;
+  private final Handler<Throwable> failureHandler;
+  private final Promise<Void> ended;
+  private boolean awaitsContinue;
+  private long receivedBytes;
+
+  /**
+   * Creates the exchange. Thread: any.
+   *
+   * @param parameters those of the path
+   * @param readBody what a {@code BodyHandler} has read, or null
+   * @param failureHandler answers a failure that comes before the response has begun
+   */
+  public RouteExchange(HttpServerRequest request, Map<String, String> parameters, Buffer readBody,
+      Handler<Throwable> failureHandler) {
+    this.request = request;
+    this.response = request.response();
+    this.context = Contexts.of(request);
+    this.parameters = new LinkedHashMap<>(parameters);
+    this.readBody = readBody;
+    this.failureHandler = failureHandler;
+    this.ended = Contexts.promise(context);
+  }
+
+  /** Notes that the response has ended, or the client has left. Thread: any. */
+  public void end() {
+    ended.tryComplete();
+  }
+
+  /** Takes the request's body over, and runs a route. Thread: any. */
+  public void serve(Function<RouteExchange, Future<Void>> route) {
+    if (!request.isEnded()) {
+      request.pause();
+      awaitsContinue = request.version() != HttpVersion.HTTP_1_0
+          && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true);
+    }
+    ended.future().onComplete(over -> drain());
+    run(() -> ended.future().isComplete() ? Future.succeededFuture() : route.apply(this));
+  }
+
+  /** Sends an application's stream as the response, and leaves the request's body alone. Thread: any. */
+  public Future<Void> send(ReadStream<Buffer> body) {
+    Sources.take(body);
+    return run(() -> stream(body, Future.succeededFuture()));
+  }
+
+  private Future<Void> run(Supplier<Future<Void>> work) {
+    return Contexts.succeeded(context, work).compose(Supplier::get).onFailure(this::fail);
+  }
+
+  private void drain() {
+    if (UnreadBodyDrain.isUnread(request)) {
+      UnreadBodyDrain.start(context.owner(), request, DRAIN_MS);
+    } else if (!request.isEnded()) {
+      request.resume();
+    }
+  }
+
+  HttpServerRequest request() {
+    return request;
+  }
+
+  Context context() {
+    return context;
+  }
+
+  Map<String, String> parameters() {
+    return parameters;
+  }
+
+  boolean isOpen() {
+    return !ended.future().isComplete();
+  }
+
+  /** Returns the request's body. A client that waits for {@code 100 Continue} gets it when the body is first read. */
+  ReadStream<Buffer> body() {
+    if (!request.headers().getAll(HttpHeaders.CONTENT_ENCODING).stream().allMatch("identity"::equalsIgnoreCase)) {
+      throw ErrorCode.CONTENT_TYPE_REFUSED.failure("Content-Encoding: this server does not decode the body");
+    } else if (request.headers().contains(HttpHeaders.CONTENT_RANGE)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("Content-Range: this route takes only a whole body");
+    }
+    receivedBytes = readBody == null ? 0 : readBody.length();
+    // HTTP/2 also counts the bytes that wait in a paused request, so there a loss shows only at the end.
+    if (receivedBytes < request.bytesRead() && (request.isEnded() || request.version() != HttpVersion.HTTP_2)) {
+      throw bodyLost();
+    }
+    ClientBytes body = new ClientBytes(context, () -> {
+      sendContinue();
+      request.fetch(1);
+    });
+    if (request.isEnded()) {
+      body.add(readBody == null ? Buffer.buffer() : readBody);
+      body.complete();
+    } else {
+      receive(body);
+    }
+    ended.future().onComplete(over -> body.fail(StreamCopy.clientLeft()));
+    return body;
+  }
+
+  private void receive(ClientBytes body) {
+    request.exceptionHandler(cause -> body.fail(StreamCopy.clientLeft())).handler(chunk -> {
+      receivedBytes += chunk.length();
+      body.add(chunk);
+    }).endHandler(end -> {
+      if (receivedBytes < request.bytesRead()) {
+        body.fail(bodyLost());
+      } else {
+        body.complete();
+      }
+    });
+  }
+
+  private static BoroughException bodyLost() {
+    return ErrorCode.INTERNAL.failure("the request's body was read before this route got it: an asynchronous handler"
+        + " must pause the request first, and a BodyHandler keeps no multipart body");
+  }
+
+  /** Lets a client send its body. That cannot be done once the response has begun. */
+  void sendContinue() {
+    if (awaitsContinue && isOpen() && !response.headWritten()) {
+      awaitsContinue = false;
+      response.writeContinue();
+    }
+  }
+
+  /** Returns the response, for an answer that does not wait for the rest of the request's body. */
+  HttpServerResponse finalResponse() {
+    if (request.version() != HttpVersion.HTTP_2 && UnreadBodyDrain.isUnread(request) && (awaitsContinue
+        || UnreadBodyDrain.declaredLength(request) - request.bytesRead() > UnreadBodyDrain.MAX_BYTES)) {
+      response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+    }
+    return response;
+  }
+
+  /** Writes a stream, and ends the response when {@code also} has succeeded too. */
+  Future<Void> stream(ReadStream<Buffer> body, Future<Void> also) {
+    if (request.method() == HttpMethod.HEAD) {
+      Sources.release(body, StreamCopy.clientLeft());
+      return response.end();
+    }
+    String length = response.headers().get(HttpHeaders.CONTENT_LENGTH);
+    if (length == null && !response.headWritten()) {
+      response.setChunked(true);
+    }
+    return StreamCopy.start(context, body, response::write, ended.future())
+        .compose(bytes -> length == null || Long.parseLong(length) == bytes ? also : Future.failedFuture(
+            ErrorCode.STREAM_RESET.failure("the stream has " + bytes + " bytes, and Content-Length is " + length)))
+        .compose(whole -> response.end())
+        .onSuccess(sent -> {
+          if (length == null && request.version() == HttpVersion.HTTP_1_0) { // without chunks, the close marks the end
+            request.connection().close();
+          }
+        });
+  }
+
+  private void fail(Throwable cause) {
+    if (!isOpen() || response.ended()) {
+      return;
+    }
+    if (response.headWritten()) {
+      response.reset(INTERNAL_ERROR);
+      if (request.version() != HttpVersion.HTTP_2) {
+        ForcedClose.now(request.connection()); // a plain close would wait for the client to read
+      }
+      end();
+    } else {
+      ErrorResponse.forgetBody(finalResponse());
+      failureHandler.handle(cause);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.borough.impl.http;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Contexts;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.http.WebSocketFrame;
+import io.vertx.core.json.JsonObject;
+import java.util.regex.Pattern;
+
+/**
+ * Connects one WebSocket with the streams of a request to a partition's handler. Streams keep no boundaries, so a text
+ * message is a line in both directions.
+ *
+ * <p>Thread: the context of the socket's HTTP request.
+ */
+public final class SocketRoute {
+  private static final short NORMAL = 1_000;
+  private static final short GOING_AWAY = 1_001;
+  private static final int FAILED = 4_000; // plus the HTTP status; RFC 6455 leaves these codes to applications
+  private static final int MAX_REASON_BYTES = 123;
+  private static final int MAX_LINE_BYTES = 1_048_576; // as an item's
+  /** How long a handler may read on after the client's close; and how long if the client has sent nothing. */
+  private static final long LINGER_MS = 30_000;
+  private static final long EMPTY_LINGER_MS = 1_000;
+  private static final byte LINE_END = '\n';
+  private static final Pattern TEXT = Pattern.compile("(?i)text/.*|application/(x-nd)?json\\b.*");
+
+  private final Context context;
+  private final ServerWebSocket socket;
+  private final HandlerCall call;
+  private final ClientBytes received;
+  private final Promise<Void> over = Promise.promise();
+  private boolean hasSent; // the client
+  private boolean inText; // the client's present message
+  private boolean lineEnded; // by the last byte of that message
+  private Buffer line = Buffer.buffer(); // of the reply, whose end has not arrived
+
+  private SocketRoute(Context context, ServerWebSocket socket, HandlerCall call) {
+    this.context = context;
+    this.socket = socket;
+    this.call = call;
+    this.received = new ClientBytes(context, () -> socket.fetch(1));
+  }
+
+  /** Accepts a WebSocket. Fails, or throws, with what the exchange has to answer instead. */
+  public static Future<Void> serve(RouteExchange exchange, HandlerCall call) {
+    HttpServerRequest request = exchange.request();
+    if (!request.canUpgradeToWebSocket()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("this path takes only a WebSocket, over HTTP/1.1");
+    } else if (request.isEnded()) {
+      throw ErrorCode.INTERNAL.failure("the request has ended before this route got it, and cannot become a"
+          + " WebSocket: an asynchronous handler must pause the request first");
+    }
+    return request.toWebSocket().onSuccess(socket -> new SocketRoute(exchange.context(), socket, call).begin())
+        .mapEmpty();
+  }
+
+  private void begin() {
+    socket.pause().frameHandler(this::receive).exceptionHandler(this::failed).closeHandler(gone -> left());
+    socket.fetch(1); // shows whether the client sends anything, also to a handler that does not read
+    received.givenUp().onComplete(unread -> socket.resume()); // a paused socket would not see the client's close
+    over.future().onComplete(ended -> received.fail(StreamCopy.clientLeft()));
+    Contexts.succeeded(context, received).compose(call::send)
+        .compose(reply -> send(reply).compose(sent -> reply.uploaded()))
+        .onSuccess(done -> close(NORMAL, null))
+        .onFailure(cause -> close(Failures.of(cause)));
+  }
+
+  private void receive(WebSocketFrame frame) {
+    if (frame.isClose()) {
+      if (isClosedInOrder()) {
+        received.complete();
+      }
+    } else if (frame.isText() || frame.isBinary() || frame.isContinuation()) {
+      Buffer bytes = frame.binaryData();
+      hasSent = true;
+      inText = frame.isContinuation() ? inText : frame.isText();
+      lineEnded = bytes.length() == 0 ? lineEnded && frame.isContinuation()
+          : bytes.getByte(bytes.length() - 1) == LINE_END;
+      received.add(inText && frame.isFinal() && !lineEnded
+          ? Buffer.buffer(bytes.length() + 1).appendBuffer(bytes).appendByte(LINE_END) : bytes);
+    }
+  }
+
+  private boolean isClosedInOrder() {
+    Short code = socket.closeStatusCode();
+    return code != null && (code == NORMAL || code == GOING_AWAY);
+  }
+
+  private void failed(Throwable cause) {
+    if (!isClosedInOrder()) {
+      close(ErrorCode.INVALID_ARGUMENT.failure("the WebSocket has failed: " + Failures.messageOf(cause)));
+    }
+  }
+
+  /** Giving the reply up would end the request's stream too, which may still hold the client's last messages. */
+  private void left() {
+    if (isClosedInOrder() && !over.future().isComplete()) {
+      long timer = Contexts.setTimer(context, hasSent ? LINGER_MS : EMPTY_LINGER_MS, late -> over.tryComplete());
+      over.future().onComplete(ended -> context.owner().cancelTimer(timer));
+      call.sent().onComplete(read -> over.tryComplete());
+    } else {
+      over.tryComplete();
+    }
+  }
+
+  private Future<Void> send(HandlerCall.Reply reply) {
+    boolean text = TEXT.matcher(reply.contentType()).matches();
+    if (reply.stream() == null) {
+      return reply.body() == null ? Future.succeededFuture() : write(reply.body(), text);
+    }
+    return StreamCopy.start(context, reply.stream(), chunk -> text ? writeLines(chunk) : write(chunk, false),
+        over.future()).compose(bytes -> line.length() == 0 ? Future.succeededFuture() : write(line, true));
+  }
+
+  private Future<Void> writeLines(Buffer chunk) {
+    Future<Void> written = Future.succeededFuture();
+    int start = 0;
+    for (int i = 0; i < chunk.length(); i++) {
+      if (chunk.getByte(i) == LINE_END) {
+        written = write(line.appendBuffer(chunk, start, i - start), true);
+        line = Buffer.buffer();
+        start = i + 1;
+      } else if (line.length() + i - start >= MAX_LINE_BYTES) {
+        throw ErrorCode.HANDLER_FAILED.failure("a line of the reply has more than " + MAX_LINE_BYTES + " bytes");
+      }
+    }
+    line.appendBuffer(chunk, start, chunk.length() - start);
+    return written;
+  }
+
+  /** A write fails only when the socket has closed, and then {@link #left} decides when the reply is given up. */
+  private Future<Void> write(Buffer message, boolean text) {
+    return (text ? socket.writeTextMessage(message.toString()) : socket.writeBinaryMessage(message)).otherwiseEmpty();
+  }
+
+  private void close(BoroughException failure) {
+    JsonObject json = failure.toJson();
+    String reason = (json.getString("code") + ": " + json.getString("message")).replaceAll("[^ -~]", "?");
+    close((short) (FAILED + failure.httpStatus()), reason.substring(0, Math.min(reason.length(), MAX_REASON_BYTES)));
+  }
+
+  private void close(short code, String reason) {
+    if (over.tryComplete() && !socket.isClosed()) {
+      socket.close(code, reason);
+    }
+  }
+}

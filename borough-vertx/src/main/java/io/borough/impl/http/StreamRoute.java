@@ -1,0 +1,48 @@
+package io.borough.impl.http;
+
+import io.borough.impl.spi.Sources;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+
+/** Streams the body of a request to a partition's handler, and its reply back, both at once. */
+public final class StreamRoute {
+  private StreamRoute() {}
+
+  /** Answers a request. Fails, or throws, with what the exchange has to answer. */
+  public static Future<Void> serve(RouteExchange exchange, HandlerCall call) {
+    return call.send(exchange.body()).compose(reply -> reply.stream() != null ? stream(exchange, reply)
+        : reply.uploaded().compose(read -> whole(exchange.finalResponse(), reply)));
+  }
+
+  private static Future<Void> whole(HttpServerResponse response, HandlerCall.Reply reply) {
+    putHeaders(response, reply);
+    if (reply.body() != null) {
+      return response.end(reply.body());
+    }
+    response.headers().remove(HttpHeaders.CONTENT_TYPE);
+    return response.setStatusCode(204).end();
+  }
+
+  private static Future<Void> stream(RouteExchange exchange, HandlerCall.Reply reply) {
+    HttpServerRequest request = exchange.request();
+    try {
+      exchange.sendContinue();
+      putHeaders(request.response(), reply);
+      if (request.version() != HttpVersion.HTTP_1_0) { // a client may wait for the head before it sends
+        request.response().setChunked(true).writeHead();
+      }
+    } catch (RuntimeException e) { // a header is invalid, or the response has ended
+      Sources.release(reply.stream(), e);
+      throw e;
+    }
+    return exchange.stream(reply.stream(), reply.uploaded());
+  }
+
+  private static void putHeaders(HttpServerResponse response, HandlerCall.Reply reply) {
+    PassedHeaders.copy(reply.headers(), response.headers());
+    BrowserRules.confine(response.putHeader(HttpHeaders.CONTENT_TYPE, reply.contentType()), reply.contentType());
+  }
+}

@@ -1,0 +1,492 @@
+package io.borough.examples.web;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.borough.Borough;
+import io.borough.Channel;
+import io.borough.Payload;
+import io.borough.Request;
+import io.borough.ScanOptions;
+import io.borough.error.HandlerException;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
+import io.borough.junit5.Deploy;
+import io.borough.junit5.TestNode;
+import io.borough.options.BoroughOptions;
+import io.borough.testing.Futures;
+import io.borough.testing.ListStream;
+import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
+import io.borough.verticles.gateway.RawHttp;
+import io.borough.web.BoroughWeb;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ClientWebSocket;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.WebSocket;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketConnectOptions;
+import io.vertx.core.http.WebSocketFrame;
+import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.handler.BasicAuthHandler;
+import io.vertx.ext.web.handler.BodyHandler;
+import io.vertx.ext.web.handler.CorsHandler;
+import io.vertx.junit5.VertxExtension;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The routes of docs/guide/http.md, on an application's server whose node is a client of the cluster. */
+@NodeTest
+@BoroughTest(nodes = 1, callSeconds = 60)
+@ExtendWith(VertxExtension.class)
+class StreamingRoutesTest {
+  private static final int MIB = 1 << 20;
+  private static final Buffer FILM = Buffer.buffer();
+  private static final String LOGIN = "Authorization: Basic YWRhOnNlY3JldA==";
+  private static final Map<String, Call> CALLS = new ConcurrentHashMap<>();
+
+  static {
+    IntStream.range(0, 2 * MIB / Integer.BYTES).forEach(FILM::appendInt);
+  }
+
+  private Borough borough;
+  private Router router;
+  private int port;
+  private int gatewayPort;
+  private Map<HttpVersion, HttpClient> clients;
+  private WebSocketClient sockets;
+
+  /** The ends of a handler's streams, which the test reads and writes. */
+  private record Call(ReadStream<Buffer> in, Channel<Buffer> out, Future<Void> sent) {}
+
+  private record Answer(int status, MultiMap headers, Buffer body, HttpConnection connection) {}
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @ParameterizedTest
+  @EnumSource(value = HttpVersion.class, names = {"HTTP_1_1", "HTTP_2"})
+  private @interface BothVersions {}
+
+  static Router routes(Router router, Borough borough) {
+    // snippet: streaming-routes
+    router.route("/media/:camera/:name").handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
+    router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
+    router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
+    router.route().failureHandler(BoroughWeb.failureHandler());
+    // end
+    // snippet: send-stream
+    router.get("/report").handler(routing -> borough.request("log/report", Payload.of(null))
+        .onSuccess(reply -> BoroughWeb.send(routing, reply.stream("body")))
+        .onFailure(routing::fail));
+    // end
+    return router;
+  }
+
+  @Configure
+  static void configure(BoroughOptions options, TestNode node) {
+    options.setHttpPort(0);
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    node.requestHandler(StreamingRoutesTest::handle);
+    return Future.succeededFuture();
+  }
+
+  private static Future<Payload> handle(Request request) {
+    Payload asked = request.payload();
+    String name = request.partition().name().substring("log/".length());
+    return switch (name) {
+      case "refuse" -> throw new HandlerException(415, "NO_FILMS", "only lines");
+      case "count" -> count(asked.stream("body")).map(bytes -> Payload.of(bytes.toString()));
+      case "items" -> Future.succeededFuture(
+          Payload.of(null).items("body", Integer.class, asked.items("body", Integer.class)));
+      case "who" -> Future.succeededFuture(Payload.of(request.principal().name() + " "
+          + asked.headers().get("Borough-Param-camera") + " " + asked.headers().get("Borough-Query")));
+      default -> {
+        if (name.startsWith("keep")) {
+          request.keepReading();
+        }
+        Channel<Buffer> out = Channel.create();
+        Payload reply = Payload.of(null).stream("body", out.reader());
+        CALLS.put(name, new Call(asked.stream("body"), out, reply.sent("body")));
+        yield Future.succeededFuture(reply);
+      }
+    };
+  }
+
+  private static Future<Long> count(ReadStream<Buffer> stream) {
+    Future<Long> bytes = stream.collect(Collectors.summingLong(Buffer::length));
+    stream.resume();
+    return bytes;
+  }
+
+  @BeforeEach
+  void serve(Vertx vertx, BoroughCluster cluster) {
+    borough = cluster.borough();
+    gatewayPort = cluster.node(0).httpPort();
+    router = routes(Router.router(vertx), borough);
+    before("/login").handler(BasicAuthHandler.create(given -> vertx.timer(20).map(User.fromName("ada"))))
+        .handler(BoroughWeb.principalHandler());
+    before("/buffered").handler(BodyHandler.create(false));
+    before("/cors").handler(CorsHandler.create().addOrigin("https://friend.test"));
+    before("/careless").handler(routing -> routing.request().handler(lost -> routing.next()));
+    List.of("/login", "/buffered", "/cors", "/careless")
+        .forEach(prefix -> before(prefix).subRouter(routes(Router.router(vertx), borough)));
+    port = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
+    clients = Stream.of(HttpVersion.HTTP_1_1, HttpVersion.HTTP_2).collect(Collectors.toMap(version -> version,
+        version -> vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(version)
+            .setHttp2ClearTextUpgrade(false), new PoolOptions().setHttp1MaxSize(1))));
+    sockets = vertx.createWebSocketClient();
+  }
+
+  private Route before(String prefix) {
+    return router.route(prefix + "/*");
+  }
+
+  private HttpClientRequest open(HttpVersion version, String line, String... headers) {
+    String[] words = line.split(" ");
+    HttpClientRequest request =
+        await(clients.get(version).request(HttpMethod.valueOf(words[0]), port, "127.0.0.1", words[1]));
+    Stream.of(headers).map(header -> header.split(": ")).forEach(header -> request.putHeader(header[0], header[1]));
+    return request;
+  }
+
+  private static Future<Answer> answerOf(HttpClientRequest request) {
+    return request.response().compose(response ->
+        response.body().map(body -> new Answer(response.statusCode(), response.headers(), body, request.connection())));
+  }
+
+  private Answer ask(HttpVersion version, String line, Buffer body, String... headers) {
+    HttpClientRequest request = open(version, line, headers);
+    Future<Answer> answer = answerOf(request);
+    await(body == null ? request.end() : request.end(body));
+    return await(answer);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    Awaitility.await().pollInterval(Duration.ofMillis(10)).atMost(Futures.PATIENCE).until(condition);
+  }
+
+  private static Call callOf(String name) {
+    until(() -> CALLS.containsKey(name));
+    return CALLS.remove(name);
+  }
+
+  private int entries(String partition) {
+    return await(borough.partition(partition).list(new ScanOptions().setValues(false))).size();
+  }
+
+  private Future<WebSocket> connect(String path, String origin, List<String> messages) {
+    ClientWebSocket socket = sockets.webSocket().textMessageHandler(messages::add);
+    return socket.connect(new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port).setURI(path)
+        .addHeader("Origin", origin).addHeader("Authorization", LOGIN.split(": ")[1]));
+  }
+
+  private WebSocket connect(String path, List<String> messages) {
+    return await(connect(path, "http://127.0.0.1:" + port, messages));
+  }
+
+  private static int closeCodeOf(WebSocket socket) {
+    until(socket::isClosed);
+    return socket.closeStatusCode();
+  }
+
+  @SmokeTest
+  @BothVersions
+  void aBlobIsStoredReadInRangesAndDeleted(HttpVersion http) {
+    String film = " /media/door/film.mp4";
+    assertThat(ask(http, "PUT" + film, FILM, "If-None-Match: *").status()).isEqualTo(204);
+    MultiMap head = ask(http, "HEAD" + film, null).headers();
+    Answer part = ask(http, "GET" + film, null, "Range: bytes=1000000-1000099", "If-Range: " + head.get("ETag"));
+
+    assertThat(head.get("Content-Type")).isEqualTo("video/mp4");
+    assertThat(head.get("Content-Length")).isEqualTo("2097152");
+    assertThat(part.status()).isEqualTo(206);
+    assertThat(part.body()).isEqualTo(FILM.getBuffer(1_000_000, 1_000_100));
+    assertThat(ask(http, "GET" + film, null).body().equals(FILM)).isTrue();
+    assertThat(ask(http, "GET" + film, null, "Range: bytes=3000000-").status()).isEqualTo(416);
+    assertThat(ask(http, "GET" + film, null, "If-None-Match: " + head.get("ETag")).status()).isEqualTo(304);
+    assertThat(ask(http, "PUT" + film, FILM, "If-None-Match: *").status()).isEqualTo(412);
+    assertThat(ask(http, "PUT" + film, FILM, "Content-Range: bytes 5-6/7").status()).isEqualTo(400);
+    assertThat(ask(http, "POST" + film, null).status()).isEqualTo(405);
+    assertThat(ask(http, "DELETE" + film, null, "If-Match: \"0\"").status()).isEqualTo(412);
+    assertThat(ask(http, "DELETE" + film, null, "If-Match: " + head.get("ETag")).status()).isEqualTo(204);
+    assertThat(ask(http, "HEAD" + film, null).status()).isEqualTo(404);
+    assertThat(ask(http, "PUT" + film, null).status()).isEqualTo(204);
+    assertThat(ask(http, "GET" + film, null).body().length()).isZero();
+    assertThat(ask(http, "DELETE" + film, null).status()).isEqualTo(204);
+  }
+
+  @Test
+  void aConditionHoldsAtTheEndOfTheUpload() {
+    HttpClientRequest slow = open(HttpVersion.HTTP_1_1, "PUT /media/race/a", "If-None-Match: *").setChunked(true);
+    Future<Answer> answer = answerOf(slow);
+    slow.write(FILM);
+    until(() -> entries("media/race") > 0);
+
+    ask(HttpVersion.HTTP_2, "PUT /media/race/a", Buffer.buffer("first"));
+    slow.end();
+
+    assertThat(await(answer).status()).isEqualTo(412);
+    assertThat(entries("media/race")).as("the head and the chunk of the first").isEqualTo(2);
+  }
+
+  @Test
+  void noPathOrHeaderLeadsElsewhere() {
+    HttpVersion http = HttpVersion.HTTP_1_1;
+    router.route("/any/:name").handler(BoroughWeb.blobHandler(borough, ":name/a", "key"));
+    router.route("/two/:a/:b").handler(BoroughWeb.blobHandler(borough, "media/:a-:b", "key"));
+    await(borough.partition("media/state").put(Buffer.buffer("count"), Buffer.buffer("7")));
+
+    for (String line : List.of("PUT /media/a%2Fb/c", "PUT /media/a/b%00c", "PUT /media/" + "a".repeat(2_000) + "/b",
+        "POST /logs/a%2Fb", "PUT /two/a-b/c", "PUT /media/state/count", "DELETE /media/state/count",
+        "PUT /any/.view")) {
+      assertThat(ask(http, line, null).status()).as(line).isEqualTo(400);
+    }
+    assertThat(ask(http, "POST /logs/count", null, "Borough-Method: erase").status()).isEqualTo(400);
+  }
+
+  @BothVersions
+  void uploadsWorkBehindALoginAndABodyHandlerAndNeverLoseTheirBeginning(HttpVersion http) {
+    for (String prefix : List.of("/login", "/buffered")) {
+      for (Buffer body : List.of(FILM, Buffer.buffer("short"), Buffer.buffer())) {
+        assertThat(ask(http, "PUT " + prefix + "/media/hall/a", body, LOGIN).status()).isEqualTo(204);
+        assertThat(ask(http, "GET " + prefix + "/media/hall/a", null, LOGIN).body().equals(body)).isTrue();
+        assertThat(ask(http, "POST " + prefix + "/logs/count", body, LOGIN).body()).hasToString("" + body.length());
+      }
+    }
+    assertThat(ask(http, "POST /login/logs/who?a=1", null, LOGIN).body()).hasToString("ada who a=1");
+    assertThat(ask(http, "PUT /careless/media/cut/a", FILM).body().toString()).contains("must pause the request");
+    assertThat(entries("media/cut")).isZero();
+  }
+
+  @BothVersions
+  void aRefusedUploadIsDrainedSoThatItsConnectionServesOn(HttpVersion http) {
+    Answer refused = ask(http, "POST /logs/refuse", FILM);
+
+    assertThat(refused.status()).isEqualTo(415);
+    assertThat(ask(http, "POST /logs/count", FILM).connection()).isSameAs(refused.connection());
+  }
+
+  @BothVersions
+  void anEndlessRefusedUploadIsCutOff(HttpVersion http) {
+    HttpClientRequest endless = open(http, "POST /logs/refuse").setChunked(true);
+
+    assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> await(endless.write(FILM))));
+
+    assertThat(await(endless.response()).statusCode()).isEqualTo(415);
+  }
+
+  @BothVersions
+  void aClientThatWaitsIsAskedOnlyForABodyThatIsRead(HttpVersion http) {
+    Map.of("PUT /media/asked/a", 204, "POST /logs/count", 200, "PUT /media/a%2Fb/c", 400, "POST /logs/refuse", 415)
+        .forEach((line, status) -> {
+          HttpClientRequest request = open(http, line, "Expect: 100-continue", "Content-Length: 5");
+          Future<Answer> answer = answerOf(request);
+          AtomicBoolean asked = new AtomicBoolean();
+          request.continueHandler(go -> {
+            asked.set(true);
+            request.end("hello");
+          }).writeHead();
+
+          assertThat(await(answer).status()).as(line).isEqualTo(status);
+          assertThat(asked.get()).as(line).isEqualTo(status < 400);
+          await(request.connection().close());
+        });
+  }
+
+  @SmokeTest
+  @BothVersions
+  void aReplyFlowsWhileItsRequestDoes(HttpVersion http) {
+    HttpClientRequest request = open(http, "POST /logs/items").setChunked(true);
+    StringBuffer echoed = new StringBuffer();
+    Future<Void> ended = request.response().compose(response -> response.handler(echoed::append).end());
+
+    request.write("1\n");
+    until(() -> echoed.toString().equals("1\n"));
+    request.end("2\n");
+
+    await(ended);
+    assertThat(echoed).hasToString("1\n2\n");
+  }
+
+  @BothVersions
+  void aHandlerThatKeepsReadingGetsTheWholeBody(HttpVersion http) {
+    HttpClientRequest request = open(http, "POST /logs/keep").setChunked(true);
+    Future<Answer> answer = answerOf(request);
+    request.writeHead();
+    Call call = callOf("keep");
+    call.out().end();
+    await(call.sent());
+
+    request.end(FILM);
+
+    assertThat(await(count(call.in()))).isEqualTo(FILM.length());
+    assertThat(await(answer).status()).isEqualTo(200);
+  }
+
+  @SmokeTest
+  @BothVersions
+  void aBrokenDownloadNeverLooksComplete(HttpVersion http) {
+    for (String line : List.of("GET /report", "POST /logs/report")) {
+      HttpClientRequest request = open(http, line);
+      Future<Answer> answer = answerOf(request);
+      request.end();
+      Channel<Buffer> out = callOf("report").out();
+      out.write(Buffer.buffer("a part"));
+      assertThat(await(request.response()).statusCode()).isEqualTo(200);
+
+      out.fail(new IllegalStateException("the disk is gone"));
+
+      until(answer::failed);
+    }
+  }
+
+  @BothVersions
+  void aClientThatLeavesReleasesBothStreamsItsPartsAndItsScan(HttpVersion http) {
+    HttpClientRequest duplex = open(http, "POST /logs/left").setChunked(true);
+    duplex.write("1");
+    Call call = callOf("left");
+    Future<Long> read = count(call.in());
+    await(duplex.response());
+    leave(duplex);
+    until(() -> read.failed() && call.sent().failed());
+
+    HttpClientRequest upload = open(http, "PUT /media/left/a").setChunked(true);
+    upload.write(FILM);
+    until(() -> entries("media/left") > 0);
+    leave(upload);
+    until(() -> entries("media/left") == 0);
+
+    await(borough.partition("media/long").putBlob(Buffer.buffer("a"),
+        new ListStream<>(Collections.nCopies(http == HttpVersion.HTTP_2 ? 1 : 10, FILM), null)));
+    HttpClientRequest download = open(http, "GET /media/long/a");
+    download.response().onSuccess(HttpClientResponse::pause);
+    download.end();
+    until(() -> metrics().contains("borough_storage_scans_open 1.0"));
+    leave(download);
+    until(() -> metrics().contains("borough_storage_scans_open 0.0"));
+  }
+
+  private static void leave(HttpClientRequest request) {
+    await(request.version() == HttpVersion.HTTP_2 ? request.reset(8) : request.connection().close());
+  }
+
+  private String metrics() {
+    return RawHttp.ask(gatewayPort, "GET", "/metrics").text();
+  }
+
+  @SmokeTest
+  @Test
+  void eachTextMessageIsOneItemAndAFailureIsACloseCode() {
+    List<String> messages = new CopyOnWriteArrayList<>();
+    WebSocket socket = connect("/buffered/logs/items/socket", messages);
+    socket.writeTextMessage("1");
+    socket.writePing(Buffer.buffer());
+    socket.writeFrame(WebSocketFrame.textFrame("2", false));
+    socket.writeFrame(WebSocketFrame.continuationFrame(Buffer.buffer("3"), true));
+    socket.writeTextMessage("4\n");
+    until(() -> messages.equals(List.of("1", "23", "4")));
+
+    socket.writeTextMessage("no number");
+
+    assertThat(closeCodeOf(socket)).isEqualTo(4_400);
+    assertThat(socket.closeReason()).startsWith("UNREADABLE_ITEM");
+    assertThat(closeCodeOf(connect("/logs/refuse/socket", messages))).isEqualTo(4_415);
+    assertThat(closeCodeOf(connect("/login/logs/who/socket", messages))).isEqualTo(1_000);
+    until(() -> messages.contains("ada who null"));
+    assertThat(ask(HttpVersion.HTTP_1_1, "GET /logs/items/socket", null).status()).isEqualTo(400);
+  }
+
+  @Test
+  void anOrderlyCloseEndsTheHandlersStreamAfterTheLastMessageAndAnyOtherFailsIt() {
+    WebSocket orderly = connect("/logs/orderly/socket", new ArrayList<>());
+    IntStream.range(0, 5).forEach(i -> orderly.writeBinaryMessage(Buffer.buffer("ab")));
+    await(orderly.close());
+    Call late = callOf("orderly");
+    await(late.out().write(Buffer.buffer("nobody reads this")));
+    assertThat(await(count(late.in()))).isEqualTo(10);
+    until(late.sent()::failed);
+
+    connect("/logs/broken/socket", new ArrayList<>()).close((short) 4_000);
+    Call broken = callOf("broken");
+    until(count(broken.in())::failed);
+    until(broken.sent()::failed);
+
+    connect("/logs/unread/socket", new ArrayList<>()).close();
+    until(callOf("unread").sent()::failed);
+  }
+
+  @Test
+  void aSocketHoldsBackTheWriterOfEitherDirection() {
+    WebSocket socket = connect("/logs/slow/socket", new ArrayList<>()).textMessageHandler(null).pause();
+    Call call = callOf("slow");
+
+    long up = writeUntilHeldBack(socket);
+    long down = writeUntilHeldBack(call.out());
+
+    AtomicLong read = new AtomicLong();
+    call.in().exceptionHandler(closed -> { }).handler(chunk -> read.addAndGet(chunk.length())).resume();
+    socket.handler(chunk -> read.addAndGet(chunk.length())).resume();
+    until(() -> read.get() == up + down);
+    call.out().end();
+    assertThat(closeCodeOf(socket)).isEqualTo(1_000);
+  }
+
+  /** A stall of the machine only ends this early. */
+  private static long writeUntilHeldBack(WriteStream<Buffer> out) {
+    Buffer chunk = FILM.getBuffer(0, 60_000);
+    long bytes = chunk.length();
+    while (await(out.write(chunk).timeout(300, TimeUnit.MILLISECONDS).map(true).otherwise(false))) {
+      bytes += chunk.length();
+      assertThat(bytes).as("bytes that nobody has read").isLessThan(64 * MIB);
+    }
+    return bytes;
+  }
+
+  @Test
+  void aPageOfAnotherOriginNeedsACorsHandler() {
+    for (String origin : List.of("https://friend.test", "null", "http://127.0.0.1:1")) {
+      assertThat(ask(HttpVersion.HTTP_2, "POST /logs/count", null, "Origin: " + origin).status()).isEqualTo(403);
+      assertThatThrownBy(() -> await(connect("/logs/items/socket", origin, new ArrayList<>())))
+          .hasMessageContaining("403");
+    }
+    await(connect("/cors/logs/items/socket", "https://friend.test", new ArrayList<>()).compose(WebSocket::close));
+  }
+}
