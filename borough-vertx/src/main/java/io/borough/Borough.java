@@ -10,12 +10,14 @@ import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
+import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
@@ -779,6 +781,65 @@ public interface Borough {
   default <T, C extends Comparable<? super C>> Subscription<T> follow(C after,
       Function<C, Future<ReadStream<T>>> subscribe, Function<T, C> cursor) {
     throw Unimplemented.failure(this, "follow");
+  }
+
+  /**
+   * Serves a pattern at an address of the event bus, as {@link #expose(String, String, BusOptions)} does with the
+   * default options.
+   *
+   * @param address the address
+   * @param pattern the partitions that it reaches
+   * @return completes when the address is registered
+   */
+  default Future<ExposedAddress> expose(String address, String pattern) {
+    return expose(address, pattern, new BusOptions());
+  }
+
+  /**
+   * Serves the handlers, actors or services of a pattern at an address of the event bus, for {@code request}, {@code
+   * send}, generated service proxies and the SockJS bridge. The header {@code partition} names the partition, and
+   * {@code action} a service's method, whose arguments may be named. A failure's code is its HTTP status. No message
+   * reaches another partition or an {@link Internal} method, or names its own principal.
+   *
+   * <p>The address is on the bus of the calling verticle, and otherwise on this node's. It is closed when that verticle
+   * is undeployed, and until then served whenever this node runs. Several instances, nodes and clients may expose it.
+   *
+   * @param address does not begin with {@code borough.}
+   * @param pattern the beginning of names followed by {@code *}, or one name, which then needs no header
+   * @param options copied
+   * @return completes when the address is registered, or at once while this node does not run. Fails with
+   *     {@code INVALID_ARGUMENT} when this Vert.x serves the address with another pattern or other options
+   */
+  default Future<ExposedAddress> expose(String address, String pattern, BusOptions options) {
+    return Unimplemented.future(this, "expose");
+  }
+
+  /**
+   * Returns a sender whose writes have 30 seconds each, as messages of the event bus do: see {@link #sender(String,
+   * RequestOptions)}.
+   *
+   * @param partition the partition's name
+   * @param <T> the bodies
+   * @return a new sender
+   */
+  default <T> PartitionSender<T> sender(String partition) {
+    return sender(partition, new RequestOptions().setTimeoutMs(DeliveryOptions.DEFAULT_TIMEOUT));
+  }
+
+  /**
+   * Returns a producer of messages to a partition, which take effect in their order. It is also a write stream with
+   * backpressure. Actors and services get each write once, also across a failover or a split. A handler's write whose
+   * outcome is unknown fails the sender, unless the options say that it is idempotent.
+   *
+   * @param partition the partition's name
+   * @param options of each write; copied. An inherited principal is that of the route which calls this method
+   * @param <T> the bodies
+   * @return a new sender
+   * @throws io.borough.error.BoroughException when the node does not run, the name is invalid, or the options have a
+   *     request id or are those of a read
+   */
+  default <T> PartitionSender<T> sender(String partition, RequestOptions options) {
+    throw Unimplemented.failure(this, "sender");
   }
 
   /**

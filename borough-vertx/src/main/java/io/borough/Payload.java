@@ -27,7 +27,9 @@ public interface Payload {
    *
    * @param body null, a {@link Buffer}, a {@link String}, a {@link io.vertx.core.json.JsonObject}, a {@link
    *     io.vertx.core.json.JsonArray}, a record, which arrives as its JSON object, or an object whose class was
-   *     registered by {@link io.borough.codec.Codec#register(Class, io.borough.codec.Codec)}
+   *     registered by {@link io.borough.codec.Codec#register(Class, io.borough.codec.Codec)}. Also what the event bus
+   *     takes: a boxed primitive, a {@code byte[]}, an object with a default {@code MessageCodec} on the bus of a
+   *     running node, and a map or a list, which arrives as JSON
    * @return a new payload without streams
    * @throws IllegalArgumentException when the body is of another type
    */

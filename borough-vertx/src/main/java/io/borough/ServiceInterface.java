@@ -7,6 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.spi.BusTypes;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -388,23 +389,28 @@ final class ServiceInterface {
    * @param stored whether a message, a timer or a task makes the call, so that the method may be {@link Internal}
    */
   Future<Payload> call(Object service, Payload request, boolean read, boolean stored) {
-    return call(service, request, read, stored, this::reply);
+    return call(service, request, read, stored, !request.headers().contains(BusTypes.CALL) ? this::reply
+        : (operation, value) -> BusArguments.typed(reply(operation, value), value));
   }
 
   private Future<Payload> call(Object service, Payload request, boolean read, boolean stored,
       BiFunction<Operation, Object, Payload> reply) {
     String name = request.headers().get(ServiceActor.METHOD);
     Map<Integer, Operation> overloads = name == null || !stored && isInternal(name) ? null : operations.get(name);
+    boolean ofBus = request.headers().contains(BusTypes.CALL);
     if (overloads == null) {
       return Future.failedFuture(new HandlerException(501, "UNKNOWN_METHOD", type.getSimpleName() + " has no method "
-          + name + "; the header " + ServiceActor.METHOD + " names one of "
+          + name + "; the header " + (ofBus ? "action" : ServiceActor.METHOD) + " names one of "
           + operations.keySet().stream().filter(each -> !isInternal(each)).toList()));
     }
-    Object body = request.rawBody();
     Operation first = overloads.values().iterator().next();
-    Operation operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
+    Operation operation;
     Object[] arguments;
     try {
+      Object body = !ofBus ? request.rawBody() : BusArguments.of(request, overloads.entrySet().stream()
+          .map(each -> new BusArguments.Overload(each.getValue().method(),
+              List.of(each.getValue().arguments()).subList(0, each.getKey()))).toList());
+      operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
       arguments = operation.stored().read(body, operation.arguments());
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS",
@@ -441,7 +447,8 @@ final class ServiceInterface {
   /** Returns what a caller without the interface has to know of a body that does not have the arguments. */
   private static String advice(Payload request, Set<Integer> counts) {
     Object body = request.rawBody();
-    if (body instanceof JsonText || body instanceof JsonObject || body instanceof JsonArray) {
+    if (body instanceof JsonText || body instanceof JsonObject || body instanceof JsonArray
+        || request.headers().contains(BusTypes.CALL)) {
       return counts.size() > 1 ? "; its overloads take " + counts + " values" : "";
     }
     return "; the arguments are a JSON object or array, over HTTP of at most 1 MiB, with the content type"

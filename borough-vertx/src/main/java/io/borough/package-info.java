@@ -36,6 +36,8 @@
  *   <dd>{@link MethodName}, {@link AddedParameter}, {@link Migration}</dd>
  *   <dt>Identity and interceptors</dt>
  *   <dd>{@link Principal}, {@link Interceptor}, {@link Invocation}</dd>
+ *   <dt>The event bus</dt>
+ *   <dd>{@link ExposedAddress}, {@link PartitionSender}</dd>
  *   <dt>Operating a cluster</dt>
  *   <dd>{@link Admin}</dd>
  *   <dt>Keys and values without an actor</dt>

@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
+import java.math.BigInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -50,7 +51,7 @@ class PayloadTest {
   void aBodyOfAnUnknownClassIsRefused() {
     assertThatIllegalArgumentException().isThrownBy(() -> Payload.of(new StringBuilder("tea")))
         .withMessageContaining(StringBuilder.class.getName());
-    assertThatIllegalArgumentException().isThrownBy(() -> Payload.of(7L));
+    assertThatIllegalArgumentException().isThrownBy(() -> Payload.of(BigInteger.TEN));
   }
 
   /** What was put in comes out, and the same object. */

@@ -3,6 +3,7 @@ package io.borough.codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.spi.BusTypes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -73,7 +74,9 @@ public final class BodyCodec {
     if (body instanceof JsonObject || body instanceof JsonArray || body instanceof JsonText || isPlainRecord(body)) {
       return ContentTypes.JSON;
     }
-    return typed(body).codec().contentType();
+    TypedBodies.Registered<?> typed = TypedBodies.ofBody(body);
+    Codec<?> codec = typed != null ? typed.codec() : BusBodies.of(body.getClass());
+    return codec != null ? codec.contentType() : contentType(BusBodies.asJson(body));
   }
 
   /**
@@ -111,8 +114,13 @@ public final class BodyCodec {
         }
         return new Encoded(KIND_JSON_OBJECT, "", json.bytes());
       }
-      TypedBodies.Registered<?> typed = typed(body);
-      return new Encoded(KIND_TYPED, typed.type().getName(), typed.encode(body));
+      TypedBodies.Registered<?> typed = TypedBodies.ofBody(body);
+      if (typed != null) {
+        return new Encoded(KIND_TYPED, typed.type().getName(), typed.encode(body));
+      }
+      Codec<Object> ofBus = BusBodies.of(body.getClass());
+      return ofBus == null ? encode(BusBodies.asJson(body))
+          : new Encoded(KIND_TYPED, BusTypes.PREFIX + body.getClass().getName(), ofBus.encode(body));
     } catch (RuntimeException e) { // also whatever a user's codec throws
       throw ErrorCode.INVALID_ARGUMENT.failure(body.getClass().getName() + " as body: " + Failures.messageOf(e), e);
     }
@@ -196,19 +204,12 @@ public final class BodyCodec {
 
   private static Object decodeTyped(String typeName, Buffer bytes) {
     TypedBodies.Registered<?> typed = TypedBodies.ofName(typeName);
-    return typed == null ? bytes : typed.codec().decode(bytes);
+    Codec<?> codec = typed != null ? typed.codec() : BusBodies.ofName(typeName);
+    return codec == null ? bytes : codec.decode(bytes);
   }
 
   /** Returns whether a body is a record without a codec of its own: it is sent as a JSON object. */
   private static boolean isPlainRecord(Object body) {
     return body instanceof Record && TypedBodies.ofBody(body) == null;
-  }
-
-  private static TypedBodies.Registered<?> typed(Object body) {
-    TypedBodies.Registered<?> typed = TypedBodies.ofBody(body);
-    if (typed == null) {
-      throw new IllegalArgumentException("no codec is registered for a body of " + body.getClass().getName());
-    }
-    return typed;
   }
 }

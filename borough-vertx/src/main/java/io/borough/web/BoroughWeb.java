@@ -1,11 +1,13 @@
 package io.borough.web;
 
 import io.borough.Borough;
+import io.borough.ExposedAddress;
 import io.borough.Principal;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.client.bus.BridgeTickets;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.http.BlobRoute;
 import io.borough.impl.http.ErrorResponse;
@@ -17,6 +19,7 @@ import io.borough.impl.http.SocketRoute;
 import io.borough.impl.http.StreamRoute;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -26,16 +29,25 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.bridge.BridgeEventType;
 import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.sockjs.BridgeEvent;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /** Handlers for the router of an application. Needs vertx-web. */
 public final class BoroughWeb {
   private static final EscapingLog LOG = new EscapingLog(BoroughWeb.class);
+  private static final LogLimiter BRIDGE_LINES = new LogLimiter(1, Duration.ofMinutes(1));
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final long STREAM_TIMEOUT_MS = 60_000; // as long as proxies usually wait
 
@@ -289,6 +301,45 @@ public final class BoroughWeb {
       routing.addEndHandler(over -> exchange.end());
     }
     return exchange;
+  }
+
+  /**
+   * Returns the handler of a SockJS bridge's events that guards exposed addresses. It rejects a browser's message to
+   * one of them unless its partition is permitted, and makes the subject of the socket's user the call's principal. It
+   * lets every other event pass. The bridge's options must permit the addresses too.
+   *
+   * @param permitted is given the socket's user, or null for nobody, and the partition's name
+   * @param addresses exposed on the bridge's Vert.x; at least one
+   * @return a handler for {@code SockJSHandler.bridge}, which completes each event
+   */
+  public static Handler<BridgeEvent> bridgeHandler(BiPredicate<User, String> permitted, ExposedAddress... addresses) {
+    Objects.requireNonNull(permitted, "permitted");
+    if (addresses.length == 0) {
+      throw new IllegalArgumentException("addresses: there is none to guard");
+    }
+    Map<String, ExposedAddress> guarded = new HashMap<>();
+    List.of(addresses).forEach(each -> guarded.put(each.address(), each));
+    return event -> {
+      JsonObject message = event.getRawMessage();
+      ExposedAddress to = message == null ? null : guarded.get(message.getString("address"));
+      event.complete(to == null || admit(event, to, permitted));
+    };
+  }
+
+  private static boolean admit(BridgeEvent event, ExposedAddress to, BiPredicate<User, String> permitted) {
+    if (event.type() != BridgeEventType.SEND && event.type() != BridgeEventType.PUBLISH) {
+      return event.type() != BridgeEventType.REGISTER; // the browser would get the messages of other users
+    }
+    User user = event.socket().webUser();
+    try {
+      return BridgeTickets.admit(event.getRawMessage(), to, user == null ? null : Principal.of(user.subject()),
+          partition -> permitted.test(user, partition));
+    } catch (RuntimeException e) { // the application's predicate, or a user without a subject
+      if (BRIDGE_LINES.allows()) {
+        LOG.warn("A browser's message to " + to.address() + " is rejected, because its check has failed", e);
+      }
+      return false;
+    }
   }
 
   private static void nameUser(RoutingContext routing) {

@@ -36,7 +36,9 @@ class OptionRangesTest {
     Function<JsonObject, Object> feed = FeedOptions::new;
     Function<JsonObject, Object> request = RequestOptions::new;
     Function<JsonObject, Object> read = ReadOptions::new;
+    Function<JsonObject, Object> bus = BusOptions::new;
     return Stream.of(
+        arguments("timeoutMs", bus, 1, 3_600_000), arguments("maxQueuedBytes", bus, 65_536, 1_024 * GIB),
         arguments("everyMs", backup, 0, 31_622_400_000L), arguments("keep", backup, 1, 1_000),
         arguments("logEveryMs", backup, 0, 31_622_400_000L), arguments("logBytes", backup, 0, 1_024 * GIB),
         arguments("bytesPerSecond", backup, 0, 1_024 * GIB), arguments("windowBytes", feed, -1, 64 * GIB),
@@ -92,8 +94,8 @@ class OptionRangesTest {
   /** A new option without its range in the list above would go unchecked. */
   @Test
   void everyNumberIsListed() {
-    long numbers = Stream.of(new BoroughOptions().toJson(), new RequestOptions().toJson(), new ReadOptions().toJson())
-        .mapToLong(OptionRangesTest::countNumbers).sum();
+    long numbers = Stream.of(new BoroughOptions().toJson(), new RequestOptions().toJson(), new ReadOptions().toJson(),
+        new BusOptions().toJson()).mapToLong(OptionRangesTest::countNumbers).sum();
     assertThat(ranges().count()).isEqualTo(numbers);
   }
 

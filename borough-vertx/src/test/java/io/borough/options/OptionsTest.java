@@ -33,7 +33,7 @@ class OptionsTest {
   static Stream<Class<?>> classes() {
     return Stream.of(BoroughOptions.class, RaftOptions.class, StorageOptions.class, StreamOptions.class,
         SecurityOptions.class, PlacementOptions.class, BackupOptions.class, RequestOptions.class, ReadOptions.class,
-        FeedOptions.class);
+        FeedOptions.class, BusOptions.class);
   }
 
   /** A setter that JSON does not know would be lost between the command line and the node. */

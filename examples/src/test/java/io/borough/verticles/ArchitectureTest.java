@@ -137,6 +137,7 @@ class ArchitectureTest {
         "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
         "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
+        "MessageInternals", "StickySelector", // the order, the timeouts and the codecs of the application's messages
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().dependOnClassesThat().resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..").check(classes);

@@ -60,6 +60,12 @@ final class ClusterFacade implements InvocationHandler {
       if (method.getName().equals("sink") && arguments[2] instanceof RequestOptions own && own.inheritsPrincipal()) {
         arguments[2] = new RequestOptions(own).setPrincipal(principal);
       }
+      if (method.getName().equals("sender") && arguments.length == 1) {
+        return InvocationHandler.invokeDefault(facade, method, arguments);
+      } else if (method.getName().equals("sender") && arguments[1] instanceof RequestOptions own
+          && own.inheritsPrincipal()) {
+        arguments[1] = new RequestOptions(own).setPrincipal(principal);
+      }
       boolean calls = method.getName().equals("request") || method.getName().equals("service");
       if (!calls || arguments.length == 3 && arguments[2] == null) {
         return invoke(facade, method, arguments);

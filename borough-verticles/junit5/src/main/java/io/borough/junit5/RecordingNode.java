@@ -1,6 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
+import io.borough.ExposedAddress;
 import io.borough.PartitionActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -72,6 +73,7 @@ final class RecordingNode implements InvocationHandler {
       case "start" ->
           method.isDefault() ? InvocationHandler.invokeDefault(node, method, arguments) : Future.succeededFuture();
       case "deploy" -> Future.succeededFuture("handlers");
+      case "expose" -> Future.succeededFuture(proxy(ExposedAddress.class, RecordingNode::unusable));
       case "deployActor" -> {
         ActorOptions options = new ActorOptions((DeploymentOptions) arguments[2]);
         Supplier<?> supplier = (Supplier<?>) arguments[1];

@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.node.FailedMain;
 import io.borough.impl.node.LeadershipBroadcaster;
@@ -318,14 +319,14 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         new ErasureLedger(data.network().vertx(), client.ticker(), nodeId, data.home().backups()));
     return data.parts().deploy(Work.REQUESTS, dispatcher)
         .compose(deployed -> data.parts().deploy(erasures))
-        .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(options.getClusterName(), client::request,
-            client.membership(), client.routes()::featureLevel, client.budget(), client.refusals())))
+        .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(client.bus())))
         .compose(deployed -> {
           SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
           NodeGauges gauges = new NodeGauges(
               List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures,
                   new ViewMetrics(client.views()), splits, new CopyMetrics(client.routes(), client.membership())),
-              client.routes()::featureLevel, client.budget(), client.streams(), data.home().certificates());
+              client.routes()::featureLevel, client.budget(), client.streams(), client.bus(),
+              data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayNodeView view = viewOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
@@ -488,6 +489,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     if (front == null || retiring.getAndSet(true)) {
       return Future.succeededFuture();
     }
+    NodeBus bus = client.bus();
+    return bus.flush().transform(flushed -> retire(front)).transform(retired -> bus.finish());
+  }
+
+  private Future<Void> retire(Front front) {
     return within(HAND_OVER_MS + FINISH_MS, () -> handOver(front)
         .transform(transferred -> front.dispatcher().retire(FINISH_MS))
         .transform(finished -> front.data().raft().shards().retire(FINISH_MS))); // what requests held, or came back

@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.stream.StreamTransport;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  * @param certificates null for none
  */
 record NodeGauges(List<MetricSource> owners, FeatureLevel features, ByteBudget budget, StreamTransport streams,
-    NodeCertificates certificates) implements MetricSource {
+    NodeBus bus, NodeCertificates certificates) implements MetricSource {
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
     owners.forEach(owner -> owner.registerMetrics(metrics));
@@ -38,6 +39,10 @@ record NodeGauges(List<MetricSource> owners, FeatureLevel features, ByteBudget b
         () -> streams.stats().receivedBytes());
     metrics.register("borough.streams.unread.bytes", "Bytes of streams that have arrived and were not read yet",
         () -> streams.stats().unreadBytes());
+    metrics.register("borough.bus.sends.failed.total", "Sends on the event bus that were dropped or have failed",
+        bus::failedSends);
+    metrics.register("borough.bus.sends.bytes", "Bytes of sends from the event bus that are unfinished",
+        bus::sendBytes);
     if (certificates != null) {
       metrics.register("borough.certificate.expiry.timestamp.seconds",
           "When the node's certificate or one of its signers expires, in seconds since 1970",

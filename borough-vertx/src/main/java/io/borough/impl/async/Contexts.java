@@ -45,6 +45,12 @@ public final class Contexts {
     return ((VertxInternal) vertx).contextBuilder().withCloseFuture(new CloseFuture()).build();
   }
 
+  /** Does as {@link #createLasting}, on the event loop of another context. */
+  public static Context createLastingBeside(Context other) {
+    return ((VertxInternal) other.owner()).contextBuilder().withEventLoop(eventLoop(other))
+        .withCloseFuture(new CloseFuture()).build();
+  }
+
   /** Returns a promise whose future calls its listeners on the context. */
   public static <T> Promise<T> promise(Context context) {
     return ((ContextInternal) context).promise();

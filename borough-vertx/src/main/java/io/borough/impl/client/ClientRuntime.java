@@ -7,6 +7,9 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.bus.BusHost;
+import io.borough.impl.client.bus.ExposedAddresses;
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.call.ClientState;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.feed.Feeds;
@@ -61,6 +64,7 @@ public final class ClientRuntime {
   private final ClusterClient cluster;
   private final Callers callers;
   private final Views views;
+  private final ExposedAddresses exposed = new ExposedAddresses();
 
   public ClientRuntime(BoroughOptions options) {
     this(options, Ticker.SYSTEM, NodeClock.SYSTEM);
@@ -138,8 +142,11 @@ public final class ClientRuntime {
             partition -> membership.turnsOf(partition) != null, membership::describePatterns),
             new ClientSessions(ticker().environment()),
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
-            options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls())));
+            options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls()),
+        new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::request, membership, routes,
+            messenger.budget(), messenger.refusals(), ticker(), options.getMaxRequestsInFlight()))));
     views.open(vertx);
+    exposed.open(bus());
   }
 
   /** Releases what a late reply still holds on its sender: an open scan, or unread streams. */
@@ -158,10 +165,12 @@ public final class ClientRuntime {
     if (closing == null) {
       return Future.succeededFuture();
     }
+    Future<Void> addresses = closing.bus().close();
     views.close();
     closing.feeds().close();
     closing.router().close();
     return closing.streams().close()
+        .transform(done -> addresses)
         .transform(done -> closing.membership().close())
         .transform(done -> closing.messenger().close());
   }
@@ -189,6 +198,16 @@ public final class ClientRuntime {
   /** Returns the views that the node declares and reads, also while it does not run. */
   public Views views() {
     return views;
+  }
+
+  /** Returns the addresses that the application has exposed, also while the node does not run. */
+  public ExposedAddresses exposed() {
+    return exposed;
+  }
+
+  /** Returns the running node's addresses on the event bus, and its senders. */
+  public NodeBus bus() {
+    return state.parts().bus();
   }
 
   /** Returns the senders of the requests that this node answers. */

@@ -231,7 +231,7 @@ public final class ClusterClient {
       CallOrigin origin) {
     ClientState.Parts parts = state.parts();
     Payload own = payload == null ? Payload.of(null) : PayloadCopies.of(payload);
-    given.getHeaders().forEach(header -> own.headers().set(header.getKey(), header.getValue()));
+    PayloadCopies.replaceHeaders(own, given.getHeaders());
     RequestOptions options = new RequestOptions(given).setHeaders(MultiMap.caseInsensitiveMultiMap());
     CallTarget target =
         CallTarget.of(options.isRead() ? Kind.READ : Kind.REQUEST, partition, patternOf(partition), own.headers());

@@ -25,4 +25,10 @@ public final class PayloadCopies {
     SentStreams.forward(copy, payload);
     return copy;
   }
+
+  /** Gives a payload all values of some headers, in place of those that it has under their names. */
+  public static void replaceHeaders(Payload payload, MultiMap headers) {
+    headers.names().forEach(payload.headers()::remove);
+    payload.headers().addAll(headers);
+  }
 }

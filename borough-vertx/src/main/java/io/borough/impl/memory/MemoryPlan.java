@@ -20,6 +20,9 @@ public record MemoryPlan(long heapBytes) {
   /** The unwritten replies to plain event-bus requests, which Vert.x would queue without a bound. */
   public static final double PLAIN_REPLIES_SHARE = 0.25;
 
+  /** The unfinished sends from the event bus, which has no backpressure. They leave capacity for their own calls. */
+  public static final double BUS_SENDS_SHARE = 0.25;
+
   /** The unread bytes of streams. Past this share every stream gets the least window, so that calls find capacity. */
   public static final double UNREAD_STREAMS_SHARE = 0.25;
 

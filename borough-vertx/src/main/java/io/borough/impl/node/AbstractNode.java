@@ -4,10 +4,12 @@ import io.borough.Admin;
 import io.borough.Borough;
 import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
+import io.borough.ExposedAddress;
 import io.borough.Interceptor;
 import io.borough.Invocation;
 import io.borough.OutboxSummary;
 import io.borough.Partition;
+import io.borough.PartitionSender;
 import io.borough.Payload;
 import io.borough.StateDeclaration;
 import io.borough.Subscription;
@@ -32,6 +34,7 @@ import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
+import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -181,6 +184,17 @@ public abstract class AbstractNode implements Borough {
   /** Returns the names of the views that this node may keep, for the test kit. */
   public final List<String> keptViews() {
     return client.views().kept();
+  }
+
+  @Override
+  public final Future<ExposedAddress> expose(String address, String pattern, BusOptions options) {
+    return client.exposed().add(address, pattern, options);
+  }
+
+  @Override
+  public final <T> PartitionSender<T> sender(String partition, RequestOptions options) {
+    warnOfCallFromTurn(partition);
+    return client.bus().sender(partition, options);
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.text.EscapingLog;
@@ -228,8 +229,10 @@ public final class ClientNode extends AbstractNode {
       RingFollower next = new RingFollower(client.messenger(), client.membership(), client.routes(),
           new NodeAnnouncement(client.messenger().busId(), false, self, "", options.getBase(), true));
       follower = next;
+      NodeBus bus = client.bus();
       return vertx.deployVerticle(new NodeVerticle(next)).map(id -> {
         closers.addDeployed(vertx, id);
+        closers.add(() -> bus.flush().transform(flushed -> bus.finish()));
         return next;
       });
     }

@@ -20,6 +20,7 @@ class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
   private static final List<String> INTENDED = List.of("BoroughVerticle",
       "Channel",
+      "ExposedAddress", "PartitionSender", "options.BusOptions",
       "info.BlobInfo",
       "ItemStream");
 

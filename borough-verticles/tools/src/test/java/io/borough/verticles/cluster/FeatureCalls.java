@@ -9,6 +9,7 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.Cron;
 import io.borough.Partition;
+import io.borough.PartitionSender;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.Timer;
@@ -96,6 +97,7 @@ final class FeatureCalls {
     schedule();
     callAsSomebody();
     limitTasks();
+    sendInOrder();
     previousNames = names;
     previousErrands = errands;
   }
@@ -113,6 +115,14 @@ final class FeatureCalls {
     BackupInfo backup = patiently().ignoreException(BoroughException.class)
         .until(() -> await(client.admin().backup()), Objects::nonNull);
     assertThat(await(client.admin().backups())).map(BackupInfo::id).contains(backup.id());
+  }
+
+  private void sendInOrder() {
+    String partition = "counter/sender-" + round;
+    PartitionSender<String> sender = client.sender(partition, PATIENT);
+    List.of("next", "next").forEach(sender::write);
+    await(sender.close());
+    assertThat(await(client.request(partition, Payload.of("next"), PATIENT)).<String>body()).isEqualTo("3");
   }
 
   private void write(HttpApi gateway, String name) {

@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.client.feed.FeedRequest;
 import io.borough.impl.client.feed.FeedStream;
 import io.borough.impl.client.feed.Feeds;
@@ -38,7 +39,7 @@ public final class ClientState {
   /** The parts that exist from a start of the node to its stop. */
   public record Parts(Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes,
       MessageStreams streams, RequestRouter router, RequestClient requests, ClientSessions sessions,
-      ByteBudget.Account turnWrites, Feeds feeds) {}
+      ByteBudget.Account turnWrites, Feeds feeds, NodeBus bus) {}
 
   public ClientState(Ticker ticker, NodeClock clock) {
     this.ticker = ticker;

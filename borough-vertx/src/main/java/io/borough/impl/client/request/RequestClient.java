@@ -2,6 +2,8 @@ package io.borough.impl.client.request;
 
 import io.borough.Payload;
 import io.borough.Principal;
+import io.borough.ServiceActor;
+import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -18,6 +20,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.spi.BusTypes;
 import io.borough.impl.spi.ReplyMark;
 import io.borough.impl.spi.SentStreams;
 import io.borough.impl.stream.IdleDeadline;
@@ -150,7 +153,7 @@ public final class RequestClient {
       return payload;
     }
     Payload copy = PayloadCopies.of(payload);
-    options.getHeaders().forEach(header -> copy.headers().set(header.getKey(), header.getValue()));
+    PayloadCopies.replaceHeaders(copy, options.getHeaders());
     return copy;
   }
 
@@ -224,6 +227,9 @@ public final class RequestClient {
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.encode(payload) : encoded;
+      if (!Feature.BUS_VALUES.isAvailable(router.routes().featureLevel()) && hasBusValues(parts)) {
+        Feature.BUS_VALUES.require(router.routes().featureLevel());
+      }
       if (offered != null) {
         parts = streams.add(offered.offerTo(busId, idle), parts);
       }
@@ -232,6 +238,12 @@ public final class RequestClient {
           leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
           moves ? idleMs : 0);
       return read ? new ReadTurnRequest(request) : request;
+    }
+
+    /** Returns whether a node of an earlier version would misread the body. */
+    private boolean hasBusValues(PayloadParts parts) {
+      return parts.kind() == BodyCodec.KIND_TYPED && parts.typeName().startsWith(BusTypes.PREFIX)
+          || payload.headers().contains(BusTypes.CALL) && payload.headers().contains(ServiceActor.METHOD);
     }
 
     /** Decodes the reply. A reply that cannot be decoded still has streams, which are abandoned. */

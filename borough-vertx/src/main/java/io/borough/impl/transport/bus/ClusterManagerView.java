@@ -122,4 +122,11 @@ public final class ClusterManagerView {
     clusterManager.addRegistration(address, registration, done);
     return done.future();
   }
+
+  /** Removes a registration from the cluster manager, and leaves its consumer on this process's bus. */
+  Future<Void> withdraw(Context context, String address, RegistrationInfo registration) {
+    Promise<Void> done = Contexts.promise(context);
+    clusterManager.removeRegistration(address, registration, done);
+    return done.future();
+  }
 }

@@ -17,6 +17,8 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * Replies to plain event-bus requests, and counts each reply in the node's budget until it is written. Vert.x would
@@ -37,6 +39,8 @@ public final class PlainReplies {
   private final Vertx vertx;
   private final ByteBudget.Account account;
   private final RefusalLog refusals;
+  private final ToIntFunction<BoroughException> codeOf;
+  private final Function<BoroughException, String> textOf;
   private final FairShare waiting; // the account's bytes, by the process
   private final FairShare failures; // the part of those bytes that failures have
 
@@ -44,8 +48,13 @@ public final class PlainReplies {
    * Creates the replies of a node.
    *
    * @param refusals counts the answers that are dropped
+   * @param codeOf returns the failure code of a reply
+   * @param textOf returns its message
    */
-  public PlainReplies(Vertx vertx, ByteBudget budget, RefusalLog refusals) {
+  public PlainReplies(Vertx vertx, ByteBudget budget, RefusalLog refusals, ToIntFunction<BoroughException> codeOf,
+      Function<BoroughException, String> textOf) {
+    this.codeOf = codeOf;
+    this.textOf = textOf;
     this.vertx = vertx;
     this.account = budget.account(MemoryPlan.PLAIN_REPLIES_SHARE);
     this.refusals = refusals;
@@ -66,7 +75,7 @@ public final class PlainReplies {
   /**
    * Replies to a request that has run. When the reply does not fit, the request fails with {@code CONNECTION_LOST}.
    *
-   * @param body null, a {@link Buffer}, a string, a {@link JsonObject} or a {@link JsonArray}
+   * @param body what the event bus can carry with these options
    */
   public void reply(Message<?> request, Object body, DeliveryOptions options) {
     RemoteRequest remote = RemoteRequest.of(request);
@@ -80,22 +89,20 @@ public final class PlainReplies {
     }
   }
 
-  private void fail(Message<?> request, BoroughException failure) {
-    fail(request, failure.code(), failure.getMessage());
-  }
-
-  /** Fails a request with the number of a code. */
-  public void fail(Message<?> request, ErrorCode code, String text) {
+  /** Fails a request. */
+  public void fail(Message<?> request, BoroughException failure) {
+    int code = codeOf.applyAsInt(failure);
+    String text = textOf.apply(failure);
     RemoteRequest remote = RemoteRequest.of(request);
     if (remote == null) {
-      request.fail(code.number(), text);
+      request.fail(code, text);
     } else if (hasLongNames(remote)) {
       refusals.forbidden("a caller", "the address or the process for its reply has too long a name");
     } else if (failures.bytesOf(remote.process()) > account.maxBytes() / 4
         || failures.totalBytes() > account.maxBytes()) {
       refusals.forbidden(remote.process(), "it does not read the replies to its requests, and gets no more answers");
     } else {
-      send(remote, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code.number(), text), new DeliveryOptions(),
+      send(remote, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code, text), new DeliveryOptions(),
           heldBytes(text));
     }
   }
@@ -141,6 +148,6 @@ public final class PlainReplies {
       Buffer json = BodyCodec.encode(body).bytes();
       return 2L * json.length() + BodyCodec.treeBytes(json);
     }
-    return body instanceof String text ? 2L * text.length() : 0;
+    return body instanceof String text ? 2L * text.length() : body instanceof byte[] bytes ? 2L * bytes.length : 0;
   }
 }

@@ -52,7 +52,8 @@ class PlainRepliesTest {
   private final String address = UUID.randomUUID().toString();
   private final ByteBudget budget = new ByteBudget(32 * MIB);
   private final RefusalLog refusals = new RefusalLog();
-  private final PlainReplies replies = new PlainReplies(node, budget, refusals);
+  private final PlainReplies replies =
+      new PlainReplies(node, budget, refusals, failure -> failure.code().number(), Throwable::getMessage);
   private final AtomicInteger received = new AtomicInteger();
   private final AtomicInteger ran = new AtomicInteger();
   private final List<Message<?>> held = new ArrayList<>();

@@ -1,0 +1,96 @@
+package io.borough.impl.client.bus;
+
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.codec.BodyCodec;
+import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
+import io.borough.impl.spi.BusTypes;
+import io.borough.impl.transport.bus.MessageInternals;
+import io.borough.options.RequestOptions;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Converts between the bodies of messages and payloads, for exposed addresses and senders. Thread: any. */
+final class BusValues {
+  private BusValues() {}
+
+  /** Returns whether a body is the same to every event bus and every payload. */
+  static boolean isStandard(Object body) {
+    return body == null || body instanceof Buffer || body instanceof String || body instanceof JsonObject
+        || body instanceof JsonArray;
+  }
+
+  /** Returns whether the application has registered a body's class with Borough. Throws when it is no body at all. */
+  static boolean isRegistered(Object body) {
+    BodyCodec.contentType(body);
+    BodyCodec.Encoded encoded = BodyCodec.encode(body);
+    return encoded.kind() == BodyCodec.KIND_TYPED && !encoded.typeName().startsWith(BusTypes.PREFIX);
+  }
+
+  /** Returns a request with a copy of a body, for the method that the header {@code action} names. */
+  static BusRequest request(BusHost host, String partition, Object body, MultiMap headers, RequestOptions options) {
+    BodyCodec.Encoded encoded = BodyCodec.encode(asBody(body));
+    Payload payload = Payload.of(body instanceof Buffer bytes ? bytes.copy()
+        : BodyCodec.decodeKeepingText(encoded.kind(), encoded.typeName(), encoded.bytes()));
+    String action = headers.get(BusRequest.ACTION);
+    if (action != null) {
+      payload.headers().set(ServiceActor.METHOD, action);
+    }
+    if (!headers.contains(ServiceActor.METHOD)) { // a sender may name it, and then gives the arguments as HTTP does
+      payload.headers().set(BusTypes.CALL, body instanceof JsonObject || body instanceof Map ? BusTypes.FIELDS : "");
+    }
+    return BusRequest.of(partition, payload, headers, options, host.routes().featureLevel());
+  }
+
+  /** Returns what a payload takes as it is, and any other object as its JSON. */
+  private static Object asBody(Object body) {
+    try {
+      BodyCodec.contentType(body);
+      return body;
+    } catch (IllegalArgumentException noCodec) {
+      return body instanceof Collection<?> items ? new ArrayList<>(items) : JsonValues.toText(body, body.getClass());
+    }
+  }
+
+  /** Returns the body of a reply, and names its codec in the options if the request came by that codec. */
+  static Object reply(EventBus bus, Message<?> request, Payload reply, DeliveryOptions options) {
+    String result = reply.headers().get(BusTypes.RESULT);
+    String name = result != null ? result : reply.headers().get(BusTypes.RECORD);
+    Object body = reply.rawBody();
+    boolean isJson = body instanceof JsonText || body instanceof JsonObject || body instanceof JsonArray;
+    if (isJson ? name == null : isStandard(body)) {
+      return reply.body();
+    }
+    Class<?> type = typeFor(bus, request, isJson ? name : body.getClass().getName(), options);
+    if (!isJson) {
+      return type != null ? body : BodyCodec.encode(body).bytes();
+    } else if (type != null) {
+      return JsonValues.fromBody(body, type)[0];
+    }
+    Object value = result != null && reply.body() instanceof JsonArray one ? one.getValue(0) : reply.body();
+    return isStandard(value) || BusTypes.SCALARS.containsKey(value.getClass()) ? value : value.toString();
+  }
+
+  /** Returns the class of a name if the sender of a request can receive its objects, or null. */
+  private static Class<?> typeFor(EventBus bus, Message<?> request, String name, DeliveryOptions options) {
+    String codec = MessageInternals.codecName(request);
+    if (codec != null && request.body() != null && request.body().getClass().getName().equals(name)) {
+      options.setCodecName(codec);
+      return request.body().getClass();
+    }
+    return Stream.<Collection<Class<?>>>of(BusTypes.SCALARS.keySet(), List.of(byte[].class, Buffer.class),
+        MessageInternals.defaultCodecs(bus).keySet()).flatMap(Collection::stream)
+        .filter(type -> type.getName().equals(name)).findFirst().orElse(null);
+  }
+}

@@ -1,0 +1,70 @@
+package io.borough.impl.client.bus;
+
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
+import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.options.RequestOptions;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import java.util.List;
+
+/** The addresses of the whole cluster. They pass all headers on, and a failure's code is the number of its error. */
+record ClusterDialect(BusHost host) implements Dialect {
+  /** Returns the address without the cluster's id. */
+  String address() {
+    return "borough." + host.clusterName();
+  }
+
+  @Override
+  public String serves() {
+    return "the whole cluster";
+  }
+
+  @Override
+  public long requestTimeoutMs() {
+    return RequestOptions.DEFAULT_TIMEOUT_MS;
+  }
+
+  @Override
+  public BusRequest read(Message<?> message, RequestOptions options) {
+    List<NodeAnnouncement> foreign = host.membership().foreign();
+    if (!foreign.isEmpty() && message.address().equals(address()) && !message.headers().contains(BusRequest.CLUSTER)) {
+      String clusterId = host.membership().clusterId(); // either cluster could have received the message
+      throw ErrorCode.WRONG_CLUSTER.failure("two clusters of one name serve " + address() + ": " + clusterId
+          + " and " + foreign.get(0).clusterId() + "; name one by the address " + address() + "." + clusterId
+          + " or by the header " + BusRequest.CLUSTER);
+    }
+    Object body = message.body();
+    if (!BusValues.isStandard(body) && !(body instanceof Record) && !BusValues.isRegistered(body)) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("no codec is registered for a body of " + body.getClass().getName());
+    }
+    return BusRequest.of(message.headers().get(BusRequest.PARTITION), Payload.of(body), message.headers(), options,
+        host.routes().featureLevel());
+  }
+
+  @Override
+  public Object reply(Message<?> message, Payload reply, DeliveryOptions options) {
+    Object body = reply.body();
+    if (body == null && !reply.streamNames().isEmpty()) {
+      throw Dialect.hasStreams(reply);
+    }
+    try {
+      return BusValues.isStandard(body) ? body : BodyCodec.encode(body).bytes(); // every Vert.x can decode a buffer
+    } catch (BoroughException e) {
+      throw ErrorCode.HANDLER_FAILED.failure("the reply cannot be sent: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public int failureCode(BoroughException failure) {
+    return failure.code().number();
+  }
+
+  @Override
+  public String failureText(BoroughException failure) {
+    return failure instanceof HandlerException refusal ? refusal.toJson().encode() : failure.getMessage();
+  }
+}

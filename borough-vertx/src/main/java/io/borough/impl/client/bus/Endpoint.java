@@ -1,0 +1,222 @@
+package io.borough.impl.client.bus;
+
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.spi.BusTypes;
+import io.borough.impl.transport.bus.MessageInternals;
+import io.borough.impl.transport.bus.PlainReplies;
+import io.borough.impl.transport.bus.SharedConsumers;
+import io.borough.options.BusOptions;
+import io.borough.options.RequestOptions;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Serves addresses of one dialect for one node. Each message that it takes ends once: a request with a reply or a
+ * failure, and a send with its effect or in the {@link SendFailures}.
+ *
+ * <p>Thread: the context of the shared consumers. The methods that return a future may be called on any thread.
+ */
+final class Endpoint implements SharedConsumers.Receiver {
+  /** How long a stop waits for the sends that have arrived, and how often it does so while some of them end. */
+  static final long FLUSH_MS = 5_000;
+  static final int FLUSH_ROUNDS = 3;
+  /** How long it then waits for other processes to send elsewhere, and again for open requests. */
+  static final long FINISH_MS = 2_000;
+  /** A request's deadline ends so long before its sender gives up, who then gets the failure's code. */
+  private static final long REPLY_MS = 500;
+
+  private final BusHost host;
+  private final Dialect dialect;
+  private final BusOptions options;
+  private final SendFailures failures;
+  private final SharedConsumers consumers;
+  private final Context context;
+  private final PlainReplies replies;
+  private final SendQueue queue;
+  private final Map<String, Future<Void>> addresses = new LinkedHashMap<>();
+  private final Map<Message<?>, Promise<Void>> open = new LinkedHashMap<>(); // the queue and the router bound it
+  private Future<?> withdrawn; // null while the endpoint wants messages
+  private boolean refusing;
+
+  Endpoint(Vertx vertx, BusHost host, Dialect dialect, BusOptions options, ByteBudget.Account sends,
+      SendFailures failures) {
+    this.host = host;
+    this.dialect = dialect;
+    this.options = options;
+    this.failures = failures;
+    this.consumers = SharedConsumers.of(vertx);
+    this.context = consumers.context();
+    this.replies = new PlainReplies(vertx, host.budget(), host.refusals(), dialect::failureCode, dialect::failureText);
+    this.queue = new SendQueue(context, host, options, sends);
+  }
+
+  /** Serves an address, unless it does so already. */
+  Future<Void> listen(String address) {
+    return onContext(() -> withdrawn != null || refusing ? Future.failedFuture(stopped())
+        : addresses.computeIfAbsent(address, name -> consumers.add(name, this)));
+  }
+
+  /** Directs further messages elsewhere, and waits for the sends that have arrived. The endpoint still serves. */
+  Future<Void> flush() {
+    return onContext(() -> {
+      withdraw();
+      return awaitSends(endsOf(message -> message.replyAddress() == null), FLUSH_ROUNDS);
+    });
+  }
+
+  private Future<Void> awaitSends(List<Future<Void>> sends, int rounds) {
+    return within(FLUSH_MS, Future.join(sends)).compose(waited -> {
+      List<Future<Void>> left = sends.stream().filter(send -> !send.isComplete()).toList();
+      return rounds == 1 || left.size() == sends.size() ? Future.succeededFuture() : awaitSends(left, rounds - 1);
+    });
+  }
+
+  /** Waits until no more messages come and the open ones have ended, and closes the endpoint. */
+  Future<Void> finish() {
+    return onContext(() -> within(FINISH_MS, withdraw()).compose(quiet -> {
+      refusing = true;
+      return within(FINISH_MS, Future.join(endsOf(message -> true)));
+    })).transform(finished -> close());
+  }
+
+  /** Fails the open messages, and unregisters the addresses. */
+  Future<Void> close() {
+    return onContext(() -> {
+      refusing = true;
+      queue.close(stopped());
+      BoroughException lost = ErrorCode.CONNECTION_LOST.failure("the address was closed before the outcome was known");
+      List.copyOf(open.keySet()).forEach(message -> end(message, Future.failedFuture(lost)));
+      List<Future<Void>> removed = addresses.keySet().stream().map(each -> consumers.remove(each, this)).toList();
+      addresses.clear();
+      return within(FINISH_MS, Future.join(removed));
+    }).otherwiseEmpty(); // a closed Vert.x has no consumers
+  }
+
+  private Future<?> withdraw() {
+    if (withdrawn == null) {
+      withdrawn = Future.join(addresses.keySet().stream().map(each -> consumers.withdraw(each, this)).toList());
+    }
+    return withdrawn;
+  }
+
+  private List<Future<Void>> endsOf(Predicate<Message<?>> which) {
+    return open.keySet().stream().filter(which).map(message -> open.get(message).future()).toList();
+  }
+
+  private Future<Void> within(long limitMs, Future<?> work) {
+    Promise<Void> ended = Contexts.promise(context);
+    long timer = Contexts.setTimer(context, limitMs, late -> ended.tryComplete());
+    work.onComplete(done -> {
+      context.owner().cancelTimer(timer);
+      ended.tryComplete();
+    });
+    return ended.future();
+  }
+
+  /** Runs a step after the messages that have been sent to the context. */
+  private Future<Void> onContext(Supplier<Future<Void>> step) {
+    Promise<Void> done = Promise.promise();
+    if (!CallerContext.runLater(context, () -> Future.succeededFuture().compose(now -> step.get()).onComplete(done))) {
+      done.fail(stopped());
+    }
+    return done.future();
+  }
+
+  private static BoroughException stopped() {
+    return ErrorCode.STOPPED.failure("the address is closed, because its node or its verticle stops");
+  }
+
+  @Override
+  public String serves() {
+    return dialect.serves();
+  }
+
+  @Override
+  public boolean wants(Message<?> message) {
+    String wanted = message.headers().get(BusRequest.CLUSTER);
+    return wanted == null || wanted.equals(host.membership().clusterId());
+  }
+
+  @Override
+  public void receive(Message<?> message) {
+    if (replies.admit(message)) {
+      open.put(message, Promise.promise());
+      Future.succeededFuture().compose(now -> take(message)).onComplete(outcome -> end(message, outcome));
+    }
+  }
+
+  private Future<Payload> take(Message<?> message) {
+    if (refusing) {
+      throw stopped();
+    } else if (!wants(message)) {
+      throw ErrorCode.WRONG_CLUSTER.failure("the request is for cluster " + message.headers().get(BusRequest.CLUSTER)
+          + ", but this node belongs to " + host.membership().clusterId());
+    }
+    boolean isSend = message.replyAddress() == null;
+    long timeoutMs = isSend ? options.getTimeoutMs() : timeoutOf(message);
+    BusRequest request;
+    try {
+      request = dialect.read(message, new RequestOptions().setTimeoutMs(timeoutMs).setPrincipal(null));
+    } catch (BoroughException e) {
+      throw e;
+    } catch (RuntimeException e) { // whatever the body's codec throws
+      throw ErrorCode.INVALID_ARGUMENT.failure(Failures.messageOf(e), e);
+    }
+    return queue.add(request, isSend);
+  }
+
+  private long timeoutOf(Message<?> request) {
+    long waitsMs = MessageInternals.sendTimeoutMs(context.owner().eventBus(), request);
+    return waitsMs == DeliveryOptions.DEFAULT_TIMEOUT ? dialect.requestTimeoutMs()
+        : Math.max(dialect.requestTimeoutMs(), Math.min(waitsMs - REPLY_MS, RequestOptions.MAX_TIMEOUT_MS));
+  }
+
+  private void end(Message<?> message, AsyncResult<Payload> outcome) {
+    Promise<Void> ended = open.remove(message);
+    if (ended == null) {
+      return; // it has failed when the endpoint was closed
+    }
+    try {
+      if (message.replyAddress() != null) {
+        answer(message, outcome);
+      } else if (outcome.failed()) {
+        failures.add(message, Failures.of(outcome.cause()));
+      }
+    } finally {
+      ended.complete();
+    }
+  }
+
+  private void answer(Message<?> request, AsyncResult<Payload> outcome) {
+    if (outcome.failed()) {
+      replies.fail(request, Failures.of(outcome.cause()));
+      return;
+    }
+    try {
+      DeliveryOptions delivery = new DeliveryOptions().setHeaders(MultiMap.caseInsensitiveMultiMap()
+          .addAll(outcome.result().headers()).remove(BusTypes.CALL).remove(BusTypes.RESULT).remove(BusTypes.RECORD));
+      replies.reply(request, dialect.reply(request, outcome.result(), delivery), delivery);
+    } catch (RuntimeException e) { // the code of a rejection would say that the request had no effect
+      replies.fail(request, e instanceof BoroughException known && known.httpStatus() == 500 ? known
+          : ErrorCode.UNREADABLE_REPLY.failure(
+              "the request has run, but its reply cannot be sent: " + Failures.messageOf(e), e));
+    }
+  }
+}
