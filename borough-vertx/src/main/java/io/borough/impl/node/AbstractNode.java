@@ -22,6 +22,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.FollowingStream;
+import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.membership.Membership;
@@ -135,7 +136,8 @@ public abstract class AbstractNode implements Borough {
 
   /** Returns the stream of {@link #sink}. */
   public final <T> WriteStream<T> openSink(BatchCall call, String partition, RequestOptions options) {
-    ServiceSink<T> sink = new ServiceSink<>(call, new OrderedRequests(client, partition, options));
+    ServiceSink<T> sink = new ServiceSink<>(call,
+        new OrderedRequests(client.vertx(), client.ticker(), client::request, partition, options));
     warnOfCallFromTurn(partition);
     return new OrderedWriter<>(CallerContext.of(client.vertx()), "the sink of " + call.name() + " of " + partition,
         sink, ServiceSink.MAX_BATCH_ITEMS,

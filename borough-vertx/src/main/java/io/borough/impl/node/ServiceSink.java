@@ -6,6 +6,7 @@ import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.spi.BatchCall;
 import io.borough.impl.stream.OrderedWriter;
 import io.vertx.core.Future;

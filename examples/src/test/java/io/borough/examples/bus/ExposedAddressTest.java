@@ -375,7 +375,8 @@ class ExposedAddressTest {
     assertThat(failureCode(sender.write("c"))).isEqualTo(ErrorCode.HANDLER_REFUSED);
     assertThat(failureCode(sender.close())).isEqualTo(ErrorCode.HANDLER_REFUSED);
     assertThat(seen("held/sender")).containsExactly("a", "b", "refuse");
-    assertThatThrownBy(() -> node.sender("p", new RequestOptions().setRequestId("one"))).hasMessageContaining("id");
+    assertThatThrownBy(() -> node.sender("p", new RequestOptions().setRequestId("one")))
+        .hasMessageContaining("requestId");
   }
 
   @Test

@@ -3,13 +3,13 @@ package io.borough.impl.client.bus;
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.OrderedRequests.Requester;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.spi.Sources;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.RefusalLog;
-import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
@@ -20,12 +20,6 @@ import io.vertx.core.Vertx;
  */
 public record BusHost(Vertx vertx, String clusterName, Requester requester, Membership membership, RoutingTable routes,
     ByteBudget budget, RefusalLog refusals, Ticker ticker, int maxInFlight) {
-  /** Sends a request to the handler of a partition. Throws nothing. */
-  @FunctionalInterface
-  public interface Requester {
-    Future<Payload> request(String partition, Payload payload, RequestOptions options);
-  }
-
   /** Sends a request, and gives up the streams of its reply, which no message can carry. */
   Future<Payload> request(BusRequest request) {
     return requester.request(request.partition(), request.payload(), request.options())

@@ -2,10 +2,8 @@ package io.borough.impl.client.bus;
 
 import io.borough.Payload;
 import io.borough.codec.BodyCodec;
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.Backoff;
 import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.intercept.PayloadCopies;
@@ -23,8 +21,6 @@ record BusRequest(String partition, Payload payload, RequestOptions options) {
   static final String TIMEOUT = "timeoutMs";
   static final String CLUSTER = "cluster";
   static final String REQUEST_ID = "Idempotency-Key";
-  /** The waits after {@code OVERLOADED}, which says that the request has had no effect. */
-  static final Backoff OVERLOAD_BACKOFF = new Backoff(10, 500);
 
   /**
    * Makes a request. The headers that address it go into its options, and all others into its payload.
@@ -71,9 +67,5 @@ record BusRequest(String partition, Payload payload, RequestOptions options) {
       bytes += header.getKey().length() + header.getValue().length();
     }
     return bytes;
-  }
-
-  static boolean isOverload(Throwable cause) {
-    return cause instanceof BoroughException failure && failure.code() == ErrorCode.OVERLOADED;
   }
 }

@@ -1,12 +1,7 @@
 package io.borough.impl.client.bus;
 
 import io.borough.PartitionSender;
-import io.borough.Principal;
-import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
-import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.spi.BusTypes;
@@ -84,18 +79,8 @@ public final class NodeBus {
   }
 
   /** Does what {@link io.borough.Borough#sender(String, RequestOptions)} says. */
-  public <T> PartitionSender<T> sender(String partition, RequestOptions given) {
-    if (given == null || given.isRead()) {
-      throw invalid("a sender's options are null, or those of a read");
-    } else if (!given.getRequestId().isEmpty() || given.getHeaders().contains(BusRequest.REQUEST_ID)) {
-      throw OrderedSender.oneId();
-    }
-    Principal principal = given.inheritsPrincipal() ? ContextPrincipal.current() : given.getPrincipal();
-    return new OrderedSender<>(host, BusRequest.checked(partition), new RequestOptions(given).setPrincipal(principal));
-  }
-
-  private static BoroughException invalid(String why) {
-    return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(why));
+  public <T> PartitionSender<T> sender(String partition, RequestOptions options) {
+    return new OrderedSender<>(host, partition, options);
   }
 
   /** The first step of a graceful stop: waits for the sends that have arrived. The addresses still serve. */

@@ -1,13 +1,10 @@
 package io.borough.impl.client.bus;
 
 import io.borough.PartitionSender;
-import io.borough.Payload;
-import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.Contexts;
-import io.borough.impl.async.Deadline;
+import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.stream.OrderedWriter;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
@@ -24,7 +21,7 @@ import java.util.List;
 final class OrderedSender<T> implements PartitionSender<T> {
   private final BusHost host;
   private final String partition;
-  private final RequestOptions options;
+  private final OrderedRequests requests;
   private final OrderedWriter<Written<T>, BusRequest> writer;
   private volatile DeliveryOptions delivery = new DeliveryOptions();
 
@@ -33,7 +30,9 @@ final class OrderedSender<T> implements PartitionSender<T> {
   OrderedSender(BusHost host, String partition, RequestOptions options) {
     this.host = host;
     this.partition = partition;
-    this.options = options;
+    this.requests = new OrderedRequests(host.vertx(), host.ticker(),
+        (name, payload, own) -> host.request(new BusRequest(name, payload, own)), partition, options);
+    refuseId(options.getHeaders());
     this.writer = new OrderedWriter<>(CallerContext.of(host.vertx()), "the sender to partition " + partition,
         new Requests(), 1, Integer.MAX_VALUE);
   }
@@ -41,11 +40,12 @@ final class OrderedSender<T> implements PartitionSender<T> {
   private final class Requests implements OrderedWriter.Target<Written<T>, BusRequest> {
     @Override
     public BusRequest encode(Written<T> written) {
-      RequestOptions own = new RequestOptions(options).setHeaders(MultiMap.caseInsensitiveMultiMap());
+      RequestOptions own = requests.options();
       if (written.delivery().getSendTimeout() != DeliveryOptions.DEFAULT_TIMEOUT) {
         own.setTimeoutMs(Math.min(written.delivery().getSendTimeout(), RequestOptions.MAX_TIMEOUT_MS));
       }
-      MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(options.getHeaders());
+      MultiMap headers = MultiMap.caseInsensitiveMultiMap().addAll(own.getHeaders());
+      own.getHeaders().clear();
       MultiMap given = written.delivery().getHeaders();
       if (given != null) {
         given.names().forEach(name -> headers.set(name, given.getAll(name)));
@@ -63,30 +63,22 @@ final class OrderedSender<T> implements PartitionSender<T> {
 
     @Override
     public Future<?> send(List<BusRequest> one) {
-      return attempt(one.get(0), Deadline.after(host.ticker(), one.get(0).options().getTimeoutMs()), 0);
-    }
-
-    private Future<Payload> attempt(BusRequest request, Deadline deadline, int retries) {
-      request.options().setTimeoutMs(Math.max(1, deadline.remainingMs()));
-      long waitMs = BusRequest.OVERLOAD_BACKOFF.delayMs(retries);
-      return host.request(request).recover(cause -> !BusRequest.isOverload(cause) || deadline.remainingMs() < 2 * waitMs
-          ? Future.failedFuture(cause) : Contexts.timer(CallerContext.of(host.vertx()), waitMs)
-              .compose(over -> attempt(request, deadline, retries + 1), undeployed -> Future.failedFuture(cause)));
+      return requests.send(one.get(0).payload(), one.get(0).options());
     }
   }
 
   @Override
   public PartitionSender<T> deliveryOptions(DeliveryOptions next) {
-    if (next.getHeaders() != null && next.getHeaders().contains(BusRequest.REQUEST_ID)) {
-      throw oneId();
-    }
+    refuseId(next.getHeaders());
     delivery = new DeliveryOptions(next);
     return this;
   }
 
-  static BoroughException oneId() {
-    return Failures.received(ErrorCode.INVALID_ARGUMENT.failure("all writes of the sender would have one request id:"
-        + " give each write its own header " + BusRequest.REQUEST_ID));
+  private static void refuseId(MultiMap ofAllWrites) {
+    if (ofAllWrites != null && ofAllWrites.contains(BusRequest.REQUEST_ID)) {
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure("all writes of the sender would have one request id:"
+          + " give each write its own header " + BusRequest.REQUEST_ID));
+    }
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.borough.impl.client.bus;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
@@ -33,6 +35,8 @@ final class SendQueue {
   private static final int TURN_WINDOW = 64;
   /** The window shrinks when turns take longer, so that sends wait here, where their deadline has not begun. */
   private static final long SLOW_MS = 3_000;
+  /** The waits after {@code OVERLOADED}, which says that the send has had no effect. */
+  private static final Backoff BACKOFF = new Backoff(10, 500);
 
   private final Context context;
   private final BusHost host;
@@ -154,8 +158,8 @@ final class SendQueue {
       count(item, 1);
       send(item).onComplete(done -> {
         count(item, -1);
-        if (BusRequest.isOverload(done.cause()) && lines.get(partition) == this
-            && item.deadline().remainingMs() > BusRequest.OVERLOAD_BACKOFF.maxMs()) {
+        if (done.failed() && Failures.of(done.cause()).code() == ErrorCode.OVERLOADED && lines.get(partition) == this
+            && item.deadline().remainingMs() > BACKOFF.maxMs()) {
           waiting.add(item);
           pause();
         } else {
@@ -182,7 +186,7 @@ final class SendQueue {
       window = 1;
       if (!paused) {
         paused = true;
-        Contexts.setTimer(context, BusRequest.OVERLOAD_BACKOFF.delayMs(overloadCount++), over -> {
+        Contexts.setTimer(context, BACKOFF.delayMs(overloadCount++), over -> {
           paused = false;
           proceed(this);
         });

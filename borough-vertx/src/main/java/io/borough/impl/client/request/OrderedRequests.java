@@ -1,15 +1,15 @@
-package io.borough.impl.node;
+package io.borough.impl.client.request;
 
 import io.borough.Payload;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.intercept.ContextPrincipal;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 
 /**
  * Sends the requests of an {@link io.borough.impl.stream.OrderedWriter}. They all have the principal of the code that
@@ -17,13 +17,21 @@ import io.vertx.core.Future;
  *
  * <p>Thread: the writer's context.
  */
-final class OrderedRequests {
-  private final ClientRuntime client;
+public final class OrderedRequests {
+  private final Vertx vertx;
+  private final Ticker ticker;
+  private final Requester requester;
   private final String partition;
   private final RequestOptions options;
 
+  /** Sends a request to the handler of a partition. Throws nothing. */
+  @FunctionalInterface
+  public interface Requester {
+    Future<Payload> request(String partition, Payload payload, RequestOptions options);
+  }
+
   /** Throws {@code NAME_INVALID}, or {@code INVALID_ARGUMENT} for options that do not fit a series of writes. */
-  OrderedRequests(ClientRuntime client, String partition, RequestOptions given) {
+  public OrderedRequests(Vertx vertx, Ticker ticker, Requester requester, String partition, RequestOptions given) {
     String problem = given == null ? "the options are null"
         : !given.getRequestId().isEmpty() ? "requestId: it names one request, and this stream sends many"
         : given.isRead() ? "read: this stream writes" : null;
@@ -35,7 +43,9 @@ final class OrderedRequests {
     } catch (IllegalArgumentException e) {
       throw Failures.received(ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
-    this.client = client;
+    this.vertx = vertx;
+    this.ticker = ticker;
+    this.requester = requester;
     this.partition = partition;
     this.options = new RequestOptions(given);
     if (given.inheritsPrincipal()) {
@@ -43,22 +53,33 @@ final class OrderedRequests {
     }
   }
 
-  String partition() {
+  /** Returns a copy of the requests' options. */
+  public RequestOptions options() {
+    return new RequestOptions(options);
+  }
+
+  public String partition() {
     return partition;
   }
 
   /** Sends a request without streams, and repeats it within its timeout while it is refused as one too many. */
-  Future<Payload> send(Payload request) {
-    return send(request, Deadline.after(client.ticker(), options.getTimeoutMs()), 1);
+  public Future<Payload> send(Payload request) {
+    return send(request, options);
   }
 
-  private Future<Payload> send(Payload request, Deadline deadline, int attempt) {
-    RequestOptions remaining = new RequestOptions(options).setTimeoutMs(Math.max(1, deadline.remainingMs()));
-    return client.request(partition, request, remaining).recover(cause -> {
+  /** Does as {@link #send(Payload)}, with changed {@link #options}. */
+  public Future<Payload> send(Payload request, RequestOptions own) {
+    return send(request, own, Deadline.after(ticker, own.getTimeoutMs()), 1);
+  }
+
+  private Future<Payload> send(Payload request, RequestOptions own, Deadline deadline, int attempt) {
+    RequestOptions remaining = new RequestOptions(own).setTimeoutMs(Math.max(1, deadline.remainingMs()));
+    return requester.request(partition, request, remaining).recover(cause -> {
       ErrorCode code = Failures.of(cause).code();
-      long waitMs = RetryPolicy.waitMs(attempt, code, 1, client.ticker().environment().random());
+      long waitMs = RetryPolicy.waitMs(attempt, code, 1, ticker.environment().random());
       return code != ErrorCode.OVERLOADED || 2 * waitMs >= deadline.remainingMs() ? Future.failedFuture(cause)
-          : client.vertx().timer(waitMs).compose(waited -> send(request, deadline, attempt + 1));
+          : vertx.timer(waitMs).compose(waited -> send(request, own, deadline, attempt + 1),
+              undeployed -> Future.failedFuture(cause));
     });
   }
 }
