@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -52,6 +53,7 @@ class SimulatedSenderTest {
     leader.crash();
     cluster.runUntil("another node leads", () -> turns > 80);
     cluster.await(leader.start());
+    cluster.runFor(Duration.ofSeconds(3)); // a split needs every replica
     assertThat(cluster.await(cluster.split(ShardId.of(1))).failure()).isEmpty();
     assertThat(written.isComplete()).as("the writes have outlasted the split").isFalse();
     cluster.await(written);
