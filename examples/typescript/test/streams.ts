@@ -17,6 +17,11 @@ streamTest('items arrive whole, also those that span chunks', async name => {
   }
 });
 
+streamTest("a table's scan arrives as rows", async name => {
+  const rows = await all(probe(name).stored(['a', 'b']));
+  assert.deepEqual(rows.map(row => [row.key, row.value]), [[0, 'a'], [1, 'b']]);
+});
+
 streamTest('bytes arrive as they are', async name => {
   assert.equal(Buffer.concat(await all(await probe(name).bytes(['a\n', 'é']))).toString(), 'a\né');
 });

@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.spi.FedStream;
 import io.borough.impl.spi.Sources;
 import io.borough.impl.stream.PullStream;
 import io.vertx.core.Context;
@@ -320,7 +321,7 @@ public final class Channel<T> implements WriteStream<T> {
   }
 
   /** The reading end. Its fields belong to its context. */
-  private final class Reader extends PullStream<T, ReadStream<T>> {
+  private final class Reader extends PullStream<T, ReadStream<T>> implements FedStream {
     private int announced; // the items that it has been woken for; the rest wait, so that other tasks run in between
     private Write<T> handled; // whose item the handler has now, or null
 

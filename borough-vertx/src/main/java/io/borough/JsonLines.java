@@ -5,6 +5,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
+import io.borough.impl.spi.FedStream;
 import io.borough.impl.spi.Releasable;
 import io.borough.impl.spi.Sources;
 import io.vertx.core.Future;
@@ -82,7 +83,7 @@ final class JsonLines {
   }
 
   /** Runs on the thread of its items, and passes the demand on to them. */
-  private static final class Writer<T> implements ItemStream<Buffer>, Releasable {
+  private static final class Writer<T> implements ItemStream<Buffer>, Releasable, FedStream {
     private final ReadStream<T> items;
     private final Type type;
     private Handler<Throwable> exceptionHandler; // guarded by this, as the next two
@@ -128,6 +129,11 @@ final class JsonLines {
     @Override
     public Future<Void> close() {
       return ItemStream.of(items).close();
+    }
+
+    @Override
+    public boolean isFed() {
+      return items instanceof FedStream;
     }
 
     private synchronized boolean hasFailed() {

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.spi.FedStream;
 import io.vertx.core.Vertx;
 import java.util.Objects;
 import java.util.concurrent.Flow;
@@ -7,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The items of a {@link Flow.Publisher} as a stream. Thread: any; only the stream's context calls the subscription. */
-final class PublisherStream<T> extends QueuedStream<T, T> {
+final class PublisherStream<T> extends QueuedStream<T, T> implements FedStream {
   /** The most items that wait here when the reader pauses. */
   private static final int MAX_REQUEST = 64;
 

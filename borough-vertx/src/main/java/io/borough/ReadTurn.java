@@ -80,8 +80,9 @@ public interface ReadTurn extends Call {
    * Reads any number of entries, a page at a time. The scan has what the turn has written before this call, as {@link
    * #list} has it, and nothing that the turn writes later.
    *
-   * <p>The scan is closed when the turn ends, and its next page fails with {@code TURN_OVER}. So it cannot be the
-   * stream of a reply.
+   * <p>The scan is closed when the turn ends, and its next page fails with {@code TURN_OVER}. But a reply's stream
+   * may read it: when the reply has streams, a scan that has given no entry yet keeps its snapshot until they have
+   * ended. So does any open scan if one of them is a {@link Channel}'s reader or a publisher.
    *
    * @param options as for {@link Partition#scan}
    * @return a stream, paused until a handler is set

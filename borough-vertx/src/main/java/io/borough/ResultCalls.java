@@ -100,7 +100,7 @@ final class ResultCalls {
             + " does, and must return its result as it is" + CallRecorder.ADVICE);
       }
       Future<?> result = recorded.service().send(sender, partition, options, recorded.called(), recorded.arguments());
-      return recorded.ignoresResult() ? result.map(recording.returned) : (Future<R>) result;
+      return recorded.ignoresResult() ? discarded(recorded, result).map(recording.returned) : (Future<R>) result;
     } catch (RuntimeException e) { // also whatever the function throws
       return Future.failedFuture(e);
     }
@@ -111,10 +111,15 @@ final class ResultCalls {
       Consumer<S> call) {
     try {
       RecordedCall recorded = new CallRecorder<>(service, call, Use.DISCARDS).forRequest().record(call);
-      return recorded.service().send(sender, partition, options, recorded.called(), recorded.arguments()).mapEmpty();
+      return discarded(recorded,
+          recorded.service().send(sender, partition, options, recorded.called(), recorded.arguments()));
     } catch (RuntimeException e) { // also whatever the function throws
       return Future.failedFuture(e);
     }
+  }
+
+  private static Future<Void> discarded(RecordedCall recorded, Future<?> result) {
+    return result.onSuccess(unused -> recorded.service().discard(recorded.called(), unused)).mapEmpty();
   }
 
   static boolean returnsFuture(Method method) {

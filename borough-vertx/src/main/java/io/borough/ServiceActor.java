@@ -2,6 +2,7 @@ package io.borough;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.impl.spi.FedStream;
 import io.borough.impl.spi.NamedTimers;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -36,6 +37,9 @@ import java.util.stream.Stream;
  * JSON, of at most 1 MiB; one that cannot be sent fails the stream with a {@link io.borough.error.HandlerException} of
  * the reason {@code UNSENDABLE_ITEM}, and one that the caller cannot read with {@code INTERNAL}. A {@code
  * ReadStream<Buffer>} has the bytes as they are. Over HTTP the stream is the body of the response.
+ *
+ * <p>The stream may also be a {@link TableRange#scan scan of a table}, and be declared as an {@link ItemStream} or a
+ * {@link java.util.concurrent.Flow.Publisher}. A method takes no stream: {@link Borough#sink} passes one in batches.
  *
  * <p>A method that waits for something returns a {@link Future}, and any other may return a plain value or nothing.
  * Deployed with {@link ThreadingModel#VIRTUAL_THREAD}, a method may also {@link Future#await await} what it needs.
@@ -221,7 +225,14 @@ public abstract class ServiceActor extends PartitionActor {
   public final Future<Void> timer(Turn turn, Timer timer) {
     return ServiceCallContext.call(this, turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
         && !NamedTimers.isNamed(timer.payload())
-        ? served().call(this, timer.payload(), false, true).mapEmpty() : timer(timer));
+        ? served().call(this, timer.payload(), false, true).onSuccess(ServiceActor::stopFeeding).mapEmpty()
+        : timer(timer));
+  }
+
+  /** Tells the publisher or the channel's writer of a reply that it has no reader. */
+  private static void stopFeeding(Payload reply) {
+    reply.streamNames().stream().map(reply::stream).filter(stream -> stream instanceof FedStream fed && fed.isFed())
+        .forEach(stream -> ItemStream.of(stream).close());
   }
 
   /** Calls the {@link Shared} method that the request names. */

@@ -7,7 +7,10 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.spi.AsyncKind;
 import io.borough.impl.spi.BusTypes;
+import io.borough.impl.spi.StreamTypes;
+import io.borough.impl.spi.ValueWarnings;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -36,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -99,7 +103,7 @@ final class ServiceInterface {
   private record Operation(Method method, StoredMethod stored, boolean shared, boolean awaited, Type[] arguments,
       Type result) {
     boolean streams() {
-      return ServiceTypes.raw(result) == ReadStream.class;
+      return StreamTypes.isStream(result);
     }
 
     /** Returns the type of a stream's items. */
@@ -259,11 +263,20 @@ final class ServiceInterface {
 
   /** Returns whether the type has values that name their class. */
   private boolean checkType(Operation operation, String role, Type checked, boolean written) {
+    String subject = "has a method " + operation.method().getName() + " whose " + role + " " + checked.getTypeName();
+    AsyncKind kind = AsyncKind.of(ServiceTypes.raw(checked));
+    String advised = kind == null ? null : subject + " is " + kind.noun() + ". " + kind.advice(written);
+    if (ServiceTypes.raw(checked) == Channel.class) {
+      throw refused(advised);
+    }
     try {
-      return JsonValues.requireReadable(checked, written);
+      boolean marked = JsonValues.requireReadable(checked, written);
+      if (kind == AsyncKind.STREAM || kind == AsyncKind.FUTURE) { // it may have a JSON form of the application's
+        ValueWarnings.warn(type.getName() + " " + advised + ". As it is declared, it is sent as one JSON value");
+      }
+      return marked;
     } catch (IllegalArgumentException | IllegalStateException e) {
-      throw refused("has a method " + operation.method().getName() + " whose " + role + " " + checked.getTypeName()
-          + " cannot be read from JSON: " + Failures.messageOf(e));
+      throw refused(advised != null ? advised : subject + " cannot be read from JSON: " + Failures.messageOf(e));
     }
   }
 
@@ -333,12 +346,13 @@ final class ServiceInterface {
     Class<?> returnedClass = ServiceTypes.raw(returned);
     boolean awaited = !(returned instanceof ParameterizedType) || returnedClass != Future.class;
     if (awaited && OTHER_FUTURES.stream().anyMatch(other -> other.isAssignableFrom(returnedClass))) {
-      throw refused("has a method that does not return a Future of its result: " + name);
+      throw refused("has a method that does not return a Future of its result: " + name + ". "
+          + AsyncKind.FUTURE.advice(true));
     }
     Type result = !awaited ? ((ParameterizedType) returned).getActualTypeArguments()[0]
         : returned == void.class ? Void.class : returned;
     if (Arrays.stream(arguments).map(ServiceTypes::raw).anyMatch(ReadStream.class::isAssignableFrom)) {
-      throw refused("has a method that takes a stream: " + name);
+      throw refused("has a method that takes a stream: " + name + ". " + AsyncKind.STREAM.advice(false));
     } else if (result == ReadStream.class) {
       throw refused("has a method whose stream has no element type: " + name);
     }
@@ -464,11 +478,23 @@ final class ServiceInterface {
       }
       return Payload.of(json);
     } else if (operation.item() == Buffer.class) {
-      return Payload.of(null).stream(STREAM, (ReadStream<Buffer>) value);
+      return Payload.of(null).stream(STREAM, (ReadStream<Buffer>) asStream(value));
     }
-    Payload reply = Payload.of(null).stream(STREAM, JsonLines.write((ReadStream<?>) value, operation.item()));
+    Payload reply = Payload.of(null).stream(STREAM, JsonLines.write(asStream(value), operation.item()));
     reply.headers().set(HttpHeaders.CONTENT_TYPE, JsonLines.CONTENT_TYPE);
     return reply;
+  }
+
+  /** Returns a result of one of the {@link StreamTypes} as a read stream. */
+  private static ReadStream<?> asStream(Object result) {
+    return result instanceof ReadStream<?> stream ? stream : ItemStream.of((Flow.Publisher<?>) result);
+  }
+
+  /** Gives up a result that nobody gets, if it is a stream. */
+  void discard(Method method, Object result) {
+    if (result != null && byMethod.get(method).streams()) {
+      ItemStream.of(asStream(result)).close();
+    }
   }
 
   /** Fails the turn before it takes effect: Jackson also writes a class that {@code @JsonSubTypes} does not list. */
@@ -593,9 +619,13 @@ final class ServiceInterface {
         && (refusal.reason().equals(METHOD_WRITES) || refusal.reason().equals(ErrorCode.UNSUPPORTED.name()));
   }
 
-  private static ReadStream<?> stream(Operation operation, ReadStream<Buffer> bytes) {
-    return bytes == null || operation.item() == Buffer.class ? bytes
+  /** Returns a reply's stream as the one of the {@link StreamTypes} that the method declares. */
+  private static Object stream(Operation operation, ReadStream<Buffer> bytes) {
+    ReadStream<?> items = bytes == null || operation.item() == Buffer.class ? bytes
         : JsonLines.read(bytes, operation.item(), operation.method().getName());
+    Class<?> declared = ServiceTypes.raw(operation.result());
+    return items == null || declared == ReadStream.class ? items
+        : declared == ItemStream.class ? ItemStream.of(items) : ItemStream.of(items).toPublisher();
   }
 
   private static Object result(Operation operation, Object body) {

@@ -132,7 +132,8 @@ public sealed class TableRange<K, V> permits Table {
   }
 
   /**
-   * Reads any number of rows, as {@link ReadTurn#scan} does. The stream ends with the call, so it cannot be a reply.
+   * Reads any number of rows, as {@link ReadTurn#scan} does. A service's method may return the stream: its caller then
+   * reads the rows as they are now, while later turns go on.
    *
    * @return a stream, paused until a handler is set
    */

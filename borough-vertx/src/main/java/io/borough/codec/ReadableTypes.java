@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.impl.TypeNameIdResolver;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import io.borough.impl.spi.AsyncKind;
 import io.borough.impl.spi.JsonMappers;
 import java.lang.reflect.Type;
 import java.util.HashSet;
@@ -125,7 +126,9 @@ final class ReadableTypes {
   }
 
   private static IllegalArgumentException refused(JavaType type, BeanProperty property, String why) {
+    AsyncKind kind = AsyncKind.of(type.getRawClass());
     return new IllegalArgumentException(type.getRawClass().getName()
-        + (property == null ? " " : ", in the field " + property.getName() + ", ") + why);
+        + (property == null ? " " : ", in the field " + property.getName() + ", ")
+        + (kind == null ? why : "is " + kind.noun() + ", which cannot be a part of a JSON value"));
   }
 }

@@ -12,6 +12,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.service.ServiceDescription;
+import io.borough.impl.spi.StreamTypes;
 import io.borough.impl.text.JsonLimits;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
@@ -20,7 +21,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class ServiceRoute {
     }
     JsonText arguments = arguments(body);
     ActorCalls.ServedMethod chosen = choose(overloads, arguments);
-    if (rawOf(chosen.result()) == ReadStream.class) {
+    if (StreamTypes.isStream(chosen.result())) {
       throw ErrorCode.UNSUPPORTED.failure("the method " + method + " returns a stream, and needs a route of its own");
     }
     requireRecords(chosen, arguments);

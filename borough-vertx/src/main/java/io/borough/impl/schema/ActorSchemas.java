@@ -11,12 +11,12 @@ import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
 import io.borough.impl.spi.NamedTimers;
+import io.borough.impl.spi.StreamTypes;
 import io.borough.options.ActorOptions;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -98,7 +98,7 @@ public final class ActorSchemas {
   }
 
   private Shape ofResult(Type type, String place) {
-    if (type instanceof ParameterizedType stream && stream.getRawType() == ReadStream.class) {
+    if (type instanceof ParameterizedType stream && StreamTypes.isStream(stream)) {
       Type item = stream.getActualTypeArguments()[0];
       return new Container(Container.STREAM, item == Buffer.class ? Shape.BYTES : ofJson(item, place));
     }

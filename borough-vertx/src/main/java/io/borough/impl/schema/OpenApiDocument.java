@@ -6,10 +6,10 @@ import io.borough.AddedParameter;
 import io.borough.Shared;
 import io.borough.impl.schema.SchemaComponents.Direction;
 import io.borough.impl.spi.OptionalTypes;
+import io.borough.impl.spi.StreamTypes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -127,7 +127,7 @@ public final class OpenApiDocument {
     Map<String, List<JsonObject>> bodies = new TreeMap<>();
     List<Type> results = overloads.stream().map(ServedMethod::result).distinct().toList();
     for (Type result : results) {
-      if (rawOf(result) == ReadStream.class) {
+      if (StreamTypes.isStream(result)) {
         Type item = ((ParameterizedType) result).getActualTypeArguments()[0];
         bodies.computeIfAbsent(item == Buffer.class ? BYTES : LINES, type -> new ArrayList<>()).add(streamed(item));
       } else if (result != Void.class) {

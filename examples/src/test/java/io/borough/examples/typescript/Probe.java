@@ -1,5 +1,6 @@
 package io.borough.examples.typescript;
 
+import io.borough.Page;
 import io.borough.Shared;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -8,6 +9,7 @@ import io.vertx.core.streams.ReadStream;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Flow;
 
 /** A counter, with a method for each form of arguments and results. */
 public interface Probe {
@@ -76,6 +78,9 @@ public interface Probe {
 
   @Shared
   Future<ReadStream<Buffer>> bytes(List<String> pieces);
+
+  /** Stores texts under their places, and returns a scan of them. */
+  Flow.Publisher<Page.Row<Long, String>> stored(List<String> texts);
 
   /** A recursive record. */
   record Tree(String label, List<Tree> children) {}

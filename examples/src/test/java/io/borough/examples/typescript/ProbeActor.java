@@ -1,7 +1,10 @@
 package io.borough.examples.typescript;
 
+import io.borough.ItemStream;
+import io.borough.Page;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
+import io.borough.Table;
 import io.borough.Value;
 import io.borough.error.HandlerException;
 import io.borough.testing.ListStream;
@@ -13,6 +16,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Flow;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,6 +24,7 @@ import java.util.stream.Stream;
 /** A probe in its partition. */
 public final class ProbeActor extends ServiceActor implements Probe {
   private final Value<Long> count = declareValue("count", Long.class, 0L);
+  private final Table<Long, String> rows = declareTable("rows", Long.class, String.class);
   private final Subscribers<Long> watchers = new Subscribers<>();
 
   @Override
@@ -135,6 +140,12 @@ public final class ProbeActor extends ServiceActor implements Probe {
   @Override
   public Future<ReadStream<String>> lines(List<String> same) {
     return Future.succeededFuture(new ListStream<>(same, null));
+  }
+
+  @Override
+  public Flow.Publisher<Page.Row<Long, String>> stored(List<String> texts) {
+    IntStream.range(0, texts.size()).forEach(place -> rows.put((long) place, texts.get(place)));
+    return ItemStream.of(rows.scan()).toPublisher();
   }
 
   @Override

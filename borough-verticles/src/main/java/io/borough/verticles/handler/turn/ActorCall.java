@@ -17,6 +17,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.stream.InboundStream;
+import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.handler.deadlock.DeadlockDetector;
@@ -64,6 +65,7 @@ final class ActorCall {
   private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
   private Context own; // of the last turn or read, and of its streams; null before the first
   private boolean received; // own was made for the request's streams, and the actor is yet to be called on it
+  private ReadView replying; // whose scans the reply may read; null for a turn without a caller
   private PayloadParts replyParts; // without streams; null until the actor has replied
   private long turnBegunNanos;
   private boolean inTurn;
@@ -277,7 +279,9 @@ final class ActorCall {
     received = false;
     view.runOn(own);
     view.discardBy(this::discardUnused);
-    return run(own, observer.begin(actor, view, call, this::discardUnused), purpose);
+    replying = request.trigger() == null ? view : null;
+    Supplier<Future<T>> code = replying == null ? call : () -> view.keepScansFor(call.get());
+    return run(own, observer.begin(actor, view, code, this::discardUnused), purpose);
   }
 
   private void discardUnused(Object result) {
@@ -442,6 +446,7 @@ final class ActorCall {
   void reply(WireMessage reply) {
     observer.end(null);
     request.inbound().reply(reply);
+    closeScansAfter(streams.sent());
     streams.abandonAfterSent();
     shared.requests().answered(request);
   }
@@ -498,10 +503,18 @@ final class ActorCall {
 
   /** Notes that the reply of a read is not used, because the read runs again. */
   void superseded() {
+    closeScansAfter(List.of());
     observer.endUncounted(ErrorCode.UNAVAILABLE.failure("the partition has changed during the read, which runs again"));
   }
 
+  private void closeScansAfter(List<OutboundStream> sent) {
+    if (replying != null) {
+      replying.closeScansAfter(sent);
+    }
+  }
+
   void fail(BoroughException failure) {
+    closeScansAfter(List.of());
     observer.end(failure);
     streams.abandon();
     shared.requests().fail(request, failure);

@@ -13,8 +13,13 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.borough.Entry;
+import io.borough.ItemStream;
+import io.borough.Page;
+import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.Shared;
+import io.borough.Table;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
@@ -35,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -168,6 +174,46 @@ public class ServiceInterfacesTest {
     assertThat(node.post("till-reads", "[1,2,3]", headers).body()).contains("UNREADABLE_ARGUMENTS");
     assertThat(node.post("till-reads", "[true]", headers).body()).contains("METHOD_WRITES");
     assertThat(node.post("till-reads", "[1,2]", headers).body()).isEqualTo("[3]");
+  }
+
+  interface Roster {
+    void add(List<User> users);
+
+    @Shared
+    ItemStream<Page.Row<String, User>> rows();
+
+    Future<Flow.Publisher<Buffer>> keys();
+  }
+
+  static final class RosterActor extends ServiceActor implements Roster {
+    private final Table<String, User> users = declareTable("users", String.class, User.class);
+
+    @Override
+    public void add(List<User> added) {
+      added.forEach(user -> users.put(user.name(), user));
+    }
+
+    @Override
+    public ItemStream<Page.Row<String, User>> rows() {
+      return ItemStream.of(users.scan());
+    }
+
+    @Override
+    public Future<Flow.Publisher<Buffer>> keys() {
+      return Future.succeededFuture(ItemStream.of(state().scan(new ScanOptions()).map(Entry::key)).toPublisher());
+    }
+  }
+
+  @Test
+  void aScanIsAStreamOverHttpAndInOpenApiWhateverItsDeclaredType() {
+    node.deploy(Roster.class, Roster.class, RosterActor::new).add(List.of(new User("bob", 1), new User("ada", 2)));
+    assertThat(node.call(Roster.class, "rows", "[]").body()).isEqualTo("""
+        {"key":"ada","value":{"name":"ada","age":2}}
+        {"key":"bob","value":{"name":"bob","age":1}}
+        """);
+    assertThat(node.call(Roster.class, "keys", "[]").body()).isEqualTo(":users/ada:users/bob");
+    assertThat(node.http().send("GET", "/partitions/Roster/openapi", null).body())
+        .contains("application/x-ndjson", "application/octet-stream", "\"key\"").doesNotContain("Publisher");
   }
 
   record Loan(LocalDate from, Duration term, Optional<User> by) {}

@@ -1,7 +1,9 @@
 package io.borough.verticles.cluster;
 
 import io.borough.Borough;
+import io.borough.Entry;
 import io.borough.Payload;
+import io.borough.ScanOptions;
 import io.borough.ServiceActor;
 import io.borough.TaskResult;
 import io.borough.ViewRow;
@@ -10,6 +12,7 @@ import io.borough.verticles.cli.node.PreparedNode;
 import io.borough.verticles.kit.PreparedRelease;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,6 +25,12 @@ public interface Errands {
 
   /** Writes the key "ended KIND". */
   Future<Void> end(String kind);
+
+  /** Writes a key for each word. */
+  Future<Void> note(List<String> words);
+
+  /** Returns the keys, one behind the other. A release below level 13 fails the stream. */
+  Future<ReadStream<Buffer>> keys();
 
   /** The service's actor. */
   final class Actor extends ServiceActor implements Errands {
@@ -40,6 +49,17 @@ public interface Errands {
     public Future<Void> end(String kind) {
       turn().put(Buffer.buffer("ended " + kind), Buffer.buffer());
       return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> note(List<String> words) {
+      words.forEach(word -> turn().put(Buffer.buffer(word), Buffer.buffer()));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<ReadStream<Buffer>> keys() {
+      return Future.succeededFuture(turn().scan(new ScanOptions().setPageSize(1)).map(Entry::key));
     }
 
     @Override

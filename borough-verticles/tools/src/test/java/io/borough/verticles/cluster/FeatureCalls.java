@@ -16,6 +16,7 @@ import io.borough.Timer;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
+import io.borough.error.UnavailableException;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.info.BackupInfo;
@@ -23,12 +24,14 @@ import io.borough.info.ErasureInfo;
 import io.borough.info.PendingWork;
 import io.borough.info.ScheduleInfo;
 import io.borough.options.RequestOptions;
+import io.borough.testing.ListStream;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.HttpApi.Answer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -93,6 +97,7 @@ final class FeatureCalls {
     if (Feature.PENDING_WORK.isAvailable(await(client.ring()).featureLevel())) {
       sweep(names);
     }
+    streamThroughAService();
     erase();
     schedule();
     callAsSomebody();
@@ -183,6 +188,20 @@ final class FeatureCalls {
     long count = names.size();
     assertThat(await(client.admin().pending(pattern)).rows()).map(PendingWork.Row::count).containsExactly(count);
     assertThat(await(client.admin().migrate(pattern)).versions()).isEqualTo(Map.of(0, count));
+  }
+
+  /** A sink needs nothing new of its leader. A scan as a reply does, and an election may break it. */
+  private void streamThroughAService() {
+    String name = "errands/streamed-" + round;
+    await(new ListStream<>(List.of("a", "b", "c"), null).pipeTo(client.sink(Errands.class, name, Errands::note)));
+    assertThat(await(client.partition(name).get(Buffer.buffer("c")))).isNotNull();
+    if (await(client.ring()).featureLevel() >= FeatureLevel.LEVEL_13) {
+      patiently().ignoreExceptionsInstanceOf(UnavailableException.class).untilAsserted(() -> {
+        ReadStream<Buffer> keys = await(client.service(Errands.class, name, PATIENT).keys());
+        String all = await(keys.collect(Collectors.mapping(Buffer::toString, Collectors.joining())));
+        assertThat(all).isEqualTo("abc");
+      });
+    }
   }
 
   /** Begins an erasure, which a cluster below its level refuses. Its purge may take a minute, and is not awaited. */

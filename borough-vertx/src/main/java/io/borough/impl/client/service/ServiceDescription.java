@@ -7,13 +7,13 @@ import io.borough.ActorCalls;
 import io.borough.ActorCalls.ServedMethod;
 import io.borough.Shared;
 import io.borough.impl.schema.OpenApiDocument;
+import io.borough.impl.spi.StreamTypes;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.util.Map;
@@ -94,7 +94,7 @@ public final class ServiceDescription {
     JavaType result = returned.hasRawClass(Future.class) ? returned.containedTypeOrUnknown(0) : returned;
     JsonObject json = new JsonObject().put("name", served.name())
         .put("read", method.isAnnotationPresent(Shared.class)).put("parameters", parameters)
-        .put("returns", nameOf(result)).put("stream", result.hasRawClass(ReadStream.class));
+        .put("returns", nameOf(result)).put("stream", StreamTypes.isStream(served.result()));
     if (!values.isEmpty()) {
       json.put("example", values.size() == 1 && values.getValue(0) instanceof JsonObject only ? only : values);
     }

@@ -33,6 +33,7 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.ContextOfCall;
 import io.borough.impl.spi.SentStreams;
+import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Context;
@@ -40,10 +41,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -78,7 +76,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   private boolean holdsPartition = true;
   private TurnCalls.Outlet outlet;
   private Future<?> formerWrites;
-  private volatile Set<TurnPages> scans; // the open ones, or null; a deadline closes them beside a blocked actor
+  private volatile CallScans scans; // null until the first scan
   private ValueCache cache; // of the actor that is called
   private int hits;
   private Context ownContext;
@@ -460,17 +458,21 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     if (hasEnded() || options == null) {
       return Future.failedFuture(refusedScan());
     }
-    return operations.watch(ScanList.of(CallerContext.promise(partition.vertx()), this::stream,
+    return operations.watch(ScanList.of(CallerContext.promise(partition.vertx()), all -> stream(pages(all, false)),
         new ScanOptions(options).setKeys(true).setValues(true), partition.limits()));
   }
 
-  private EntryStream stream(ScanOptions options) {
-    return new ScanStream(partition.vertx(), pages(options, false));
+  private EntryStream stream(TurnPages pages) {
+    return new ScanStream(partition.vertx(), pages);
   }
 
   @Override
   public EntryStream scan(ScanOptions options) {
-    return hasEnded() || options == null ? new FailedScan(refusedScan()) : new TurnScan(stream(options), operations);
+    if (hasEnded() || options == null) {
+      return new FailedScan(refusedScan());
+    }
+    TurnPages pages = pages(options, false);
+    return new TurnScan(stream(pages), pages, operations);
   }
 
   @Override
@@ -493,7 +495,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
 
   private TurnPages pages(ScanOptions options, boolean hold) {
     if (scans == null) {
-      scans = Collections.synchronizedSet(new LinkedHashSet<>());
+      scans = new CallScans();
     }
     TurnPages pages = new TurnPages(partition, leader.shard(), new ScanOptions(options), hold,
         inOrder(this::writtenSoFar), operations, this::screenedPage, scans::remove);
@@ -507,12 +509,28 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     return page.transform(done -> hasEnded() ? Future.failedFuture(isOver()) : page);
   }
 
-  /** Ends the read or the turn with its scans: whatever the actor still does with this view fails from now on. */
+  /** Ends the call, and the scans that its reply does not keep. What the actor still does with this view fails. */
   @Override
   public void end() {
     super.end();
     if (scans != null) {
-      List.copyOf(scans).forEach(TurnPages::close);
+      scans.endCall();
+    }
+  }
+
+  /** Returns the outcome of a call whose reply is sent, once the scans that the reply may read have their snapshots. */
+  public final <T> Future<T> keepScansFor(Future<T> outcome) {
+    if (outcome == null || outcome.isComplete() && scans == null) {
+      return outcome;
+    }
+    return outcome.compose(result -> scans != null && result instanceof Payload reply && !reply.streamNames().isEmpty()
+        ? scans.keepFor(reply).onFailure(cause -> discard.accept(reply)).map(result) : Future.succeededFuture(result));
+  }
+
+  /** Closes the scans that {@link #keepScansFor} has kept, when the streams of the reply have ended. */
+  public final void closeScansAfter(List<OutboundStream> sent) {
+    if (scans != null) {
+      Future.join(sent.stream().map(OutboundStream::ended).toList()).onComplete(ended -> scans.closeAll());
     }
   }
 

@@ -9,6 +9,7 @@ import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.ShardId;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -29,6 +30,7 @@ import java.util.function.UnaryOperator;
  */
 final class TurnPages implements PageSource {
   private final Vertx vertx;
+  private final Context context;
   private final UnaryOperator<Future<ScanPage>> screen;
   private final Consumer<TurnPages> onClose;
   private final ScanOptions options;
@@ -40,6 +42,10 @@ final class TurnPages implements PageSource {
   private Overlay writes;
   private NavigableMap<Buffer, Buffer> ahead; // the puts that no page has reached
   private long remaining; // entries until the limit
+  private Future<Void> opened; // completes with the first page; null until that is fetched
+  private Future<ScanPage> early; // a first page that the reader has not asked for yet, or null
+  private volatile boolean read;
+  private volatile boolean kept;
 
   /**
    * Makes a scan that is not open yet.
@@ -54,6 +60,7 @@ final class TurnPages implements PageSource {
   TurnPages(PartitionCalls partition, ShardId shard, ScanOptions options, boolean hold, Future<Overlay> written,
       OpenOperations operations, UnaryOperator<Future<ScanPage>> screen, Consumer<TurnPages> onClose) {
     this.vertx = partition.vertx();
+    this.context = CallerContext.of(vertx);
     this.screen = screen;
     this.onClose = onClose;
     this.options = options;
@@ -82,15 +89,50 @@ final class TurnPages implements PageSource {
   @Override
   public Future<ScanPage> next(Buffer seek) {
     // A page is always late, so that no handler of a scan runs before the actor has returned its future.
-    Future<ScanPage> page = stored.compose(pages -> next(pages, seek));
+    Future<ScanPage> page = early != null ? early : fetch(seek);
+    early = null;
     return operations.watchStep(CallerContext.later(CallerContext.of(vertx), page));
+  }
+
+  private Future<ScanPage> fetch(Buffer seek) {
+    Future<ScanPage> page = stored.compose(pages -> next(pages, seek));
+    opened = opened == null ? page.mapEmpty() : opened;
+    return page;
+  }
+
+  /** Lets the scan outlive its call. Completes when it has a snapshot, which the first page takes. Thread: any. */
+  Future<Void> keep() {
+    return CallerContext.later(context, Future.succeededFuture()).compose(now -> {
+      if (opened == null) {
+        early = fetch(null);
+      }
+      return opened.andThen(first -> kept = first.succeeded());
+    });
+  }
+
+  boolean isKept() {
+    return kept;
+  }
+
+  boolean isOfIterator() {
+    return hold;
+  }
+
+  /** Notes that the application has got an entry. */
+  void noteRead() {
+    read = true;
+  }
+
+  boolean wasRead() {
+    return read;
   }
 
   private Future<ScanPage> next(PageSource pages, Buffer seek) {
     if (seek != null) {
       ahead = puts.tailMap(seek, true);
     }
-    return screen.apply(pages.next(seek)).map(this::merged);
+    Future<ScanPage> page = pages.next(seek);
+    return (kept ? page : screen.apply(page)).map(this::merged);
   }
 
   private ScanPage merged(ScanPage page) {

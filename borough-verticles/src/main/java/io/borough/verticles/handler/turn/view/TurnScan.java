@@ -23,12 +23,14 @@ import java.util.function.Function;
  */
 final class TurnScan implements EntryStream {
   private final EntryStream scan;
+  private final TurnPages pages;
   private final OpenOperations operations;
   private final FinalEvent<Throwable> failure = new FinalEvent<>(null);
   private volatile boolean hasExceptionHandler;
 
-  TurnScan(EntryStream scan, OpenOperations operations) {
+  TurnScan(EntryStream scan, TurnPages pages, OpenOperations operations) {
     this.scan = scan;
+    this.pages = pages;
     this.operations = operations;
     scan.exceptionHandler(cause -> {
       if (hasExceptionHandler) {
@@ -63,6 +65,7 @@ final class TurnScan implements EntryStream {
     Handler<Entry> guarded = operations.guard(handler);
     scan.handler(handler == null ? null : entry -> {
       boolean wasAnswered = operations.isAnswered();
+      pages.noteRead();
       guarded.handle(entry);
       if (!wasAnswered && operations.isAnsweredByThisThread()) { // another thread may answer while a handler awaits
         scan.close();

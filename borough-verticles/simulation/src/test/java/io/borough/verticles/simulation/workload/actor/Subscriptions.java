@@ -28,12 +28,14 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -43,6 +45,8 @@ import java.util.stream.LongStream;
  *
  * <p>A node calls commit handlers in the order of their turns, at most once, with the revision of their writes, and
  * only for turns that have taken effect. It leaves one out only if it has stopped, or has lost or replaced a replica.
+ *
+ * <p>The room stores a prefix of what is written to a sink. A scan that it returns has the messages of its call's time.
  */
 public final class Subscriptions implements Workload {
 
@@ -53,6 +57,8 @@ public final class Subscriptions implements Workload {
   private final Outcomes outcomes = new Outcomes();
   private final List<Begun> turns = new ArrayList<>();
   private final List<Follower> followers = new ArrayList<>();
+  private final List<List<Long>> dictations = new ArrayList<>(); // the ids that each sink was given
+  private final Map<Long, List<Long>> scanned = new HashMap<>(); // the last number in each run of a call, by its id
   private Users users;
   private long ids;
 
@@ -67,6 +73,14 @@ public final class Subscriptions implements Workload {
 
     /** Returns the index of the call's turn. */
     Future<Integer> act(long id, Act act);
+
+    Future<Integer> sayAll(List<Long> ids);
+
+    @Shared
+    Future<ReadStream<Page.Row<Long, Message>>> history(long call);
+
+    /** Returns the history from a turn, in small pages, with what the turns before it have on its way to the log. */
+    Future<ReadStream<Page.Row<Long, Message>>> historyInTurn(long call);
 
     /** Ends the streams. */
     Future<Void> dismiss();
@@ -108,34 +122,62 @@ public final class Subscriptions implements Workload {
 
     @Override
     public Future<Integer> act(long id, Act act) {
-      Message message = new Message(last.get() + 1, id, turns.size());
+      return act(List.of(id), act);
+    }
+
+    @Override
+    public Future<Integer> sayAll(List<Long> batch) {
+      return act(batch, Act.SAY);
+    }
+
+    @Override
+    public Future<ReadStream<Page.Row<Long, Message>>> history(long call) {
+      scanned.get(call).add(last.get());
+      return users.perhapsLater(Future.succeededFuture(messages.scan()));
+    }
+
+    @Override
+    public Future<ReadStream<Page.Row<Long, Message>>> historyInTurn(long call) {
+      scanned.get(call).add(last.get());
+      ScanOptions range = new ScanOptions().setPrefix(Buffer.buffer(":messages/")).setPageSize(4 * PAGE);
+      return users.perhapsLater(Future.succeededFuture(turn().scan(range).map(entry -> {
+        Message message = Json.decodeValue(entry.value(), Message.class);
+        return new Page.Row<>(message.number(), message);
+      })));
+    }
+
+    private Future<Integer> act(List<Long> batch, Act act) {
+      int turn = turns.size();
+      List<Message> said =
+          IntStream.range(0, batch.size()).mapToObj(at -> new Message(last.get() + 1 + at, batch.get(at), turn))
+              .toList();
       Begun begun = new Begun(act, host.node);
       turns.add(begun);
       Future<?> ready = users.random().nextInt(10) > 0 ? Future.succeededFuture() // or a commit handler ends this turn
           : Future.any(lastCommit.future(), Vertx.currentContext().owner().timer(20));
       lastCommit = Promise.promise();
-      turn().onCommit(revision -> committed(message, begun, revision)).onCommit(lastCommit::complete);
+      turn().onCommit(revision -> committed(turn, said, begun, revision)).onCommit(lastCommit::complete);
       if (act != Act.WRITE_NOTHING) {
-        last.set(message.number());
-        messages.put(message.number(), message);
+        last.update(before -> before + said.size());
+        said.forEach(message -> messages.put(message.number(), message));
       }
       return switch (act) {
         case REFUSE -> throw new HandlerException(409, "REFUSED", "as the caller has asked");
         case THROW -> throw new IllegalStateException("as the caller has asked");
-        default -> users.perhapsLater(ready.map(message.turn()));
+        default -> users.perhapsLater(ready.map(turn));
       };
     }
 
-    private void committed(Message message, Begun begun, long revision) {
-      if (message.turn() <= host.lastCommitted) {
+    private void committed(int turn, List<Message> said, Begun begun, long revision) {
+      if (turn <= host.lastCommitted) {
         users.cluster().world().fail(new AssertionError(host.node + " calls the commit handler of turn "
-            + message.turn() + " after that of turn " + host.lastCommitted));
+            + turn + " after that of turn " + host.lastCommitted));
       }
       Probes.reached("a commit handler runs after its actor was deactivated", deactivated);
-      host.lastCommitted = message.turn();
+      host.lastCommitted = turn;
       begun.revision = revision;
       if (begun.act == Act.SAY) {
-        readers.publish(message);
+        said.forEach(readers::publish);
       }
     }
 
@@ -235,6 +277,37 @@ public final class Subscriptions implements Workload {
       users.repeat("failing turn", 3_000, (node, id) -> fail(node, id % 2 == 0 ? Act.REFUSE : Act.THROW));
     }
     users.repeat("glance", 2_000, (node, id) -> glance(node));
+    users.repeat("dictation", 3_000, (node, id) -> dictate(node));
+    users.repeat("history", 3_000, this::readHistory);
+  }
+
+  /** Writes to a sink with pauses, so that some writes wait behind a batch. */
+  private Future<Void> dictate(Borough node) {
+    WriteStream<Long> sink = node.sink(Room.class, ROOM, users.deadline(), Room::sayAll).exceptionHandler(told -> { });
+    List<Long> dictated = LongStream.generate(() -> ++ids).limit(users.random().nextInt(1, PAGE)).boxed().toList();
+    dictations.add(dictated);
+    Vertx vertx = Vertx.currentContext().owner();
+    Future<Void> written = Future.succeededFuture();
+    for (long id : dictated) {
+      written = written.compose(now -> {
+        outcomes.note(id, sink.write(id));
+        return vertx.timer(users.random().nextInt(1, 6));
+      });
+    }
+    return written.compose(all -> sink.end());
+  }
+
+  private Future<Long> readHistory(Borough node, long call) {
+    Room room = node.service(Room.class, ROOM, users.deadline());
+    int followed = followers.get(0).read.size();
+    scanned.put(call, new ArrayList<>());
+    return (users.random().nextBoolean() ? room.history(call) : room.historyInTurn(call))
+        .compose(rows -> rows.collect(Collectors.mapping(Page.Row::key, Collectors.toList()))).map(numbers -> {
+          long count = numbers.size();
+          assertThat(numbers).as("the rows of a scan").isEqualTo(LongStream.rangeClosed(1, count).boxed().toList());
+          assertThat(count).as("the length of a scan").isIn(scanned.get(call)).isGreaterThanOrEqualTo(followed);
+          return count;
+        });
   }
 
   private Future<Void> burst(Borough node) {
@@ -277,6 +350,10 @@ public final class Subscriptions implements Workload {
         node.partition(ROOM).list(new ScanOptions().setPrefix(Buffer.buffer(":messages/"))));
     List<Message> stored = entries.stream().map(entry -> Json.decodeValue(entry.value(), Message.class)).toList();
     outcomes.check("messages", stored.stream().map(Message::id).toList());
+    for (List<Long> dictated : dictations) {
+      List<Long> found = stored.stream().map(Message::id).filter(dictated::contains).toList();
+      assertThat(found).as("what a sink has stored").isEqualTo(dictated.subList(0, found.size()));
+    }
     users.eventually(() -> followers.forEach(each -> assertThat(each.read).as("what was followed").isEqualTo(stored)));
 
     Map<Integer, Long> revisions = new HashMap<>(); // by the turns that have written

@@ -1,0 +1,203 @@
+package io.borough.examples.streaming;
+
+import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.Channel;
+import io.borough.ItemStream;
+import io.borough.Page.Row;
+import io.borough.ServiceActor;
+import io.borough.Shared;
+import io.borough.Table;
+import io.borough.Value;
+import io.borough.error.HandlerException;
+import io.borough.junit5.BoroughCluster;
+import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Deploy;
+import io.borough.options.ActorOptions;
+import io.borough.testing.ListStream;
+import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
+import io.borough.web.BoroughWeb;
+import io.smallrye.mutiny.Multi;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
+import io.vertx.ext.web.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The streams of docs/guide/services.md, and their other forms. */
+@NodeTest
+@BoroughTest(callSeconds = 60)
+class ServiceStreamsTest {
+  private static final Set<String> CANCELLED = ConcurrentHashMap.newKeySet();
+
+  // snippet: service-streams
+  record Line(String text) {}
+
+  interface Log {
+    void append(List<Line> batch);
+
+    @Shared
+    Future<ReadStream<Row<Long, Line>>> since(long number);
+  }
+
+  static class LogActor extends ServiceActor implements Log {
+    final Value<Long> count = declareValue("count", Long.class, 0L);
+    final Table<Long, Line> lines = declareTable("lines", Long.class, Line.class);
+
+    @Override
+    public void append(List<Line> batch) {
+      batch.forEach(line -> lines.put(count.update(last -> last + 1), line));
+    }
+
+    @Override
+    public Future<ReadStream<Row<Long, Line>>> since(long number) {
+      return Future.succeededFuture(lines.after(number).scan());
+    }
+  }
+  // end
+
+  interface Forms extends Log {
+    void sign(List<String> texts);
+
+    @Shared
+    Flow.Publisher<Line> published();
+
+    Future<ItemStream<Row<Long, Line>>> piped();
+
+    Future<Flow.Publisher<Long>> endless();
+
+    Future<ItemStream<Long>> refused();
+
+    void endlessLater();
+  }
+
+  static final class FormsActor extends LogActor implements Forms {
+    @Override
+    public void sign(List<String> texts) {
+      append(texts.stream().map(text -> new Line(text + turn().principal().name())).toList());
+    }
+
+    @Override
+    public Flow.Publisher<Line> published() {
+      return Multi.createFrom().publisher(ItemStream.of(lines.scan()).toPublisher()).map(Row::value)
+          .emitOn(Runnable::run); // reads ahead within the call
+    }
+
+    @Override
+    public Future<ItemStream<Row<Long, Line>>> piped() {
+      Channel<Row<Long, Line>> channel = Channel.create();
+      lines.scan().pipeTo(channel);
+      return Future.succeededFuture(channel.reader());
+    }
+
+    @Override
+    public Future<Flow.Publisher<Long>> endless() {
+      String name = turn().partition();
+      return Future.succeededFuture(Multi.createFrom().range(0, Integer.MAX_VALUE).map(Long::valueOf)
+          .onCancellation().invoke(() -> CANCELLED.add(name)));
+    }
+
+    @Override
+    public Future<ItemStream<Long>> refused() {
+      return Future.succeededFuture(ItemStream.of(Multi.createFrom().failure(new HandlerException(409, "NO", "no"))));
+    }
+
+    @Override
+    public void endlessLater() {
+      turn().setTimer("later", Duration.ZERO, Forms.class, Forms::endless);
+    }
+  }
+
+  @Deploy
+  static Future<?> deploy(Borough node) {
+    return Future.all(node.deployService("log/*", Log.class, LogActor::new, new ActorOptions()),
+        node.deployService("forms/*", Forms.class, FormsActor::new, new ActorOptions()),
+        node.deployService("worker/*", Forms.class, FormsActor::new,
+            new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+  }
+
+  private static List<Line> lines(int count) {
+    return IntStream.range(0, count).mapToObj(number -> new Line("line " + number)).toList();
+  }
+
+  private static <T> List<T> all(ReadStream<T> stream) {
+    return await(stream.collect(Collectors.toList()));
+  }
+
+  @Test
+  @SmokeTest
+  void linesFlowIntoALogAndOutOfIt(Borough borough) {
+    ReadStream<Line> source = new ListStream<>(lines(50), null);
+    // snippet: service-streams-calls
+    Future<Long> counted = source.pipeTo(borough.sink(Log.class, "log/door", Log::append))
+        .compose(stored -> borough.service(Log.class, "log/door").since(0))
+        .compose(rows -> rows.collect(Collectors.counting()));
+    // end
+    assertThat(await(counted)).isEqualTo(50);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"forms/many", "worker/many"})
+  void aScanOfManyPagesFeedsAPublisherAndAChannel(String name, Borough borough) {
+    List<Line> lines = lines(5_000);
+    await(new ListStream<>(lines, null).pipeTo(borough.sink(Forms.class, name, Forms::append)));
+    Forms forms = borough.service(Forms.class, name);
+    assertThat(all(ItemStream.of(forms.published()))).isEqualTo(lines);
+    assertThat(all(await(forms.piped()))).map(Row::value).isEqualTo(lines);
+  }
+
+  @Test
+  void aPublisherIsCancelledWithoutAReaderAndPassesItsRefusalOn(Borough borough) {
+    Forms forms = borough.service(Forms.class, "forms/taken");
+    assertThat(all(ItemStream.of(Multi.createFrom().publisher(await(forms.endless())).select().first(3))))
+        .containsExactly(0L, 1L, 2L);
+    await(borough.run(Forms.class, "forms/discarded", Forms::endless));
+    await(borough.run(Forms.class, "forms/timer", Forms::endlessLater));
+    Awaitility.await().untilAsserted(() ->
+        assertThat(CANCELLED).contains("forms/taken", "forms/discarded", "forms/timer"));
+    assertThat(failure(await(forms.refused()).collect(Collectors.toList()))).isInstanceOf(HandlerException.class);
+  }
+
+  @Test
+  void aSinkActsForWhoeverHasMadeItAlsoAfterTheResponse(BoroughCluster cluster) {
+    await(cluster.as("ada").sink(Forms.class, "forms/signed", Forms::sign).end("by "));
+
+    Vertx vertx = cluster.node(0).vertx();
+    Promise<WriteStream<String>> made = Promise.promise();
+    Router router = Router.router(vertx);
+    router.route().handler(routing -> {
+      BoroughWeb.setPrincipal(routing, "bob");
+      WriteStream<String> sink = cluster.borough().sink(Forms.class, "forms/signed", Forms::sign);
+      routing.end().map(sink).onComplete(made);
+    });
+    HttpServer server = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));
+    HttpClient http = vertx.createHttpClient();
+    await(http.request(HttpMethod.GET, server.actualPort(), "127.0.0.1", "/").compose(HttpClientRequest::send));
+    await(await(made.future()).end("by "));
+    await(Future.all(http.close(), server.close()));
+    assertThat(all(await(cluster.borough().service(Forms.class, "forms/signed").since(0))))
+        .map(row -> row.value().text()).containsExactly("by ada", "by bob");
+  }
+}
