@@ -146,6 +146,21 @@ class StreamEndsTest {
   }
 
   @Test
+  void aConnectionServesItsNextRequestAfterARefusedFileOfAForm() {
+    serve(request -> Future.failedFuture(new HandlerException(415, "NO_FILM", "not a film")));
+    route(form -> form.setExpectMultipart(true).uploadHandler(file -> borough
+        .request(name, Payload.of(null).stream("body", file), PATIENT)
+        .onFailure(cause -> form.response().setStatusCode(415).end())));
+    String form = "--cut\r\nContent-Disposition: form-data; name=\"f\"; filename=\"f\"\r\n\r\n" + "x".repeat(2 * MIB)
+        + "\r\n--cut--\r\n";
+    for (int i = 0; i < 3; i++) {
+      assertThat(await(http.request(HttpMethod.POST, server.actualPort(), HOST, "/")
+          .compose(request -> request.putHeader("content-type", "multipart/form-data; boundary=cut").send(form)))
+          .statusCode()).isEqualTo(415);
+    }
+  }
+
+  @Test
   void anUploadThatNoHandlerHasReadCanBeSentAgainLater() {
     serve(request -> lengthOf(request.payload()).map(length -> Payload.of(length.toString())));
     route(upload -> borough.request("", Payload.of(null).stream("body", upload))

@@ -76,6 +76,11 @@ public final class Sources {
     }
   }
 
+  /** Returns whether a source that is {@linkplain #giveBack given back} holds nothing for good if nobody reads it. */
+  public static boolean endsByItself(ReadStream<?> source) {
+    return source instanceof Releasable || source instanceof HttpServerRequest;
+  }
+
   /** Notes that a source is to be read later. It may have been {@linkplain #giveBack given back} before. */
   public static void take(ReadStream<?> source) {
     if (source instanceof HttpServerRequest upload) {

@@ -80,7 +80,7 @@ final class OfferedStreams {
       offer.ended().onComplete(ended -> {
         if (offer.isUnused()) {
           offer.withdraw();
-          if (failure == null) {
+          if (failure == null || isOfHandler(failure) && !Sources.endsByItself(sources.get(name))) {
             Sources.release(sources.get(name), ended.cause());
           } else {
             Sources.giveBack(sources.get(name), failure);
@@ -89,5 +89,13 @@ final class OfferedStreams {
         SentStreams.report(payload, name, offer.isUnused() && failure != null ? failure : ended.cause());
       });
     });
+  }
+
+  /** Returns whether a handler has had the streams, though its answer may have overtaken their first credit. */
+  private static boolean isOfHandler(BoroughException failure) {
+    return switch (failure.code()) {
+      case HANDLER_REFUSED, HANDLER_FAILED, TURN_FAILED -> true;
+      default -> false;
+    };
   }
 }
