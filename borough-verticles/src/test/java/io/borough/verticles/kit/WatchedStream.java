@@ -103,7 +103,7 @@ public final class WatchedStream {
   public void verifySender(String what) {
     if (sent != null) {
       assertThat(sent.isComplete()).as("the sender of %s is told", what).isTrue();
-      assertThat(channel.end().isComplete() && stopped).as("the source of %s is released", what).isTrue();
+      assertThat(stopped && channel.end().isComplete()).as("the source of %s is released", what).isTrue();
       assertThat(sent.failed() || isWhole()).as("%s counts as sent only if it was read", what).isTrue();
     }
   }

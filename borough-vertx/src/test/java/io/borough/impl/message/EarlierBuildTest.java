@@ -209,6 +209,16 @@ class EarlierBuildTest {
     assertThat(earlier.firstOpen()).isZero();
   }
 
+  /** An earlier build never gets it, because it needs level 13. */
+  @Test
+  void theIdleTimeoutOfARequestFollowsItsPrincipalOrTwoEmptyTexts() {
+    PayloadParts nothing = new PayloadParts(0, null, Buffer.buffer(), List.of(), List.of());
+    HandlerRequest request = new HandlerRequest(ShardId.of(1), "p", nothing, Buffer.buffer("id"), false, true,
+        List.of(), 0, List.of(), 7, null, 258);
+    assertThat(hex(request)).endsWith("0000000000000007" + "00000000" + "00000000" + "0000000000000102");
+    assertThat(MessageType.HANDLER_REQUEST.read(reader(hex(request)))).isEqualTo(request);
+  }
+
   /** An earlier build stops reading after the IP address, and finds no turns. */
   @Test
   void thePatternsOfHandlersFollowAllThatAnEarlierBuildReads() {

@@ -25,10 +25,11 @@ import io.borough.info.PendingWork;
 import io.borough.info.ScheduleInfo;
 import io.borough.options.RequestOptions;
 import io.borough.testing.ListStream;
+import io.borough.testing.SilentSource;
 import io.borough.verticles.kit.ForkedCluster;
 import io.borough.verticles.kit.ForkedNode;
-import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.kit.HttpApi.Answer;
+import io.borough.verticles.kit.HttpApi;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -103,6 +104,7 @@ final class FeatureCalls {
     callAsSomebody();
     limitTasks();
     sendInOrder();
+    upload();
     previousNames = names;
     previousErrands = errands;
   }
@@ -247,6 +249,20 @@ final class FeatureCalls {
     Future<Payload> other =
         client.request("counter/ada", Payload.of("next"), options.setPrincipal(Principal.of("eve")));
     assertThat(await(other.map("replayed").otherwise(Throwable::getMessage))).contains("had the same id");
+  }
+
+  /** Sends a stream with an idle timeout, which a cluster below its level refuses. The actor reads nothing of it. */
+  private void upload() {
+    boolean available = Feature.IDLE_TIMEOUTS.isAvailable(await(client.ring()).featureLevel());
+    Payload payload = Payload.of("next").stream("body", new SilentSource());
+    try {
+      await(client.request("counter/upload", payload, new RequestOptions(PATIENT).setIdleTimeoutMs(60_000)));
+    } catch (RejectedException e) {
+      assertThat(!available && e.code() == ErrorCode.UNSUPPORTED).as(e.toString()).isTrue();
+    } catch (BoroughException e) { // a stream that has begun does not follow an election
+      assertThat(e.code()).as(e.toString()).isIn(ErrorCode.LEADERSHIP_LOST, ErrorCode.STREAM_RESET);
+    }
+    assertThat(await(payload.sent("body").map("read").otherwise("released"))).isEqualTo("released");
   }
 
   /** Limits the errands' tasks, which a cluster below its level refuses. The next round runs under this limit. */

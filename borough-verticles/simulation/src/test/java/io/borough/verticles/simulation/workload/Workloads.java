@@ -4,6 +4,7 @@ import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.simulation.workload.actor.Circles;
 import io.borough.verticles.simulation.workload.actor.Counts;
 import io.borough.verticles.simulation.workload.actor.Crowds;
+import io.borough.verticles.simulation.workload.actor.Duplexes;
 import io.borough.verticles.simulation.workload.actor.Floods;
 import io.borough.verticles.simulation.workload.actor.Lifecycles;
 import io.borough.verticles.simulation.workload.actor.Repeats;
@@ -51,6 +52,7 @@ public final class Workloads {
         new Circles(),
         new Counts(),
         new Crowds(),
+        new Duplexes(),
         new Erasures(),
         new Expiries(),
         new Feeds(),
