@@ -206,9 +206,10 @@ class DeployedHandlersTest {
     Promise<Payload> late = Promise.promise();
     Given former = new Given("next/*", late.future());
     String id = await(vertx.deployVerticle(former));
+    // On a context, the undeployment has begun when the call returns.
+    Future<Future<Void>> undeploying = former.called.future().map(called -> vertx.undeploy(id));
     Future<String> first = ask("next/a");
-    await(former.called.future());
-    Future<Void> undeployed = vertx.undeploy(id);
+    Future<Void> undeployed = await(undeploying);
     Future<String> second = ask("next/a");
     await(ask("taken/a")); // which the dispatcher takes after it
     await(vertx.deployVerticle(new Given("next/*", Future.succeededFuture(Payload.of("new")))));
