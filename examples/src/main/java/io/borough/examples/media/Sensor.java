@@ -1,0 +1,41 @@
+package io.borough.examples.media;
+
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonObject;
+
+/** A plain verticle that knows only the event bus. It notes a line twice a second, and prints what was stored. */
+public final class Sensor extends VerticleBase {
+  private static final long PAUSE_MS = 500;
+  private static final int ATTEMPTS = 10; // of the first and the last line, which may meet an election
+
+  private long number = System.currentTimeMillis(); // above the numbers of its earlier runs
+  private long timer;
+
+  @Override
+  public Future<?> start() {
+    timer = vertx.setPeriodic(PAUSE_MS, tick -> note("motion"));
+    return confirm("on", ATTEMPTS);
+  }
+
+  @Override
+  public Future<?> stop() {
+    vertx.cancelTimer(timer);
+    return confirm("off", ATTEMPTS);
+  }
+
+  private Future<Void> confirm(String text, int attempts) {
+    return note(text).recover(cause -> attempts == 1 ? Future.failedFuture(cause)
+        : vertx.timer(PAUSE_MS).compose(paused -> confirm(text, attempts - 1)));
+  }
+
+  private Future<Void> note(String text) {
+    JsonObject line = JsonObject.of("number", number++, "text", text);
+    DeliveryOptions options = new DeliveryOptions()
+        .addHeader("partition", "log/" + config().getString("sensor", "sensor")).addHeader("action", "note");
+    return vertx.eventBus().request("logs", line, options)
+        .andThen(reply -> System.out.println(reply.succeeded() ? "stored " + line : "unconfirmed: " + reply.cause()))
+        .mapEmpty();
+  }
+}

@@ -1,0 +1,44 @@
+package io.borough.examples.media;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.ProcessTest;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The whole example under Vert.x's launcher, with {@code --conf} and with {@code --cluster} on Hazelcast. */
+@ProcessTest
+@ExtendWith(VertxExtension.class)
+class MediaExampleTest {
+  @Test
+  void nothingAcknowledgedIsLostByAKillWithinAStream(Vertx vertx, @TempDir Path folder) throws Exception {
+    List<String> printed = new CopyOnWriteArrayList<>();
+    StringBuilder logs = new StringBuilder();
+    long began = System.nanoTime();
+    try {
+      MediaExample.run(vertx, folder, line -> {
+        System.out.println((System.nanoTime() - began) / 1_000_000 + " ms: " + line);
+        printed.add(line);
+      });
+    } finally {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.log")) {
+        for (Path file : files) {
+          logs.append(file).append('\n').append(Files.readString(file));
+        }
+      }
+      System.out.println(logs);
+    }
+    List<String> facts = printed.stream().filter(line -> !line.startsWith(" ")).toList();
+    assertThat(Files.readString(Path.of("..", "docs", "guide", "handlers.md")))
+        .contains("MediaExample\n" + String.join("\n", facts) + "\n```");
+    assertThat(logs).doesNotContain("cleanly", "serves nothing");
+  }
+}
