@@ -16,6 +16,7 @@ import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestNode;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
@@ -24,8 +25,10 @@ import io.borough.verticles.gateway.RawHttp;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.OpenOptions;
 import io.vertx.core.http.ClientWebSocket;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -48,8 +51,11 @@ import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.CorsHandler;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,6 +74,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -293,6 +300,8 @@ class StreamingRoutesTest {
     }
     assertThat(ask(http, "POST /login/logs/who?a=1", null, LOGIN).body()).hasToString("ada who a=1");
     assertThat(ask(http, "PUT /careless/media/cut/a", FILM).body().toString()).contains("must pause the request");
+    assertThat(ask(http, "PUT /buffered/media/cut/a", Buffer.buffer("--x--\r\n"),
+        "Content-Type: multipart/form-data; boundary=x").body().toString()).contains("keeps no multipart body");
     assertThat(entries("media/cut")).isZero();
   }
 
@@ -395,13 +404,46 @@ class StreamingRoutesTest {
     until(() -> entries("media/left") == 0);
 
     await(borough.partition("media/long").putBlob(Buffer.buffer("a"),
-        new ListStream<>(Collections.nCopies(http == HttpVersion.HTTP_2 ? 1 : 10, FILM), null)));
+        new ListStream<>(Collections.nCopies(http == HttpVersion.HTTP_2 ? 4 : 10, FILM), null)));
     HttpClientRequest download = open(http, "GET /media/long/a");
     download.response().onSuccess(HttpClientResponse::pause);
     download.end();
     until(() -> metrics().contains("borough_storage_scans_open 1.0"));
     leave(download);
     until(() -> metrics().contains("borough_storage_scans_open 0.0"));
+  }
+
+  @Test
+  void anUploadOutlastsItsTimeoutButNotItsIdleTimeout() {
+    RequestOptions brief = new RequestOptions().setTimeoutMs(50);
+    router.post("/steady").handler(BoroughWeb.streamHandler(borough, "log/count", brief.setIdleTimeoutMs(60_000)));
+    router.post("/silent").handler(BoroughWeb.streamHandler(borough, "log/count", brief.setIdleTimeoutMs(200)));
+    HttpClientRequest steady = open(HttpVersion.HTTP_2, "POST /steady").setChunked(true);
+    HttpClientRequest silent = open(HttpVersion.HTTP_2, "POST /silent").setChunked(true);
+    Future<Answer> counted = answerOf(steady);
+
+    steady.write("a");
+    silent.write("a");
+    assertThat(await(silent.response()).statusCode()).isGreaterThanOrEqualTo(500);
+    steady.end("b");
+
+    assertThat(await(counted).body()).hasToString("2");
+  }
+
+  @BothVersions
+  void aFileIsSentAndAStreamThatFailsAtOnceGivesItsStatus(HttpVersion http, Vertx vertx, @TempDir Path folder)
+      throws IOException {
+    String path = Files.write(folder.resolve("film"), FILM.getBytes()).toString();
+    Promise<Void> closed = Promise.promise();
+    router.get("/file").handler(routing -> vertx.fileSystem().open(path, new OpenOptions())
+        .compose(file -> BoroughWeb.send(routing, file).eventually(file::close)).onComplete(closed));
+    Channel<Buffer> failed = Channel.create();
+    failed.fail(new HandlerException(409, "BUSY", "not now"));
+    router.get("/failed").handler(routing -> BoroughWeb.send(routing, failed.reader()));
+
+    assertThat(ask(http, "GET /file", null).body().equals(FILM)).isTrue();
+    await(closed.future());
+    assertThat(ask(http, "GET /failed", null).status()).isEqualTo(409);
   }
 
   private static void leave(HttpClientRequest request) {

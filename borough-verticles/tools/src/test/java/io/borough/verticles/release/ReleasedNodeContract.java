@@ -3,10 +3,13 @@ package io.borough.verticles.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
+import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.io.DurableFiles;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +49,9 @@ abstract class ReleasedNodeContract {
       seen.put("responses.txt", gateway.responses(release.script("requests.txt")));
       seen.put("outputs.txt", gateway.outputs(CommandRunner.IN_PROCESS, release.script("commands.txt")));
       seen.put("metrics.txt", gateway.metrics());
+      if (release.facts("data.txt").subjects().contains("blob flushed")) { // the first release has no blobs
+        assertRangeOfStoredBlob(gateway);
+      }
       Map<String, Facts> recorded = new LinkedHashMap<>();
       for (String file : seen.keySet()) {
         recorded.put(file, release.facts(file));
@@ -53,6 +59,13 @@ abstract class ReleasedNodeContract {
       assertSoftly(softly -> seen.forEach((file, facts) -> softly.assertThat(recorded.get(file).missingFrom(facts))
           .as(() -> file + "; this build has " + recorded.get(file).differencesIn(facts)).isEmpty()));
     }
+  }
+
+  private static void assertRangeOfStoredBlob(GatewayFacts gateway) {
+    int port = URI.create(gateway.environment().get("BOROUGH_URL")).getPort();
+    String path = "/partitions/blobs/blobs/flushed";
+    assertThat(RawHttp.ask(port, "GET", path, "Range: bytes=200001-270000").body())
+        .isEqualTo(Arrays.copyOfRange(RawHttp.ask(port, "GET", path).body(), 200_001, 270_001));
   }
 
   /** A request that is sent again after an upgrade would take effect a second time. */
