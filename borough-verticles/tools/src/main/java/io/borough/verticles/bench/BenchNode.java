@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** A {@code borough node} process with this process's Java, class path and JVM flags. Thread: one at a time. */
+/** A node's process, with this process's Java, class path and JVM flags. Thread: one at a time. */
 final class BenchNode {
   private static final long ANSWER_SECONDS = 180; // a dozen nodes may share two cores
   private static final long STOP_SECONDS = 20;
@@ -32,13 +32,30 @@ final class BenchNode {
   private final BufferedReader out;
   private JsonObject ready;
 
-  /** Starts the process, with a {@link ThreadCounter} if it is to be counted. */
+  /** Starts {@code borough node}, with a {@link ThreadCounter} if it is to be counted. */
   BenchNode(Path folder, List<String> flags, boolean counted) throws IOException {
+    this(folder, nodeCommand(folder, flags, counted));
+  }
+
+  /** Starts a program: a main class and its arguments. */
+  BenchNode(Path folder, List<String> program) throws IOException {
     this.folder = Files.createDirectories(folder);
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     words.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    words.addAll(program);
+    ProcessBuilder builder = new ProcessBuilder(words)
+        .redirectError(ProcessBuilder.Redirect.to(folder.resolve("stderr.log").toFile()));
+    builder.environment().keySet().removeIf(name -> name.startsWith("BOROUGH_")); // flags of the caller's own node
+    builder.environment().remove("JDK_JAVA_OPTIONS"); // already among the JVM flags
+    builder.environment().remove("JAVA_TOOL_OPTIONS");
+    process = builder.start();
+    out = process.inputReader(StandardCharsets.UTF_8);
+  }
+
+  private static List<String> nodeCommand(Path folder, List<String> flags, boolean counted) {
+    List<String> words = new ArrayList<>();
     words.add(counted ? "io.borough.verticles.cli.CountedNode" : "io.borough.verticles.cli.BoroughCommand");
     words.addAll(List.of("node", "--data", folder.resolve("data").toString()));
     words.addAll(List.of("--handler", BenchVerticle.class.getName()));
@@ -47,13 +64,7 @@ final class BenchNode {
     words.addAll(List.of("--actor", BenchAccount.PATTERN + "=" + BenchAccount.class.getName()));
     words.addAll(List.of("--task", BenchTask.NAME + "=" + BenchTask.class.getName()));
     words.addAll(flags);
-    ProcessBuilder builder = new ProcessBuilder(words)
-        .redirectError(ProcessBuilder.Redirect.to(folder.resolve("stderr.log").toFile()));
-    builder.environment().keySet().removeIf(name -> name.startsWith("BOROUGH_")); // flags of the caller's own node
-    builder.environment().remove("JDK_JAVA_OPTIONS"); // already among the JVM flags
-    builder.environment().remove("JAVA_TOOL_OPTIONS");
-    process = builder.start();
-    out = process.inputReader(StandardCharsets.UTF_8);
+    return words;
   }
 
   /** Waits until the node is ready. */

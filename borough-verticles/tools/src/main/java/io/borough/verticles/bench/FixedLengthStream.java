@@ -4,24 +4,33 @@ import io.borough.impl.stream.PullStream;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.util.List;
 import java.util.function.LongConsumer;
 
-/** A stream of a fixed number of bytes that reuses one chunk. Thread: the driver's event loop. */
+/** A stream of a fixed number of bytes that reuses its chunks. Thread: the driver's event loop. */
 final class FixedLengthStream extends PullStream<Buffer, ReadStream<Buffer>> {
   private static final int CHUNK_BYTES = 64 * 1024;
   private static final Buffer CHUNK = Buffer.buffer(new byte[CHUNK_BYTES]);
 
   private final LongConsumer delivered;
+  private final List<Buffer> chunks;
   private int left;
+  private int next;
 
   /**
-   * Creates a stream.
+   * Creates a stream of zeros.
    *
    * @param bytes the length of the stream
    * @param delivered receives the length of each delivered chunk
    */
   FixedLengthStream(int bytes, LongConsumer delivered) {
+    this(bytes, List.of(CHUNK), delivered);
+  }
+
+  /** Creates a stream that gives the chunks in turn. */
+  FixedLengthStream(int bytes, List<Buffer> chunks, LongConsumer delivered) {
     super(Vertx.currentContext());
+    this.chunks = chunks;
     this.left = bytes;
     this.delivered = delivered;
   }
@@ -31,7 +40,8 @@ final class FixedLengthStream extends PullStream<Buffer, ReadStream<Buffer>> {
     if (left == 0) {
       return null;
     }
-    Buffer chunk = left < CHUNK_BYTES ? CHUNK.slice(0, left) : CHUNK;
+    Buffer whole = chunks.get(next++ % chunks.size());
+    Buffer chunk = left < whole.length() ? whole.slice(0, left) : whole;
     left -= chunk.length();
     delivered.accept(chunk.length());
     return chunk;

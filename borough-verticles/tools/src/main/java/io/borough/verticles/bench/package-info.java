@@ -1,6 +1,7 @@
 /**
  * Measures a cluster with a closed-loop load generator in one driver, and the resource usage of the nodes.
  *
- * <p>Start with {@link io.borough.verticles.bench.Bench}.
+ * <p>Start with {@link io.borough.verticles.bench.Bench}, and with {@link io.borough.verticles.bench.Comparison} for
+ * the measurements beside plain Vert.x.
  */
 package io.borough.verticles.bench;

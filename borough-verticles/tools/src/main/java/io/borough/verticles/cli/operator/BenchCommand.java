@@ -4,6 +4,8 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.bench.Bench;
 import io.borough.verticles.bench.BenchCounter;
+import io.borough.verticles.bench.ComparedWork;
+import io.borough.verticles.bench.Comparison;
 import io.borough.verticles.bench.Operation;
 import io.borough.verticles.bench.Workload;
 import io.borough.verticles.cli.http.GatewayAccess;
@@ -21,12 +23,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Measures a running cluster, or a cluster that it starts. */
 @Command(
@@ -37,7 +43,8 @@ import picocli.CommandLine.Option;
     description = {
       "Measures a cluster with a closed loop: a fixed number of operations is in flight, and each completed one is",
       "followed by another. With --embedded it starts nodes, uses them as a client node does, and removes them.",
-      "With --url it uses a running cluster over HTTP and leaves entries in the partitions bench-0, bench-1, and so on."
+      "With --url it uses a running cluster over HTTP and leaves entries in the partitions bench-0, bench-1 and so on.",
+      "With --beside-vertx it starts one node, and measures Borough and plain Vert.x in alternating rounds."
     })
 public final class BenchCommand implements Callable<Integer> {
   private static final int MAX_NODES = 16;
@@ -48,8 +55,14 @@ public final class BenchCommand implements Callable<Integer> {
   private static final int MAX_RATE = 1_000_000;
   private static final double MAX_SECONDS = 3_600;
   private static final int PROGRESS_WIDTH = 78;
+  private static final int MAX_ROUNDS = 1_000;
+  private static final Set<String> COMPARISON_FLAGS = Set.of("--beside-vertx", "--transport", "--stream-bytes",
+      "--inflight", "--warmup", "--seconds", "--rounds", "--data", "--output");
 
   private final Console console;
+
+  @Spec
+  private CommandSpec spec;
 
   @ArgGroup(multiplicity = "1")
   private Where where;
@@ -89,7 +102,7 @@ public final class BenchCommand implements Callable<Integer> {
   private int batch = 100;
 
   @Option(names = "--stream-bytes", paramLabel = "BYTES", converter = FlagValues.Bytes.class,
-      description = "The length of a stream; 64MiB by default.")
+      description = "The length of a stream or a blob; 64MiB by default.")
   private long streamBytes = 64 * 1024 * 1024;
 
   @Option(names = "--rate", paramLabel = "COUNT", description = "The puts a second of watch; 2000 by default.")
@@ -115,8 +128,11 @@ public final class BenchCommand implements Callable<Integer> {
       description = "The warm-up before a measurement; 5 by default.")
   private double warmUp = 5;
 
+  @Option(names = "--rounds", paramLabel = "COUNT", description = "The rounds of --beside-vertx; 3 by default.")
+  private int rounds = 3;
+
   @Option(names = "--data", paramLabel = "FOLDER",
-      description = "The parent of the folder for the nodes of --embedded; the working directory by default.")
+      description = "The parent of the folder for the nodes that are started; the working directory by default.")
   private Path data = Path.of("");
 
   @Option(names = "--config", paramLabel = "FILE", description = "BoroughOptions as JSON, for the nodes of --embedded.")
@@ -133,7 +149,7 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean virtualThreads;
 
   @Option(names = "--transport", paramLabel = "auto|bus|sockets",
-      description = "What carries messages between the nodes of --embedded, and to them; auto by default.")
+      description = "What carries messages between the nodes that are started, and to them; auto by default.")
   private Transport transport;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
@@ -146,6 +162,12 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(names = "--embedded", paramLabel = "NODES", description = "Starts this number of nodes as processes.")
     private Integer nodes;
+
+    @Option(names = "--beside-vertx", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "WORK",
+        description = "stream or items (of 100 bytes), beside HTTP/2; request (one at a time), requests (as many as "
+            + "--inflight) or busyrequest (one at a time during a stream), beside the event bus; getblob or putblob, "
+            + "beside a local file. A list is separated by commas.")
+    private List<ComparedWork> works;
   }
 
   public BenchCommand(Console console) {
@@ -155,6 +177,9 @@ public final class BenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, CommandException {
     check();
+    if (where.works != null) {
+      return compare();
+    }
     Bench.Settings settings = new Bench.Settings(operations, inFlight,
         new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, minOperations,
         rate, arrivals, counts);
@@ -167,6 +192,32 @@ public final class BenchCommand implements Callable<Integer> {
     String text = output == Output.JSON ? report.encode() : BenchTables.of(report);
     console.print(text + "\n");
     return ExitCodes.DONE;
+  }
+
+  private int compare() throws IOException {
+    Comparison.Settings settings = new Comparison.Settings(where.works,
+        transport == Transport.SOCKETS ? transport : Transport.BUS, (int) streamBytes, inFlight.get(0), warmUp, seconds,
+        rounds);
+    JsonObject report;
+    try (Comparison comparison = new Comparison(settings, data)) {
+      report = comparison.run(this::progress);
+    } finally {
+      progress("");
+    }
+    console.print((output == Output.JSON ? report.encode() : BenchTables.ofComparison(report)) + "\n");
+    return ExitCodes.DONE;
+  }
+
+  private void checkComparison() throws CommandException {
+    within("--rounds", rounds, 1, MAX_ROUNDS);
+    if (inFlight.size() > 1) {
+      throw failed("--inflight: --beside-vertx takes one count");
+    }
+    for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!COMPARISON_FLAGS.contains(given.longestName())) {
+        throw failed(given.longestName() + " does not apply to --beside-vertx");
+      }
+    }
   }
 
   private void check() throws CommandException {
@@ -183,7 +234,12 @@ public final class BenchCommand implements Callable<Integer> {
     within("--seconds", seconds, 0.1, MAX_SECONDS);
     within("--min-operations", minOperations, 0, Integer.MAX_VALUE);
     within("--warmup", warmUp, 0, MAX_SECONDS);
-    if (where.nodes != null) {
+    if (where.works != null) {
+      checkComparison();
+      return;
+    } else if (spec.commandLine().getParseResult().hasMatchedOption("--rounds")) {
+      throw failed("--rounds needs --beside-vertx");
+    } else if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
       if (virtualThreads && Runtime.version().feature() < 21) {
         throw failed("--virtual-threads needs Java 21 or later");

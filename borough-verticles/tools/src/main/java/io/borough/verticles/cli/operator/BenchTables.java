@@ -51,6 +51,28 @@ final class BenchTables {
     return text.toString();
   }
 
+  /** Formats the report of a comparison with plain Vert.x. */
+  static String ofComparison(JsonObject report) {
+    TextTable table = new TextTable("work", "unit", "Borough", "Vert.x", "ratio", "ratios of the rounds");
+    for (JsonObject result : TextTable.objects(report.getJsonArray("results"))) {
+      boolean bytes = "bytes".equals(result.getString("unit"));
+      double scale = bytes ? MIB : 1;
+      table.row(result.getString("work"), bytes ? "MiB" : result.getString("unit"),
+          side(result.getJsonObject("borough"), scale), side(result.getJsonObject("vertx"), scale),
+          String.format(Locale.ROOT, "%.2f", result.getDouble("ratio")),
+          result.getJsonArray("ratios").stream().map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
+              .collect(Collectors.joining(" ")));
+    }
+    return String.format(Locale.ROOT, "transport %s, streams and blobs of %,d bytes; medians of the rounds%n"
+        + "units a second / CPU microseconds of both processes for a unit / p99 of an operation in ms%n%n%s",
+        report.getString("transport"), report.getInteger("streamBytes"), table);
+  }
+
+  private static String side(JsonObject side, double scale) {
+    return String.format(Locale.ROOT, "%,.0f / %,.1f / %,.2f", side.getDouble("perSecond") / scale,
+        side.getDouble("cpuSecondsPerUnit") * scale * 1e6, side.getDouble("p99Ms"));
+  }
+
   private static TextTable results(JsonObject report) {
     TextTable table = new TextTable("operation", "in flight", "a second", "p50 ms", "p99 ms", "p99.9 ms", "max ms",
         "CPU s per 100,000", "MiB a node", "errors");

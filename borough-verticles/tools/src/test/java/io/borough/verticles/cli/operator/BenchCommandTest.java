@@ -49,6 +49,29 @@ class BenchCommandTest {
   }
 
   @Test
+  void everyWorkIsComparedWithPlainVertxOnTheBus() {
+    assertCompared("bus", "stream", "request", "requests", "busyrequest", "items", "getblob", "putblob");
+  }
+
+  @Test
+  void oneWorkIsComparedOnSockets() {
+    assertCompared("sockets", "stream");
+  }
+
+  private void assertCompared(String transport, String... works) {
+    Run run = Run.of("bench", "--beside-vertx", String.join(",", works), "--transport", transport, "--rounds", "1",
+        "--stream-bytes", "1200001", "--seconds", "0.1", "--warmup", "0", "--data", folder.toString(), "-o", "json");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    JsonObject report = new JsonObject(run.out());
+    assertThat(TextTable.objects(report.getJsonArray("results"))).hasSameSizeAs(works).allSatisfy(result ->
+        assertThat(result.getDouble("ratio")).isPositive().isEqualTo(result.getJsonObject("borough")
+            .getDouble("perSecond") / result.getJsonObject("vertx").getDouble("perSecond")));
+    assertThat(BenchTables.ofComparison(report)).contains("transport " + transport).contains(works);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
   void countsTellWhatAnOperationAndAnIdleSecondCostTheNodes() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json", "--counts",
         "--op", "turn,localget,watch,idle", "--arrivals", "50", "--rate", "50", "--inflight", "1", "--keys", "1",
@@ -119,6 +142,10 @@ class BenchCommandTest {
     if (Runtime.version().feature() < 21) {
       assertRefused("--virtual-threads needs Java 21", "--embedded", "1", "--virtual-threads");
     }
+    assertRefused("--rounds needs --beside-vertx", "--embedded", "1", "--rounds", "2");
+    assertRefused("--rounds: 0 is not within", "--beside-vertx", "stream", "--rounds", "0");
+    assertRefused("--shards does not apply to --beside-vertx", "--beside-vertx", "stream", "--shards", "2");
+    assertRefused("--beside-vertx takes one count", "--beside-vertx", "requests", "--inflight", "1,2");
     assertRefused("--url", "--op", "put");
     assertRefused("mutually exclusive", "--embedded", "1", "--url", "http://127.0.0.1:1");
     assertRefused("--op", "--embedded", "1", "--op", "increment");

@@ -1,0 +1,32 @@
+package io.borough.verticles.bus;
+
+import io.borough.verticles.logging.LibraryLogs;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.EventBusOptions;
+import java.util.List;
+
+/**
+ * A clustered Vert.x on the loopback address, for benchmarks. Unlike an {@link OwnVertx} it has Vert.x's own transport
+ * and event loops, as an application's has.
+ */
+public final class LoopbackVertx {
+  private static final String HOST = "127.0.0.1";
+
+  private LoopbackVertx() {}
+
+  /**
+   * Starts the Vert.x, which the caller closes.
+   *
+   * @param port Hazelcast's, which is not 0
+   * @param peers host:port of the members to join; no others are searched for
+   */
+  public static Future<Vertx> open(int port, List<String> peers) {
+    LibraryLogs.HAZELCAST.quiet();
+    return Vertx.builder()
+        .with(new VertxOptions().setEventBusOptions(new EventBusOptions().setHost(HOST).setClusterPublicHost(HOST)))
+        .withClusterManager(HazelcastVertx.manager("loopback", BusEndpoint.of(HOST, port), () -> peers))
+        .buildClustered();
+  }
+}

@@ -1,0 +1,35 @@
+package io.borough.verticles.bench;
+
+/** A work that both Borough and plain Vert.x can do. */
+public enum ComparedWork {
+  /** Streams chunks of 64 KiB to a handler; beside the body of an HTTP/2 request. */
+  STREAM("bytes"),
+  /** Sends one request at a time to a handler that echoes it; beside {@code EventBus.request}. */
+  REQUEST("requests"),
+  /** Keeps many such requests in flight. */
+  REQUESTS("requests"),
+  /** Sends one request at a time while a stream flows between the same processes. */
+  BUSYREQUEST("requests"),
+  /** Streams buffers of 100 bytes to a handler; beside one write for each to an HTTP/2 request. */
+  ITEMS("items"),
+  /** Reads a blob from the other process; beside a local {@code AsyncFile}. */
+  GETBLOB("bytes"),
+  /** Stores a blob in the other process; beside a local {@code AsyncFile} that is synced after each MiB. */
+  PUTBLOB("bytes");
+
+  private final String unit;
+
+  ComparedWork(String unit) {
+    this.unit = unit;
+  }
+
+  /** Returns the unit that is counted. */
+  String unit() {
+    return unit;
+  }
+
+  /** Returns whether plain Vert.x needs a clustered event bus for the work. */
+  boolean needsBus() {
+    return this == REQUEST || this == REQUESTS || this == BUSYREQUEST;
+  }
+}

@@ -1,0 +1,20 @@
+package io.borough.verticles.bench;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+
+/** One of the two sides of a {@link Comparison}. Thread: the driver's event loop. */
+interface Contender {
+  /** Sends a request to the other process, and returns the body of its reply. */
+  Future<Buffer> echo(Buffer body);
+
+  /** Streams bytes to the other process, and returns the {@linkplain Sample#summarize summary} that it has made. */
+  Future<String> upload(ReadStream<Buffer> bytes);
+
+  /** Stores bytes durably, in place of those that were stored before. */
+  Future<?> store(ReadStream<Buffer> bytes);
+
+  /** Reads the stored bytes, and returns their {@linkplain Sample#summarize summary}. */
+  Future<String> load();
+}

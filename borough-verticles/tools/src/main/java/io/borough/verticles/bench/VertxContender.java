@@ -1,0 +1,104 @@
+package io.borough.verticles.bench;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.file.AsyncFile;
+import io.vertx.core.file.OpenOptions;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.streams.ReadStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The plain side of a {@link Comparison}: the clustered event bus, HTTP/2 without TLS, and a local file. The windows,
+ * frames and buffers are larger than Vert.x's defaults, which are not meant for bulk data.
+ */
+final class VertxContender implements Contender {
+  private static final String ADDRESS = "bench.echo";
+  private static final int WINDOW_BYTES = 1 << 20; // by default 64 KiB
+  private static final int SYNC_BYTES = 1 << 20;
+
+  private final Vertx vertx;
+  private final HttpClient http;
+  private final String file;
+
+  VertxContender(Vertx vertx, int httpPort, Path file) {
+    this.vertx = vertx;
+    this.file = file.toString();
+    http = vertx.createHttpClient(new HttpClientOptions().setDefaultHost(ComparisonServer.HOST).setDefaultPort(httpPort)
+        .setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
+  }
+
+  @Override
+  public Future<Buffer> echo(Buffer body) {
+    return vertx.eventBus().<Buffer>request(ADDRESS, body).map(Message::body);
+  }
+
+  @Override
+  public Future<String> upload(ReadStream<Buffer> bytes) {
+    return http.request(HttpMethod.POST, "/")
+        .compose(request -> request.send(bytes).compose(HttpClientResponse::body)).map(Buffer::toString);
+  }
+
+  @Override
+  public Future<?> store(ReadStream<Buffer> bytes) {
+    return vertx.fileSystem().open(file, new OpenOptions().setTruncateExisting(true))
+        .compose(opened -> write(bytes, opened).eventually(opened::close));
+  }
+
+  private static Future<Void> write(ReadStream<Buffer> bytes, AsyncFile target) {
+    Promise<Void> read = Promise.promise();
+    List<Future<Void>> writes = new ArrayList<>();
+    bytes.exceptionHandler(read::tryFail).endHandler(read::tryComplete).handler(chunk -> {
+      writes.add(target.write(chunk));
+      if (target.getWritePos() % SYNC_BYTES == 0) {
+        bytes.pause();
+        sync(writes, target).onSuccess(synced -> bytes.resume()).onFailure(read::tryFail);
+      }
+    });
+    return read.future().compose(ended -> sync(writes, target));
+  }
+
+  private static Future<Void> sync(List<Future<Void>> writes, AsyncFile target) {
+    Future<?> written = Future.all(List.copyOf(writes));
+    writes.clear();
+    return written.compose(all -> target.flush());
+  }
+
+  @Override
+  public Future<String> load() {
+    return vertx.fileSystem().open(file, new OpenOptions().setWrite(false))
+        .compose(opened -> Sample.summarize(opened.setReadBufferSize(Sample.CHUNK_BYTES)).eventually(opened::close));
+  }
+
+  /** Answers in the other process. */
+  static final class Server extends VerticleBase {
+    private volatile int httpPort;
+
+    @Override
+    public Future<?> start() {
+      HttpServerOptions options = new HttpServerOptions().setHttp2ConnectionWindowSize(WINDOW_BYTES).setInitialSettings(
+          new Http2Settings().setInitialWindowSize(WINDOW_BYTES).setMaxFrameSize(Sample.CHUNK_BYTES));
+      return vertx.createHttpServer(options)
+          .requestHandler(request -> Sample.summarize(request).onSuccess(summary -> request.response().end(summary)))
+          .listen(0, ComparisonServer.HOST)
+          .onSuccess(server -> httpPort = server.actualPort())
+          .compose(server -> vertx.eventBus().<Buffer>consumer(ADDRESS, echo -> echo.reply(echo.body())).completion());
+    }
+
+    int httpPort() {
+      return httpPort;
+    }
+  }
+}
