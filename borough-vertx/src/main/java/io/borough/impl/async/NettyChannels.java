@@ -1,14 +1,18 @@
 package io.borough.impl.async;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Finds the Netty channel under a connection of Vert.x. The public API can neither stop a connection's reads at once
- * nor close it while bytes wait to be written. Thread: any.
+ * nor close it while bytes wait to be written, and it copies all that it reads. Thread: any.
  */
 public final class NettyChannels {
   private NettyChannels() {}
@@ -16,6 +20,26 @@ public final class NettyChannels {
   /** Returns the channel of a server's connection. */
   public static Channel of(HttpConnection connection) {
     return ((ConnectionBase) connection).channel();
+  }
+
+  /**
+   * Passes what a socket receives to a handler on the socket's context, in place of its own handler. The bytes
+   * are valid only during the call, and the socket cannot be paused.
+   *
+   * <p>Thread: the socket's event loop, before anything was read.
+   */
+  public static void readInPlace(NetSocket socket, Handler<ByteBuf> handler) {
+    Context context = ((ConnectionBase) socket).context();
+    ChannelHandlerContext vertx = handlerContext(socket);
+    if (vertx.isRemoved()) { // the socket is closed
+      return;
+    }
+    vertx.pipeline().addBefore(vertx.name(), null, new SimpleChannelInboundHandler<>(ByteBuf.class) {
+      @Override
+      protected void channelRead0(ChannelHandlerContext position, ByteBuf bytes) {
+        Contexts.emit(context, bytes, handler);
+      }
+    });
   }
 
   /** Returns the position of Vert.x's handler in the pipeline of a server's connection. */

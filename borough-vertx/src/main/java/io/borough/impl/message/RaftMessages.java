@@ -61,7 +61,7 @@ public sealed interface RaftMessages extends RecordMessage {
       if (id != null) {
         id.writeTo(wire);
       }
-      wire.bytes(command);
+      wire.sharedBytes(command);
     }
 
     /** Counts nothing for the ring, which must stay writable when the node's memory is taken. */

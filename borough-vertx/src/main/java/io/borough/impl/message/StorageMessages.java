@@ -234,7 +234,7 @@ public sealed interface StorageMessages extends RecordMessage {
 
     @Override
     public void writeTo(WireWriter wire) {
-      wire.nullableBytes(key).nullableBytes(value).int64(revision);
+      wire.nullableBytes(key).sharedBytes(value).int64(revision);
     }
 
     static ScanEntry readFrom(WireReader wire) {

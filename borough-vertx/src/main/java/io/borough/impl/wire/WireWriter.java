@@ -1,23 +1,40 @@
 package io.borough.impl.wire;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Appends fields to a growing array of bytes, big-endian. Not thread-safe. */
+/**
+ * Appends fields to a growing array of bytes, big-endian. Large fields may be {@linkplain #sharedBytes(byte[]) shared}
+ * instead, which changes no length, position or result. Not thread-safe.
+ */
 public final class WireWriter {
   private static final VarHandle INT16 = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final int SPARE_BYTES = 64; // the few fields that follow a large one do not double the array
+  private static final int MIN_SHARED_BYTES = 8 << 10; // fewer are cheaper to copy
 
   private byte[] bytes;
-  private int length;
+  private int length; // of what the array holds
+  private Shared lastShared; // null for none
+
+  /**
+   * Bytes that belong before an index of the array.
+   *
+   * @param totalBytes of this field and of the shared ones before it
+   */
+  private record Shared(Shared previous, int index, ByteBuf bytes, int totalBytes) {}
 
   public WireWriter() {
     this(64);
@@ -93,6 +110,44 @@ public final class WireWriter {
     return this;
   }
 
+  /** Appends as {@link #bytes(byte[])} does, but may keep the array, which must not change afterwards. */
+  public WireWriter sharedBytes(byte[] value) {
+    return value.length < MIN_SHARED_BYTES ? bytes(value) : share(value, 0, value.length);
+  }
+
+  /**
+   * Appends as {@link #nullableBytes} does, but may keep the buffer's array, which must not change afterwards. A part
+   * of a much larger array is copied, because budgets count only the length.
+   */
+  public WireWriter sharedBytes(Buffer value) {
+    if (value == null || value.length() < MIN_SHARED_BYTES) {
+      return nullableBytes(value);
+    }
+    ByteBuf view = NettyBuffers.view(value);
+    return view.hasArray() && view.array().length <= value.length() + SPARE_BYTES
+        ? share(view.array(), view.arrayOffset(), value.length()) : bytes(value);
+  }
+
+  private WireWriter share(byte[] source, int offset, int count) {
+    int32(count);
+    lastShared = new Shared(lastShared, length, Unpooled.wrappedBuffer(source, offset, count),
+        Math.addExact(totalBytes(lastShared), count));
+    return this;
+  }
+
+  private static int totalBytes(Shared shared) {
+    return shared == null ? 0 : shared.totalBytes;
+  }
+
+  /** Returns the last shared field that ends at a position or before it, or null. */
+  private Shared sharedBefore(int position) {
+    Shared shared = lastShared;
+    while (shared != null && shared.index + shared.totalBytes > position) {
+      shared = shared.previous;
+    }
+    return shared;
+  }
+
   /** Appends a length of -1 for null, otherwise as {@link #bytes(Buffer)}. */
   public WireWriter nullableBytes(Buffer value) {
     return value == null ? int32(-1) : bytes(value);
@@ -133,40 +188,67 @@ public final class WireWriter {
 
   /** Returns how many bytes were appended. */
   public int length() {
+    return length + totalBytes(lastShared);
+  }
+
+  /** Returns how many of the appended bytes are not shared. */
+  public int copiedLength() {
     return length;
   }
 
   /** Overwrites four earlier bytes, for a length or count that becomes known later. */
   public void patchInt32(int position, int value) {
-    INT32.set(bytes, position, value);
+    INT32.set(bytes, position - totalBytes(sharedBefore(position)), value);
   }
 
   /** Overwrites eight earlier bytes. */
   public void patchInt64(int position, long value) {
-    INT64.set(bytes, position, value);
+    INT64.set(bytes, position - totalBytes(sharedBefore(position)), value);
   }
 
-  /** Removes everything after the first {@code count} bytes. */
+  /** Removes everything after the first {@code count} bytes, which do not end within a shared field. */
   public void truncate(int count) {
-    if (count < 0 || count > length) {
-      throw new IllegalArgumentException(count + " of " + length + " bytes");
+    if (count < 0 || count > length()) {
+      throw new IllegalArgumentException(count + " of " + length() + " bytes");
     }
-    length = count;
+    lastShared = sharedBefore(count);
+    length = count - totalBytes(lastShared);
   }
 
   /** Appends the written bytes to a buffer. */
   public void appendTo(Buffer buffer) {
-    buffer.appendBytes(bytes, 0, length);
+    if (lastShared == null) {
+      buffer.appendBytes(bytes, 0, length);
+    } else {
+      buffer.appendBuffer(NettyBuffers.wrap(view()));
+    }
+  }
+
+  /** Returns the written bytes in place: nothing may be written while they are in use. They need no release. */
+  public ByteBuf view() {
+    if (lastShared == null) {
+      return Unpooled.wrappedBuffer(bytes, 0, length);
+    }
+    bytes = Arrays.copyOf(bytes, length); // a frame may wait long, and budgets count only its length
+    Deque<ByteBuf> parts = new ArrayDeque<>();
+    int end = length;
+    for (Shared shared = lastShared; shared != null; shared = shared.previous) {
+      parts.addFirst(Unpooled.wrappedBuffer(bytes, shared.index, end - shared.index));
+      parts.addFirst(shared.bytes);
+      end = shared.index;
+    }
+    parts.addFirst(Unpooled.wrappedBuffer(bytes, 0, end));
+    return Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
   }
 
   /** Returns a reader of the written bytes, in place: nothing may be written while it is in use. */
   public WireReader reader() {
-    return new WireReader(bytes, 0, length);
+    return lastShared == null ? new WireReader(bytes, 0, length) : new WireReader(toBytes());
   }
 
   /** Returns a copy of the written bytes. */
   public byte[] toBytes() {
-    return Arrays.copyOf(bytes, length);
+    return lastShared == null ? Arrays.copyOf(bytes, length) : ByteBufUtil.getBytes(view());
   }
 
   /**
@@ -174,12 +256,14 @@ public final class WireWriter {
    * the exact size; nothing may be written afterwards.
    */
   public byte[] takeBytes() {
-    return length == bytes.length ? bytes : toBytes();
+    return lastShared == null && length == bytes.length ? bytes : toBytes();
   }
 
   /** Returns a buffer with a copy of the written bytes. */
   public Buffer toBuffer() {
-    return Buffer.buffer(length).appendBytes(bytes, 0, length);
+    Buffer buffer = Buffer.buffer(length());
+    appendTo(buffer);
+    return buffer;
   }
 
   private void reserve(int count) {

@@ -10,11 +10,38 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 @UnitTest
 class WireFieldsTest {
+  @Test
+  void sharedFieldsGiveTheBytesOfCopiedOnes() {
+    byte[] large = new byte[20_000];
+    new Random(1).nextBytes(large);
+    Buffer buffer = Buffer.buffer(large);
+    WireWriter copied = new WireWriter();
+    WireWriter shared = new WireWriter();
+
+    for (Buffer field : Arrays.asList(buffer, null, buffer.slice(9, 20_000), buffer.slice(9, 10_000), buffer)) {
+      int start = copied.length();
+      copied.int64(0).int32(0).bytes(large).nullableBytes(field);
+      shared.int64(0).int32(0).sharedBytes(large).sharedBytes(field);
+      for (WireWriter wire : List.of(copied, shared)) {
+        int end = wire.length();
+        wire.sharedBytes(large).int8(1).truncate(end);
+        wire.patchInt64(start, -end);
+        wire.patchInt32(start + Long.BYTES, end);
+      }
+      assertThat(shared.toBuffer()).isEqualTo(copied.toBuffer());
+      assertThat(shared.reader().raw(shared.length())).isEqualTo(copied.toBytes());
+    }
+
+    assertThat(shared.takeBytes()).isEqualTo(copied.toBytes());
+    assertThat(shared.copiedLength()).as("only the small part of an array is copied").isBetween(10_000, 11_000);
+  }
+
   /** Formats are pinned by their bytes: big-endian, lengths of 32 bits. */
   @Test
   void fieldsAreTheseBytes() {

@@ -5,6 +5,8 @@ import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 
@@ -15,22 +17,35 @@ public final class Frame {
   /** What a waiting frame or packet costs besides its bytes: its header, buffer, promises and place in a queue. */
   public static final int WRITE_OVERHEAD_BYTES = 512;
 
-  private WireWriter wire; // null once the event bus has encoded the frame
+  private ByteBuf bytes; // null once the event bus has encoded the frame
 
   Frame(WireWriter wire) {
-    this.wire = wire;
+    this(wire.view());
+  }
+
+  private Frame(ByteBuf bytes) {
+    this.bytes = bytes;
   }
 
   public int length() {
-    return wire.length();
+    return bytes.readableBytes();
   }
 
   public void appendTo(Buffer buffer) {
-    wire.appendTo(buffer);
+    buffer.appendBuffer(NettyBuffers.wrap(bytes));
+  }
+
+  /** Returns a header followed by this frame. Large fields that the frame shares are not copied. */
+  public Buffer after(Buffer header) {
+    if (bytes.hasArray()) { // the copy lacks the array's spare capacity, which no budget counts
+      return Buffer.buffer(header.length() + length()).appendBuffer(header).appendBuffer(NettyBuffers.wrap(bytes));
+    }
+    return NettyBuffers.wrap(Unpooled.wrappedBuffer(NettyBuffers.view(header), bytes));
   }
 
   public WireReader reader() {
-    return wire.reader();
+    return bytes.hasArray() ? new WireReader(bytes.array(), bytes.arrayOffset(), length())
+        : new WireReader(ByteBufUtil.getBytes(bytes));
   }
 
   /** Passes frames between Vert.x instances as their length and their bytes. */
@@ -46,7 +61,7 @@ public final class Frame {
       }
       buffer.appendInt(frame.length());
       frame.appendTo(buffer);
-      frame.wire = null; // Vert.x keeps the message, besides this copy, until the socket has taken the copy
+      frame.bytes = null; // Vert.x keeps the message, besides this copy, until the socket has taken the copy
     }
 
     @Override
@@ -56,8 +71,7 @@ public final class Frame {
       if (length < 0 || length > buffer.length() - start) {
         throw new WireFormatException("a frame of " + length + " bytes in " + (buffer.length() - start));
       }
-      byte[] bytes = buffer.getBytes(start, start + length);
-      return new Frame(WireWriter.over(bytes));
+      return new Frame(NettyBuffers.view(buffer).slice(start, length)); // each message has a buffer of its own
     }
 
     @Override

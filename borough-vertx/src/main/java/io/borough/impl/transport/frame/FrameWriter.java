@@ -101,6 +101,11 @@ public final class FrameWriter {
     wire.bool(lost.unread());
   }
 
+  /** Returns the length without the large fields that the frame shares with its messages. */
+  public int copiedLength() {
+    return wire.copiedLength();
+  }
+
   public int length() {
     return wire.length();
   }

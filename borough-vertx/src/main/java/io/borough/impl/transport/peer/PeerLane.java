@@ -80,10 +80,10 @@ final class PeerLane {
   /** Sends the frame. The future completes when the carrier has written it to the socket. */
   Future<Void> flush() {
     Frame next = link.finish(frame);
+    lastFrameBytes = frame.copiedLength();
     frame = null;
     nextSeq++;
-    int length = next.length(); // the handler below must not keep the frame: the carrier has a copy
-    lastFrameBytes = length;
+    int length = next.length(); // the handler below must not keep the frame: the carrier may have a copy
     int answerBytes = frameAnswerBytes;
     frameAnswerBytes = 0;
     unflushedBytes += length;

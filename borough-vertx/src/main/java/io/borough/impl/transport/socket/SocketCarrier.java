@@ -49,6 +49,7 @@ public final class SocketCarrier implements Carrier {
   private final Ticker ticker;
   private final String instance = UUID.randomUUID().toString();
   private final UnfinishedFrames unfinished = new UnfinishedFrames();
+  private final SpareArrays spares = new SpareArrays();
   private volatile SocketPeers peers; // this and all below are set by open
   private BusId own;
   private Receiver receiver;
@@ -132,7 +133,7 @@ public final class SocketCarrier implements Carrier {
 
   private SocketConnection connection(NetSocket socket, String dialed, int lane) {
     return new SocketConnection(
-        socket, dialed, lane, unfinished.connection(), this::received, this::failed, peers::ended, ticker);
+        socket, dialed, lane, unfinished.connection(), this::received, this::failed, peers::ended, spares, ticker);
   }
 
   private void connected(String to, int lane, NetSocket socket) {

@@ -1,6 +1,7 @@
 package io.borough.impl.transport.socket;
 
 import io.borough.impl.async.ForcedClose;
+import io.borough.impl.async.NettyChannels;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.transport.frame.Frame;
 import io.borough.impl.transport.frame.UnfinishedFrames;
@@ -57,7 +58,7 @@ final class SocketConnection {
    */
   SocketConnection(NetSocket socket, String dialed, int lane, UnfinishedFrames.Connection unfinished,
       BiConsumer<SocketConnection, WireReader> packets, BiConsumer<SocketConnection, RuntimeException> failed,
-      Consumer<SocketConnection> ended, Ticker ticker) {
+      Consumer<SocketConnection> ended, SpareArrays spares, Ticker ticker) {
     this.socket = socket;
     this.dialed = dialed;
     this.lane = lane;
@@ -65,17 +66,18 @@ final class SocketConnection {
     this.bornNanos = ticker.nanos();
     this.heardNanos = bornNanos;
     this.spokeNanos = bornNanos;
-    reader = new PacketReader(MAX_HELLO_BYTES, packet -> {
+    reader = new PacketReader(MAX_HELLO_BYTES, spares, packet -> {
       if (!givenUp) {
         packets.accept(this, packet);
       }
     });
     socket.exceptionHandler(failure -> close()); // a connection that fails is closed anyhow
     socket.closeHandler(end -> {
+      reader.clear();
       unfinished.hold(0);
       ended.accept(this);
     });
-    socket.handler(buffer -> {
+    NettyChannels.readInPlace(socket, buffer -> {
       if (givenUp) {
         return;
       }
@@ -122,9 +124,7 @@ final class SocketConnection {
   }
 
   Future<Void> frame(Frame frame) {
-    Buffer packet = Buffer.buffer(frame.length() + 5).appendInt(frame.length() + 1).appendByte((byte) FRAME);
-    frame.appendTo(packet);
-    return write(packet);
+    return write(frame.after(Buffer.buffer(5).appendInt(frame.length() + 1).appendByte((byte) FRAME)));
   }
 
   /** Sends a packet without a frame, or closes the connection when too many such packets wait in it. */

@@ -109,7 +109,7 @@ public class FrameFormatTest {
     Buffer wire = Buffer.buffer("header");
     new Frame.Codec().encodeToWire(wire, frame);
     assertThat(((BufferInternal) wire).unwrap().capacity()).isEqualTo(wire.length());
-    assertThat(frame).extracting("wire").isNull();
+    assertThat(frame).extracting("bytes").isNull();
   }
 
   /** One message that cannot be written must not spoil those that share its frame. */

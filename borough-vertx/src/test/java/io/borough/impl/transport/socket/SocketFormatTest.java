@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.message.MessageType;
 import io.borough.impl.transport.frame.Lane;
+import io.borough.impl.wire.NettyBuffers;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
 import io.borough.testing.UnitTest;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The bytes on a connection between two nodes: nodes of two versions read them. */
@@ -73,18 +77,53 @@ class SocketFormatTest {
     }
     for (int cut = 1; cut <= all.length(); cut++) {
       List<Integer> lengths = new ArrayList<>();
-      PacketReader reader = new PacketReader(15, packet -> lengths.add(packet.remaining()));
+      PacketReader reader = new PacketReader(15, new SpareArrays(), packet -> lengths.add(packet.remaining()));
       for (int from = 0; from < all.length(); from += cut) {
-        reader.received(all.slice(from, Math.min(all.length(), from + cut)));
+        reader.received(NettyBuffers.view(all.slice(from, Math.min(all.length(), from + cut))));
       }
       assertThat(lengths).as("cut after %d bytes", cut).containsExactly(3, 6, 9, 12, 15);
     }
   }
 
+  /** There are more connections than spare arrays, and some packets outgrow such an array. */
+  @Test
+  void connectionsThatShareSpareArraysGetTheirOwnBytes() {
+    Random random = new Random(1);
+    SpareArrays spares = new SpareArrays();
+    List<PacketReader> readers = new ArrayList<>();
+    List<ByteBuf> sent = new ArrayList<>();
+    List<ByteBuf> read = new ArrayList<>();
+    for (int connection = 0; connection < 4; connection++) {
+      ByteBuf bytes = Unpooled.buffer();
+      for (int length : List.of(70_000, 3, SpareArrays.BYTES + 1, 40_000, 1, 300_000)) {
+        byte[] packet = new byte[length];
+        random.nextBytes(packet);
+        bytes.writeInt(length).writeBytes(packet);
+      }
+      sent.add(bytes);
+      ByteBuf copy = Unpooled.buffer();
+      read.add(copy);
+      readers.add(new PacketReader(2 << 20, spares,
+          packet -> copy.writeInt(packet.remaining()).writeBytes(packet.raw(packet.remaining()))));
+    }
+
+    while (sent.stream().anyMatch(ByteBuf::isReadable)) {
+      int connection = random.nextInt(readers.size());
+      ByteBuf bytes = sent.get(connection);
+      readers.get(connection).received(bytes.readSlice(Math.min(bytes.readableBytes(), random.nextInt(65_536))));
+    }
+
+    sent.forEach(ByteBuf::resetReaderIndex);
+    assertThat(read).isEqualTo(sent);
+    assertThat(spares.borrow()).isNotNull();
+    assertThat(spares.borrow()).isNotNull();
+    assertThat(spares.borrow()).isNull();
+  }
+
   @Test
   void aPacketThatIsTooLongIsRefusedByItsLength() {
-    PacketReader reader = new PacketReader(15, packet -> { });
-    assertThatThrownBy(() -> reader.received(Buffer.buffer().appendInt(16))).isInstanceOf(WireFormatException.class)
+    PacketReader reader = new PacketReader(15, new SpareArrays(), packet -> { });
+    assertThatThrownBy(() -> reader.received(Unpooled.copyInt(16))).isInstanceOf(WireFormatException.class)
         .hasMessageContaining("16 bytes");
   }
 }
