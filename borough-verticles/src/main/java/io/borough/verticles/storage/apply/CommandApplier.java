@@ -43,6 +43,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
 
   private static final int METADATA_BYTES = 256;
+  private static final int GROWTH_DIVISOR = 64; // records gain prefixes and revisions, which would double a large batch
   private static final List<KeySpace> CLEARED_BY_DROP = KeySpace.where(space -> space.onDrop() == Effect.CLEARED);
 
   private final RocksDB db;
@@ -119,7 +120,8 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
       ExpiryIndex.All indexes, OutboxRecords outboxRecords, Journal taskRecords, Map<String, TaskTotals> taskTotals,
       Arc arc) throws RocksDBException {
     CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, erasures,
-        indexes, outboxRecords, taskRecords, taskTotals, arc, entry.length + METADATA_BYTES);
+        indexes, outboxRecords, taskRecords, taskTotals, arc,
+        entry.length + entry.length / GROWTH_DIVISOR + METADATA_BYTES);
     for (CommandView command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);

@@ -23,6 +23,7 @@ import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.concurrent.Semaphore;
 
 /**
  * Holds the parts that send a node's calls while the node runs. Partitions refer to this object and not to the parts,
@@ -31,6 +32,9 @@ import io.vertx.core.Vertx;
  * <p>Thread: any.
  */
 public final class ClientState {
+  private static final int MAX_PAGES_AHEAD = 8; // many readers keep a connection busy by themselves
+
+  private final Semaphore pagesAhead = new Semaphore(MAX_PAGES_AHEAD);
   private final Ticker ticker;
   private final NodeClock clock;
   private volatile Parts parts; // null while the node does not run
@@ -52,6 +56,10 @@ public final class ClientState {
 
   public NodeClock clock() {
     return clock;
+  }
+
+  Semaphore pagesAhead() {
+    return pagesAhead;
   }
 
   public void open(Parts opened) {

@@ -46,6 +46,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -224,6 +225,11 @@ public final class PartitionCalls {
     }
     return new ScanPages(node.parts().vertx(), () -> node.parts().messenger(), () -> node.parts().router(), limits,
         name, new ScanOptions(options), hold, timeoutMs, node.ticker());
+  }
+
+  /** Returns the permits of this node for pages of blobs that are being fetched ahead of their readers. */
+  public Semaphore pagesAhead() {
+    return node.pagesAhead();
   }
 
   /** Returns what a feed of the partition is opened with. */

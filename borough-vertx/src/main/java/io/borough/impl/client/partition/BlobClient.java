@@ -22,6 +22,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +50,7 @@ final class BlobClient {
   static final int CHUNK_BYTES = 64 * 1024;
 
   private static final int BATCH_BYTES = 16 * CHUNK_BYTES; // chunks that share an entry of the log
-  private static final int PAGE_CHUNKS = 4;
+  private static final int PAGE_CHUNKS = 3; // with their keys, four exceed a page of the default size
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
   private final Partition partition;
@@ -133,7 +135,8 @@ final class BlobClient {
     ScanOptions all = new ScanOptions().setRange(KeyRange.all().gte(key).lt(key.copy().appendByte((byte) 1)))
         .setPageSize((int) Math.min(PAGE_CHUNKS, length / CHUNK_BYTES + 2));
     int firstEntries = offset < CHUNK_BYTES && length > 0 ? 2 : 1; // a small blob comes with its head
-    return BlobReader.open(context, () -> calls.pages(all, true).onStandby(firstEntries), key, offset, length);
+    return BlobReader.open(context, () -> calls.pages(all, true).onStandby(firstEntries), calls.pagesAhead(), key,
+        offset, length);
   }
 
   /** Stores a stream, with a time to live unless that is null. */
@@ -148,7 +151,7 @@ final class BlobClient {
     private final UploadLease lease = leases.apply(chunksOf(id));
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
     private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
-    private Buffer waiting = Buffer.buffer(); // a batch, and what the stream gives although it is paused
+    private final List<Buffer> waiting = new ArrayList<>(); // the chunks of the next batch; the last may not be full
     private final Queue<WriteBatch> unsent = new ConcurrentLinkedQueue<>(); // futures keep their functions
     private Future<Long> written = Future.succeededFuture();
     private int chunks;
@@ -170,12 +173,12 @@ final class BlobClient {
         stream.resume();
       });
       return read.future()
-          .compose(ended -> writeWaiting(1))
+          .compose(ended -> waiting.isEmpty() ? written : writeWaiting())
           .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
           .recover(cause -> {
             Sources.release(stream, cause);
-            waiting = Buffer.buffer();
+            waiting.clear();
             return chunks == 0 ? Future.failedFuture(cause) : written
                 .transform(done -> partition.transact(this::abandon)) // after the last chunk
                 .transform(done -> Future.failedFuture(cause));
@@ -186,12 +189,29 @@ final class BlobClient {
       if (read.future().failed()) { // the stream could not be paused
         return;
       }
-      waiting.appendBuffer(buffer);
-      bytes += buffer.length();
-      if (waiting.length() >= batchBytes) {
-        stream.pause();
-        writeWaiting(chunkBytes).onSuccess(revision -> call(read, stream::resume)).onFailure(read::tryFail);
+      int chunksBefore = chunks;
+      for (int start = 0; start < buffer.length();) { // the stream may give more than a batch at once
+        start += fillChunk(buffer, start);
+        if (waiting.size() == batchBytes / chunkBytes && bytes % chunkBytes == 0) {
+          writeWaiting();
+        }
       }
+      if (chunks > chunksBefore) {
+        stream.pause();
+        written.onSuccess(revision -> call(read, stream::resume)).onFailure(read::tryFail);
+      }
+    }
+
+    /** Copies as many bytes as fit into the last chunk, or into a new one, and returns their number. */
+    private int fillChunk(Buffer buffer, int start) {
+      int filled = (int) (bytes % chunkBytes);
+      int count = Math.min(chunkBytes - filled, buffer.length() - start);
+      if (filled == 0) {
+        waiting.add(Buffer.buffer(bytes == 0 ? count : chunkBytes)); // a small blob takes no whole chunk
+      }
+      waiting.get(waiting.size() - 1).appendBuffer(buffer, start, count);
+      bytes += count;
+      return count;
     }
 
     /** Calls the application's stream. What it throws fails the upload, unless that has failed before. */
@@ -203,24 +223,16 @@ final class BlobClient {
       }
     }
 
-    /** Writes the waiting bytes in chunks of this size, and leaves the rest; the last chunk may be smaller. */
-    private Future<Long> writeWaiting(int leastBytes) {
-      int start = 0;
-      while (waiting.length() - start >= leastBytes) {
-        if (chunks == 0) {
-          written = lease.acquire().recover(Writer::partFailure);
-        }
-        WriteBatch batch = partition.batch();
-        int most = Math.min(start + batchBytes, waiting.length()); // the stream may give more than a batch at once
-        while (most - start >= Math.min(leastBytes, chunkBytes)) {
-          int end = Math.min(start + chunkBytes, most);
-          batch.put(chunksOf(id).appendInt(chunks++), waiting.getBuffer(start, end));
-          start = end;
-        }
-        unsent.add(batch);
-        written = written.compose(former -> lease.guard(unsent.remove()).write().recover(Writer::partFailure));
+    /** Writes the waiting chunks after the batches before them. */
+    private Future<Long> writeWaiting() {
+      if (chunks == 0) {
+        written = lease.acquire().recover(Writer::partFailure);
       }
-      waiting = waiting.getBuffer(start, waiting.length());
+      WriteBatch batch = partition.batch();
+      waiting.forEach(chunk -> batch.put(chunksOf(id).appendInt(chunks++), chunk));
+      waiting.clear();
+      unsent.add(batch);
+      written = written.compose(former -> lease.guard(unsent.remove()).write().recover(Writer::partFailure));
       return written;
     }
 

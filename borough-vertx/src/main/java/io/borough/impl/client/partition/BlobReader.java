@@ -19,7 +19,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.NavigableMap;
 import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -31,27 +34,37 @@ import java.util.function.Supplier;
  * <p>The head lacks the size of the chunks. So a range begins at the chunk that the usual size suggests, which shows
  * the true size.
  *
+ * <p>While the reader keeps up, further pages are fetched ahead. They are dropped when it pauses, so that a slow reader
+ * holds one page. Each request names its first chunk, so their order does not matter.
+ *
  * <p>Thread: methods may be called from any thread; the fields belong to the context.
  */
 final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements BlobStream {
   private static final int UNKNOWN = -1;
+  private static final int PAGES_AHEAD = 3;
+  private static final int FLUENT_PAGES = 4; // a reader that takes so many without waiting gets pages ahead
 
   private final Supplier<PageSource> scans;
+  private final Semaphore pagesAhead;
   private final ScanEntry stored;
   private final BlobHead head;
   private final long offset;
   private final Queue<Buffer> ready = new ArrayDeque<>(); // at most a page
+  private final NavigableMap<Integer, Future<ScanPage>> ahead = new TreeMap<>(); // by their first chunks
   private PageSource pages;
+  private int pageChunks; // of the last page
+  private int fluentPages; // since the reader last wanted nothing
   private int nextChunk;
   private int skipBytes; // of the next chunk
   private long missingBytes; // of the range, which no page has brought yet
   private boolean onStandby = true;
   private boolean reading;
 
-  private BlobReader(Context context, Supplier<PageSource> scans, PageSource pages, ScanEntry stored, long offset,
-      long length) {
+  private BlobReader(Context context, Supplier<PageSource> scans, Semaphore pagesAhead, PageSource pages,
+      ScanEntry stored, long offset, long length) {
     super(context);
     this.scans = scans;
+    this.pagesAhead = pagesAhead;
     this.pages = pages;
     this.stored = stored;
     this.head = BlobHead.of(stored.value());
@@ -66,9 +79,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
    *
    * @param context the caller's, on which handlers run
    * @param scans returns a new held scan of the key and its chunks
+   * @param pagesAhead has a permit for each page that the node may be fetching ahead
    * @return null when the key is absent
    */
-  static Future<BlobStream> open(Context context, Supplier<PageSource> scans, Buffer key, long offset, long length) {
+  static Future<BlobStream> open(Context context, Supplier<PageSource> scans, Semaphore pagesAhead, Buffer key,
+      long offset, long length) {
     Promise<BlobStream> opened = CallerContext.promise(context);
     PageSource pages = scans.get();
     pages.next(null)
@@ -78,7 +93,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
             pages.close();
             return null;
           }
-          BlobReader reader = new BlobReader(context, scans, pages, stored, offset, length);
+          BlobReader reader = new BlobReader(context, scans, pagesAhead, pages, stored, offset, length);
           reader.takeChunks(first);
           return reader;
         })
@@ -103,19 +118,41 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   @Override
   protected void advance() {
+    if (!isWanted()) {
+      fluentPages = 0;
+      ahead.clear();
+    }
     if (reading || !ready.isEmpty() || !hadHandler()) {
       return;
     }
     if (missingBytes > 0) {
       reading = true;
-      pages.next(nextKey()).onComplete(page -> run(() -> take(page)));
+      nextPage().onComplete(page -> run(() -> take(page)));
     } else if (isWanted()) {
       emitEnd();
     }
   }
 
+  private Future<ScanPage> nextPage() {
+    if (ahead.isEmpty() || ahead.firstKey() != nextChunk) { // also after a page of another size
+      ahead.clear();
+      ahead.put(nextChunk, pages.next(nextKey()));
+    }
+    fluentPages++;
+    while (fluentPages > FLUENT_PAGES && ahead.size() <= PAGES_AHEAD
+        && (long) ahead.size() * pageChunks * BlobClient.CHUNK_BYTES < missingBytes && pagesAhead.tryAcquire()) {
+      int first = ahead.lastKey() + pageChunks;
+      ahead.put(first, pages.next(keyOf(first)).andThen(fetched -> pagesAhead.release()));
+    }
+    return ahead.remove(nextChunk);
+  }
+
   private Buffer nextKey() {
-    return BlobHead.chunksOf(stored.key(), head.id()).appendInt(nextChunk);
+    return keyOf(nextChunk);
+  }
+
+  private Buffer keyOf(int chunk) {
+    return BlobHead.chunksOf(stored.key(), head.id()).appendInt(chunk);
   }
 
   private void take(AsyncResult<ScanPage> page) {
@@ -152,17 +189,17 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   /** Takes what a page has of the range, and returns whether the page had the next chunk. */
   private boolean takeChunks(ScanPage page) {
-    boolean found = false;
+    pageChunks = 0;
     for (ScanEntry entry : page.entries()) {
       if (missingBytes > 0 && entry.key().equals(nextKey())) {
-        found = true;
+        pageChunks++;
         takeChunk(entry.value());
       }
     }
     if (missingBytes == 0) {
       pages.close();
     }
-    return found;
+    return pageChunks > 0;
   }
 
   private void takeChunk(Buffer chunk) {
@@ -214,6 +251,7 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
 
   private void free() {
     ready.clear();
+    ahead.clear();
     pages.close();
   }
 }

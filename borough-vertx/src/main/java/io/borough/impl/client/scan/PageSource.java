@@ -4,7 +4,11 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** The pages that a scan's stream or iterator gives out. Thread: one caller at a time, one page at a time. */
+/**
+ * The pages that a scan's stream or iterator gives out.
+ *
+ * <p>Thread: one caller at a time, one page at a time. A held scan that is open may fetch several pages that each seek.
+ */
 public interface PageSource {
   /**
    * Fetches the next page, which may be empty without being the last. The first call opens the scan.

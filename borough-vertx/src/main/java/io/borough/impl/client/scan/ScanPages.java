@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * Fetches a scan page by page: opens it on the shard's leader and continues on the same node, which has the snapshot.
  * An actor's scan is opened on this node's replica, without a read barrier, as its other reads are.
  *
- * <p>Thread: one caller at a time, one page at a time.
+ * <p>Thread: as {@link PageSource} says.
  */
 public final class ScanPages implements PageSource {
   /** The last page of a scan without entries. */

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 @UnitTest
@@ -44,6 +45,7 @@ class BlobReaderContractTest extends FailingPullStreamContract<Buffer> {
         // there is no snapshot
       }
     };
-    return BlobReader.open(vertx.getOrCreateContext(), () -> pages, key, 0, Long.MAX_VALUE).result();
+    return BlobReader.open(vertx.getOrCreateContext(), () -> pages, new Semaphore(3), key, 0, Long.MAX_VALUE)
+        .result();
   }
 }
