@@ -66,6 +66,7 @@ class ClusterAddressTest {
       return Future.succeededFuture(Payload.of(Integer.toString(seen(turn.partition()).size())));
     }));
     client = cluster.client();
+    await(client.expose("front", "turn/front")); // served from its start
     await(client.start());
     var first = await(cluster.node(0).ring()).nodes().get(0);
     plain = new OwnVertx(new BoroughOptions());
@@ -153,7 +154,6 @@ class ClusterAddressTest {
 
   @Test
   void anAddressThatOnlyAClientExposesOrdersTheSendsOfAnyVertx() {
-    await(client.expose("front", "turn/front"));
     List<String> sent = IntStream.range(0, 50).mapToObj(Integer::toString).toList();
     sent.forEach(body -> plainVertx.eventBus().send("front", body));
 
