@@ -23,9 +23,11 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.web.BoroughWeb;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.OpenOptions;
@@ -36,6 +38,8 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.WebSocket;
@@ -54,6 +58,9 @@ import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -411,6 +418,34 @@ class StreamingRoutesTest {
     until(() -> metrics().contains("borough_storage_scans_open 1.0"));
     leave(download);
     until(() -> metrics().contains("borough_storage_scans_open 0.0"));
+  }
+
+  @BothVersions
+  void aWorkerThatCompressesServesTheRoutes(HttpVersion http, Vertx vertx) {
+    Promise<HttpServer> server = Promise.promise();
+    await(vertx.deployVerticle(context -> vertx.createHttpServer(new HttpServerOptions().setCompressionSupported(true))
+        .requestHandler(router).listen(0, "127.0.0.1").onComplete(server),
+        new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    port = await(server.future()).actualPort();
+
+    assertThat(ask(http, "PUT /media/worker/a.txt", FILM).status()).isEqualTo(204);
+    assertThat(ask(http, "POST /logs/count", FILM).body()).hasToString("2097152");
+    assertThat(ask(http, "GET /media/worker/a.txt", null, "Range: bytes=4-9999", "Accept-Encoding: gzip").body())
+        .isEqualTo(FILM.getBuffer(4, 10_000));
+    List<String> messages = new CopyOnWriteArrayList<>();
+    connect("/logs/items/socket", messages).writeTextMessage("1");
+    until(() -> messages.contains("1"));
+  }
+
+  /** The JDK's client asks for that by default. */
+  @Test
+  void anUploadMayUpgradeItsConnectionToHttp2() throws Exception {
+    HttpRequest put = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/media/upgraded/a"))
+        .timeout(Futures.PATIENCE).PUT(HttpRequest.BodyPublishers.ofByteArray(FILM.getBytes())).build();
+
+    assertThat(java.net.http.HttpClient.newHttpClient().send(put, HttpResponse.BodyHandlers.discarding()).statusCode())
+        .isEqualTo(204);
+    assertThat(ask(HttpVersion.HTTP_2, "GET /media/upgraded/a", null).body().equals(FILM)).isTrue();
   }
 
   @Test
