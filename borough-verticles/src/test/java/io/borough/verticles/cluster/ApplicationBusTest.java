@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Payload;
+import io.borough.Request;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.transport.VertxCluster;
 import io.borough.impl.transport.frame.Frame;
@@ -50,7 +51,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Nodes serve whatever their application does on its event bus. Three nodes and a client are on three clustered Vert.x
- * instances, and a node and a client use sockets. All start and stop while interceptors pass nothing on.
+ * instances. On a fourth, which is not clustered, a node and a client use sockets, and another such pair uses the bus.
+ * These four start and stop while interceptors pass nothing on.
  */
 @NodeTest
 @TestMethodOrder(OrderAnnotation.class)
@@ -71,21 +73,24 @@ class ApplicationBusTest {
   @BeforeAll
   static void start(@TempDir Path folder) {
     INSTANCES.addAll(List.of(clustered.start(), clustered.start(), clustered.start(), Vertx.vertx()));
-    buses().forEach(bus -> bus.addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS));
+    plainBus().addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS);
     await(INSTANCES.get(0).eventBus().consumer("borough.borough.hello", message -> { }).completion());
     await(INSTANCES.get(1).eventBus().consumer("borough.borough.hello." + NodeAnnouncement.VERSION, message -> { })
         .completion());
     LocalCluster model = new LocalCluster(folder).withShards(1).withoutFailOver().withRequestTimeoutMs(20_000);
     for (int i = 0; i < INSTANCES.size(); i++) {
-      start(i, model.options(i).setTransport(i < 3 ? Transport.BUS : Transport.SOCKETS)).requestHandler(request ->
-          Future.succeededFuture(Payload.of(null).stream("body", request.payload().stream("body"))));
+      start(i, model.options(i).setTransport(i < 3 ? Transport.BUS : Transport.SOCKETS))
+          .requestHandler(ApplicationBusTest::echo);
     }
     BoroughOptions client = new BoroughOptions().setRole(Role.CLIENT).setRequestTimeoutMs(20_000);
     start(2, new BoroughOptions(client).setTransport(Transport.BUS));
-    start(3, client.setTransport(Transport.SOCKETS)
+    start(3, new BoroughOptions(client).setTransport(Transport.SOCKETS)
         .setBase(List.of("127.0.0.1:" + await(NODES.get(3).ring()).nodes().get(0).port())));
+    start(3, model.options(4).setClusterName("inner").setTransport(Transport.BUS))
+        .requestHandler(ApplicationBusTest::echo);
+    start(3, client.setClusterName("inner").setTransport(Transport.BUS));
     Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> await(NODES.get(0).ring()).isSettled());
-    buses().forEach(bus -> bus.removeInboundInterceptor(SWALLOWS).removeOutboundInterceptor(SWALLOWS));
+    plainBus().removeInboundInterceptor(SWALLOWS).removeOutboundInterceptor(SWALLOWS);
   }
 
   private static Borough start(int instance, BoroughOptions options) {
@@ -97,7 +102,7 @@ class ApplicationBusTest {
 
   @AfterAll
   static void stop() {
-    buses().forEach(bus -> bus.addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS));
+    plainBus().addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS);
     await(Future.join(NODES.stream().map(Borough::stop).toList()));
     await(INSTANCES.get(3).close());
   }
@@ -106,6 +111,14 @@ class ApplicationBusTest {
   void undo() {
     undo.forEach(Runnable::run);
     undo.clear();
+  }
+
+  private static Future<Payload> echo(Request request) {
+    return Future.succeededFuture(Payload.of(null).stream("body", request.payload().stream("body")));
+  }
+
+  private static EventBus plainBus() {
+    return INSTANCES.get(3).eventBus();
   }
 
   private static Stream<EventBus> buses() {
@@ -169,14 +182,50 @@ class ApplicationBusTest {
 
   @ParameterizedTest
   @MethodSource("interceptors")
-  void nodesServeBesideAnInterceptorAndAfterIt(Handler<DeliveryContext<Object>> interceptor) {
-    buses().forEach(bus -> inbound(bus, interceptor));
+  void nodesOfOneProcessOrWithSocketsServeBesideAnInterceptorAndAfterIt(Handler<DeliveryContext<Object>> interceptor) {
+    inbound(plainBus(), interceptor);
     assertAllServe();
     undo();
-    buses().forEach(bus -> outbound(bus, interceptor));
+    outbound(plainBus(), interceptor);
     assertAllServe();
     undo();
     assertAllServe();
+  }
+
+  @Test
+  void theFirstNodeOfAVertxStartsWhileInterceptorsPassNothingOn(@TempDir Path folder) {
+    Vertx vertx = Vertx.vertx();
+    vertx.eventBus().addInboundInterceptor(SWALLOWS).addOutboundInterceptor(SWALLOWS);
+    Borough node = Borough.create(vertx,
+        new LocalCluster(folder).withShards(1).withRequestTimeoutMs(20_000).options(0).setTransport(Transport.BUS));
+    undo.add(() -> await(node.stop()));
+    undo.add(() -> await(vertx.close()));
+    await(node.start());
+    await(node.partition("p").put(KEY, KEY));
+  }
+
+  @Test
+  void nodesOfSeveralProcessesServeBesideInterceptorsThatStumbleOverTheBody() {
+    buses().forEach(bus -> {
+      inbound(bus, passesIf(delivery -> delivery.body().getClass() != null));
+      inbound(bus, passesIf(delivery -> delivery.message().body().getClass() != null));
+      outbound(bus, passesIf(delivery -> ((JsonObject) delivery.body()).isEmpty()));
+    });
+    assertAllServe();
+  }
+
+  @Test
+  @Order(LOSES_FRAMES)
+  void nodesServeBesideInterceptorsThatAddAndCheckATokenLater() {
+    INSTANCES.forEach(vertx -> outbound(vertx.eventBus(), delivery -> vertx.runOnContext(later -> {
+      delivery.message().headers().add("token", "right");
+      delivery.next();
+    })));
+    INSTANCES.forEach(vertx -> inbound(vertx.eventBus(), delivery -> vertx.executeBlocking(() -> {
+      passesIf(checked -> checked.message().headers().contains("token")).handle(delivery);
+      return null;
+    })));
+    awaitAllServe();
   }
 
   @Test
@@ -199,6 +248,7 @@ class ApplicationBusTest {
     assertAllServe();
     undo();
     assertThat(addresses).anyMatch(each -> each.startsWith("borough.raft.")).anyMatch(each -> each.contains(".n."));
+    addresses.removeIf(each -> each.contains(".n.")); // a consumer of frames takes its share of them
     buses().forEach(bus -> List.copyOf(addresses).forEach(address -> {
       MessageConsumer<Object> consumer = bus.consumer(address, message -> { });
       await(consumer.completion());
@@ -210,12 +260,12 @@ class ApplicationBusTest {
 
   @Test
   @Order(LOSES_FRAMES)
-  void anInterceptorThatPicksOutFramesShowsInTheHealthUntilItIsGone() {
-    outbound(INSTANCES.get(2).eventBus(), passesIf(delivery -> !delivery.message().address().contains(".n.")));
+  void anInterceptorThatCastsTheFramesOfOthersShowsInTheHealthUntilItIsGone() {
+    inbound(INSTANCES.get(2).eventBus(), passesIf(delivery -> ((JsonObject) delivery.message().body()).isEmpty()));
     List<Borough> cutOff = List.of(NODES.get(2), NODES.get(4));
     Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> cutOff.forEach(node -> {
-      node.partition("p").get(KEY);
-      assertThat(await(node.readiness()).causes()).contains("bus: ", "outbound", getClass().getName());
+      NODES.forEach(each -> each.partition("p").get(KEY));
+      assertThat(await(node.readiness()).causes()).contains("bus: ", "inbound", getClass().getName());
     }));
     undo();
     cutOff.forEach(node -> assertThat(await(node.readiness()).causes()).doesNotContain("bus: "));

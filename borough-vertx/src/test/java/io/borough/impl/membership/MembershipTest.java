@@ -290,7 +290,7 @@ class MembershipTest {
     b.directory.setSelf(b.hello("n2"));
     await().until(() -> knows(a, "n2", b));
     Handler<DeliveryContext<Object>> unpublished = delivery -> {
-      if (!delivery.message().address().contains(".hello")) {
+      if (delivery.send()) {
         delivery.next();
       }
     };

@@ -4,126 +4,218 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.frame.Frame;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyFailure;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 
 /**
- * Shows Borough's messages to the application's inbound or outbound interceptors, and decides whether one that does not
- * pass a message on at once may hold it back.
- *
- * <p>Most such interceptors were written for the application's own messages, and would stop the node. But some mean it:
- * they refuse a process that lacks a token, or cut a connection in a test. A <em>control</em> tells the two apart. It
- * is the same body from this process to an unused address of the cluster, and is never sent. Only an interceptor that
- * passes the control has picked the message out, and is obeyed.
+ * Passes Borough's messages through the application's inbound or outbound interceptors as Vert.x does, except that a
+ * message of this process goes on when an interceptor throws. A message from another process goes on only when each
+ * interceptor has called {@code next()}, because nothing tells a broken interceptor from one that refuses a stranger.
  *
  * <p>Thread: any.
  */
 final class ApplicationInterceptors {
   private static final EscapingLog LOG = new EscapingLog(ApplicationInterceptors.class);
-  private static final BusInternals BUS = BusInternals.FOUND;
-  /** So many frames in a row that are held back fail the node's readiness. */
-  private static final int HELD_FRAMES = 3;
+  /** So many lost frames in a row fail the node's readiness. */
+  private static final int LOST_FRAMES = 3;
 
   private final Vertx vertx;
-  private final boolean inbound;
-  private final Set<String> warnings = ConcurrentHashMap.newKeySet(); // at most two for a class of interceptors
-  private final AtomicReference<HeldFrames> held = new AtomicReference<>();
+  private final BusInternals internals;
+  private final String direction;
+  private final long holdMs;
+  private final Set<String> warnings = ConcurrentHashMap.newKeySet(); // at most three for a class of interceptors
+  private final AtomicReference<LostFrames> lost = new AtomicReference<>();
+  private volatile Handler<DeliveryContext<Object>> holderOfWakeUps;
 
-  private record HeldFrames(Handler<DeliveryContext<Object>> by, long count) {}
+  /** The way of a message. */
+  enum Route { WAKE_UP, WITHIN_PROCESS, TO_OTHERS, FROM_OTHERS }
+
+  private record LostFrames(Handler<DeliveryContext<Object>> by, long count) {}
 
   /**
-   * A message on its way through the interceptors.
+   * Creates the passage of one direction.
    *
-   * @param body what {@link DeliveryContext#body} returns, which is null for a message from another process
-   * @param controlAddress null when no interceptor may hold the message back
-   * @param onward sends or delivers the message
+   * @param holdMs after which the write of a frame that an interceptor holds fails with {@link ReplyFailure#TIMEOUT};
+   *     0 for inbound interceptors
    */
-  record Passage(Message<Object> message, Object body, String controlAddress, Supplier<Future<Void>> onward) {
-    Object content() {
-      return body != null ? body : message.body();
-    }
-  }
-
-  ApplicationInterceptors(Vertx vertx, boolean inbound) {
+  ApplicationInterceptors(Vertx vertx, BusInternals internals, String direction, long holdMs) {
     this.vertx = vertx;
-    this.inbound = inbound;
+    this.internals = internals;
+    this.direction = direction;
+    this.holdMs = holdMs;
   }
 
-  /** Passes a message on. The future of one that is held back succeeds, as when the network has lost it. */
-  Future<Void> pass(List<Handler<DeliveryContext<Object>>> interceptors, Passage passage) {
-    for (int i = 0; i < interceptors.size(); i++) {
-      Interception call = Interception.of(interceptors.get(i), passage.message, passage.body);
-      if (!call.hasPassed() && isObeyed(interceptors.subList(0, i), interceptors.get(i), call, passage)) {
-        Context context = vertx.getOrCreateContext();
-        List<Handler<DeliveryContext<Object>>> rest = interceptors.subList(i + 1, interceptors.size());
-        call.passed().onSuccess(late -> CallerContext.run(context, () -> pass(rest, passage)));
-        return Future.succeededFuture();
-      }
-    }
-    if (held.get() != null && passage.content() instanceof Frame) {
-      held.set(null);
-    }
-    return passage.onward.get();
+  /** Passes a message on through the interceptors that follow Borough's. */
+  void pass(DeliveryContext<Object> delivery, Route route) {
+    pass(delivery, route, internals.takeRemaining(delivery));
   }
 
-  private boolean isObeyed(List<Handler<DeliveryContext<Object>>> before, Handler<DeliveryContext<Object>> interceptor,
-      Interception call, Passage passage) {
-    Message<Object> control = passage.controlAddress == null ? null : controlOf(passage, before);
-    // Only headers that the application adds can tell its processes from others. Without them an exception is a bug.
-    boolean judgesSender = control != null && inbound && !control.headers().isEmpty();
-    if (control == null || call.thrown() != null && !judgesSender
-        || !Interception.of(interceptor, control, passage.body).hasPassed()) {
-      warn(nameOf(interceptor) + " does not pass Borough's own messages on at once, so they go on without it", call);
-      return false;
-    }
-    warn(nameOf(interceptor) + " holds back messages between Borough's nodes, whose calls may then fail", call);
-    if (!judgesSender && passage.content() instanceof Frame) { // a refused stranger must not make the node unready
-      held.updateAndGet(last -> new HeldFrames(interceptor, last == null ? 1 : last.count + 1));
-    }
-    return true;
-  }
-
-  /** Returns the control of a message, with the headers that the earlier interceptors give it. */
-  private Message<Object> controlOf(Passage passage, List<Handler<DeliveryContext<Object>>> before) {
-    Object content = passage.content();
-    Message<Object> sent = OwnMessages.create(vertx.eventBus(), passage.controlAddress, content);
-    if (inbound) {
-      BUS.outboundOf(vertx.eventBus()).forEach(each -> Interception.of(each, sent, content));
-    }
-    Message<Object> control = inbound ? BUS.received(sent) : sent;
-    before.forEach(each -> Interception.of(each, control, passage.body));
-    return control;
-  }
-
-  private void warn(String finding, Interception call) {
-    if (!warnings.add(finding)) {
+  private void pass(DeliveryContext<Object> delivery, Route route, List<Handler<DeliveryContext<Object>>> remaining) {
+    if (!remaining.isEmpty()) {
+      new Call(delivery, route, remaining).run();
       return;
     }
-    String line = "The " + finding + ". The first was for " + call.message().address() + "; others are not logged";
-    if (call.thrown() == null) {
-      LOG.warn(line);
-    } else {
-      LOG.warn(line, call.thrown());
+    if (lost.get() != null && isFrameBetweenProcesses(delivery, route)) {
+      lost.set(null);
     }
+    delivery.next();
+  }
+
+  /** Passes a message on without the interceptors that follow Borough's. */
+  void skip(DeliveryContext<Object> delivery) {
+    internals.takeRemaining(delivery);
+    delivery.next();
+  }
+
+  private static boolean isFrameBetweenProcesses(DeliveryContext<Object> delivery, Route route) {
+    return (route == Route.TO_OTHERS || route == Route.FROM_OTHERS) && delivery.send();
+  }
+
+  /** Returns whether the bus has an interceptor that has refused or delayed a wake-up. */
+  boolean holdsWakeUps() {
+    return isOnBus(holderOfWakeUps);
+  }
+
+  /** Returns which interceptor loses all frames now, as a clause; null when none does. */
+  String trouble() {
+    LostFrames last = lost.get();
+    return last != null && last.count >= LOST_FRAMES && isOnBus(last.by)
+        ? "the " + nameOf(last.by) + " holds back the messages between this node and others" : null;
+  }
+
+  private boolean isOnBus(Handler<DeliveryContext<Object>> interceptor) {
+    return interceptor != null && internals.interceptorsOf(vertx.eventBus()).contains(interceptor);
   }
 
   private String nameOf(Handler<?> interceptor) {
-    return (inbound ? "inbound" : "outbound") + " event-bus interceptor " + interceptor.getClass().getName();
+    return direction + " event-bus interceptor " + interceptor.getClass().getName();
   }
 
-  /** Returns which interceptor holds back all frames now, as a clause; null when none does. */
-  String trouble() {
-    HeldFrames last = held.get();
-    return last != null && last.count >= HELD_FRAMES
-        && (inbound ? BUS.inboundOf(vertx.eventBus()) : BUS.outboundOf(vertx.eventBus())).contains(last.by)
-        ? "the " + nameOf(last.by) + " holds back the messages between this node and others" : null;
+  /** One interceptor's decision about one message. The interceptor may decide at any time, and on any thread. */
+  private final class Call implements DeliveryContext<Object> {
+    private final DeliveryContext<Object> delivery;
+    private final Route route;
+    private final Handler<DeliveryContext<Object>> interceptor;
+    private final List<Handler<DeliveryContext<Object>>> later;
+    private final Context context = vertx.getOrCreateContext();
+    private final Promise<Void> decision = Promise.promise();
+    private Thread caller = Thread.currentThread(); // null once run has returned
+    private boolean passedAtOnce;
+    private Object body;
+    private boolean missedBody;
+
+    Call(DeliveryContext<Object> delivery, Route route, List<Handler<DeliveryContext<Object>>> remaining) {
+      this.delivery = delivery;
+      this.route = route;
+      this.interceptor = remaining.get(0);
+      this.later = remaining.subList(1, remaining.size());
+      this.body = delivery.body();
+    }
+
+    void run() {
+      Throwable thrown = ask();
+      if (route == Route.FROM_OTHERS && missedBody && thrown instanceof NullPointerException
+          && !decision.future().isComplete()) {
+        body = message().body(); // Vert.x shows null until somebody has decoded the body
+        thrown = ask();
+      }
+      if (thrown != null && route != Route.FROM_OTHERS) {
+        warn("throws at Borough's messages, and those of this process go on without it", thrown);
+        next();
+      }
+      caller = null;
+      if (!passedAtOnce) {
+        held(thrown);
+      }
+    }
+
+    private Throwable ask() {
+      try {
+        interceptor.handle(this);
+        return null;
+      } catch (Throwable thrown) { // the application's code
+        return thrown;
+      }
+    }
+
+    private void held(Throwable thrown) {
+      if (route == Route.WAKE_UP) {
+        holderOfWakeUps = interceptor;
+        return;
+      }
+      warn((thrown == null ? "delays or refuses" : "throws at, and so refuses,") + " messages between Borough's nodes."
+          + " Unless that is its purpose, let it pass on the addresses that begin with 'borough.'", thrown);
+      if (thrown instanceof ClassCastException) { // other inbound refusals may be of strangers, and are no trouble
+        countLoss();
+      } else if (holdMs > 0 && body instanceof Frame) { // the frame's bytes are reserved until its write ends
+        long timer = vertx.setTimer(holdMs, due -> fail(ReplyFailure.TIMEOUT, -1, "an interceptor holds the frame"));
+        decision.future().onComplete(decided -> vertx.cancelTimer(timer)).onFailure(refused -> countLoss());
+      }
+    }
+
+    private void countLoss() {
+      if (isFrameBetweenProcesses(delivery, route)) {
+        lost.updateAndGet(last -> new LostFrames(interceptor, last == null ? 1 : last.count + 1));
+      }
+    }
+
+    private void warn(String finding, Throwable thrown) {
+      String subject = "The " + nameOf(interceptor) + " " + finding;
+      if (warnings.add(subject)) {
+        String line = subject + ". The first was for " + message().address() + "; others are not logged";
+        if (thrown == null) {
+          LOG.warn(line);
+        } else {
+          LOG.warn(line, thrown);
+        }
+      }
+    }
+
+    @Override
+    public void next() {
+      if (!decision.tryComplete()) {
+        return;
+      }
+      if (Thread.currentThread() == caller) {
+        passedAtOnce = true;
+        pass(delivery, route, later);
+      } else {
+        CallerContext.run(context, () -> pass(delivery, route, later));
+      }
+    }
+
+    @Override
+    public boolean fail(int failureCode, String why) {
+      return fail(ReplyFailure.RECIPIENT_FAILURE, failureCode, why);
+    }
+
+    @Override
+    public boolean fail(ReplyFailure failure, int failureCode, String why) {
+      return decision.tryFail(why) && (route == Route.WAKE_UP || delivery.fail(failure, failureCode, why));
+    }
+
+    @Override
+    public Message<Object> message() {
+      return delivery.message();
+    }
+
+    @Override
+    public boolean send() {
+      return delivery.send();
+    }
+
+    @Override
+    public Object body() {
+      missedBody = body == null;
+      return body;
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.borough.impl.transport.bus;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.BusId;
-import io.borough.impl.transport.bus.OwnMessages.Address;
 import io.borough.impl.transport.frame.Announcements;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.impl.transport.frame.Frame;
@@ -71,10 +70,6 @@ public final class BusCarrier implements Carrier {
     return prefix + "n." + peer;
   }
 
-  private Address address(String name, String process) {
-    return new Address(name, prefix + "control", process);
-  }
-
   @Override
   public Future<Void> open(Context messengerContext, BusId busId, Receiver frames) {
     context = messengerContext;
@@ -87,7 +82,7 @@ public final class BusCarrier implements Carrier {
       OwnMessages.restoreCodec(vertx.eventBus());
       registrations.check();
     });
-    consumer = bus.consume(address(addressOf(own), instance()), this::received);
+    consumer = bus.consume(addressOf(own), this::received);
     membership.begins(own, addressOf(own));
     return consumer.completion()
         .onSuccess(done -> registrations.check())
@@ -131,7 +126,7 @@ public final class BusCarrier implements Carrier {
 
   @Override
   public List<Output> outputs(BusId peer) {
-    Address address = address(addressOf(peer), peer.instance());
+    String address = addressOf(peer);
     return List.of(frame -> bus.send(address, frame));
   }
 
@@ -175,7 +170,7 @@ public final class BusCarrier implements Carrier {
     @Override
     public Future<Void> open(Listener listener) {
       for (String each : List.of(address, formerAddress + ".3", formerAddress)) { // version 4; 3; 1 and 2
-        consumers.add(bus.consume(address(each, null), message -> received(message, listener)));
+        consumers.add(bus.consume(each, message -> received(message, listener)));
       }
       membership.begins(own, address);
       checks = vertx.setPeriodic(RegistrationRepair.CHECK_MS, tick -> repair.check());
@@ -215,7 +210,7 @@ public final class BusCarrier implements Carrier {
 
     @Override
     public void publish(byte[] announcement) {
-      bus.send(address(address, null), announcement);
+      bus.publish(address, announcement);
     }
 
     @Override

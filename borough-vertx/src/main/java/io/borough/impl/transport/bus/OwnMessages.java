@@ -1,7 +1,8 @@
 package io.borough.impl.transport.bus;
 
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.text.EscapingLog;
-import io.borough.impl.transport.bus.ApplicationInterceptors.Passage;
+import io.borough.impl.transport.bus.ApplicationInterceptors.Route;
 import io.borough.impl.transport.frame.Frame;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -12,7 +13,11 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageConsumerOptions;
+import io.vertx.core.eventbus.MessageProducer;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.tracing.TracingPolicy;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,71 +25,62 @@ import java.util.concurrent.ConcurrentHashMap;
  * Sends and receives Borough's own messages on an event bus that the application uses too. The nodes of one Vert.x
  * share an instance, which is that bus's first inbound interceptor. It leaves all other messages as they are.
  *
- * <p>The messages are published, so that a second consumer of an address takes none away. They pass the application's
- * interceptors by way of {@link ApplicationInterceptors}.
+ * <p>The messages pass the application's interceptors by way of {@link ApplicationInterceptors}. On a Vert.x without
+ * the {@link BusInternals} they pass them as any other message.
  *
  * <p>Thread: any.
  */
 public final class OwnMessages implements Handler<DeliveryContext<Object>> {
-  private static final BusInternals BUS = BusInternals.FOUND;
+  private static final long HOLD_MS = 10_000;
   private static final DeliveryOptions CLUSTERED = new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
   private static final DeliveryOptions LOCAL = new DeliveryOptions(CLUSTERED).setLocalOnly(true);
   private static final DeliveryOptions FRAMES = new DeliveryOptions(CLUSTERED).setCodecName(Frame.Codec.NAME);
 
   private final Vertx vertx;
+  private final BusInternals ofSending; // null when Vert.x alone calls the interceptors
   private final ApplicationInterceptors inbound;
   private final ApplicationInterceptors outbound;
+  private final Handler<DeliveryContext<Object>> firstOutbound = this::sending;
   private final Map<String, Consumed> consumed = new ConcurrentHashMap<>();
 
-  private record Consumed(Address address, int consumers) {}
+  private record Consumed(boolean wakeUps, int consumers) {}
 
-  /**
-   * One of Borough's addresses.
-   *
-   * @param control the address of {@linkplain ApplicationInterceptors controls}; null for an address within one node
-   * @param process the id of the one process that consumes the address; null when any may
-   */
-  public record Address(String name, String control, String process) {
-    /** Returns an address within one node. No interceptor can hold its messages back. */
-    public static Address local(String name) {
-      return new Address(name, null, null);
-    }
-
-    boolean isLocal() {
-      return control == null;
-    }
-  }
-
-  private OwnMessages(Vertx vertx) {
+  OwnMessages(Vertx vertx, BusInternals ofReceiving, BusInternals ofSending, long holdMs) {
     this.vertx = vertx;
-    this.inbound = new ApplicationInterceptors(vertx, true);
-    this.outbound = new ApplicationInterceptors(vertx, false);
+    this.ofSending = ofReceiving == null ? null : ofSending;
+    this.inbound = new ApplicationInterceptors(vertx, ofReceiving, "inbound", 0);
+    this.outbound = new ApplicationInterceptors(vertx, ofSending, "outbound", holdMs);
+    if (ofReceiving != null) {
+      ofReceiving.addFirst(vertx.eventBus(), this);
+    }
   }
 
   /** Returns the instance of a Vert.x. */
   public static synchronized OwnMessages of(Vertx vertx) {
-    OwnMessages created = new OwnMessages(vertx);
-    if (areProtected()) {
-      for (Handler<DeliveryContext<Object>> each : BUS.inboundOf(vertx.eventBus())) {
+    if (BusInternals.INBOUND != null) {
+      for (Handler<DeliveryContext<Object>> each : BusInternals.INBOUND.interceptorsOf(vertx.eventBus())) {
         if (each instanceof OwnMessages known) {
           return known;
         }
       }
-      BUS.addFirst(vertx.eventBus(), created);
     }
-    return created;
+    return new OwnMessages(vertx, BusInternals.INBOUND, BusInternals.OUTBOUND, HOLD_MS);
   }
 
-  /** Returns false on a Vert.x whose interceptors treat Borough's messages as any others. */
-  public static boolean areProtected() {
-    return BUS != null;
+  /** Registers a local consumer of wake-ups on the current context, which {@link #unregister} must end. */
+  public MessageConsumer<Object> onWakeUp(String address, Runnable task) {
+    // Vert.x calls a consumer on the thread on which the last interceptor has passed the message on.
+    return register(address, true, wakeUp -> CallerContext.run(Vertx.currentContext(), task));
   }
 
-  /** Registers a consumer on the current context, which {@link #unregister} must end. */
-  public MessageConsumer<Object> consume(Address address, Handler<Message<Object>> handler) {
-    consumed.merge(address.name, new Consumed(address, 1), (old, one) -> new Consumed(address, old.consumers + 1));
-    return vertx.eventBus().consumer(new MessageConsumerOptions().setAddress(address.name)
-        .setLocalOnly(address.isLocal())
+  /** Registers a consumer of frames or announcements on the current context, which {@link #unregister} must end. */
+  MessageConsumer<Object> consume(String address, Handler<Message<Object>> handler) {
+    return register(address, false, handler);
+  }
+
+  private MessageConsumer<Object> register(String address, boolean wakeUps, Handler<Message<Object>> handler) {
+    consumed.merge(address, new Consumed(wakeUps, 1), (old, one) -> new Consumed(wakeUps, old.consumers + 1));
+    return vertx.eventBus().consumer(new MessageConsumerOptions().setAddress(address).setLocalOnly(wakeUps)
         .setMaxBufferedMessages(Integer.MAX_VALUE), handler); // never paused, so that nothing is dropped
   }
 
@@ -92,31 +88,57 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
   public Future<Void> unregister(MessageConsumer<Object> consumer) {
     Future<Void> ended = consumer.unregister();
     consumed.computeIfPresent(consumer.address(),
-        (name, old) -> old.consumers == 1 ? null : new Consumed(old.address, old.consumers - 1));
+        (name, old) -> old.consumers == 1 ? null : new Consumed(old.wakeUps, old.consumers - 1));
     return ended;
   }
 
-  /** Sends a frame, bytes or null. Completes and fails as the write of a {@code MessageProducer} does. */
-  public Future<Void> send(Address address, Object body) {
-    EventBus bus = vertx.eventBus();
-    DeliveryOptions options = address.isLocal() ? LOCAL : CLUSTERED;
-    if (!areProtected()) {
-      return (body instanceof Frame ? bus.sender(address.name, FRAMES) : bus.publisher(address.name, options))
-          .write(body);
-    }
-    Message<Object> message = create(bus, address.name, body);
-    return outbound.pass(BUS.outboundOf(bus),
-        new Passage(message, body, address.control, () -> BUS.publish(vertx, message, options, address.process)));
+  /** Sends a local message without a body, which the application may lose. Fails when nobody consumes the address. */
+  public Future<Void> wake(String address) {
+    precedeOutboundInterceptors();
+    return vertx.eventBus().sender(address, LOCAL).write(null);
   }
 
-  static Message<Object> create(EventBus bus, String address, Object body) {
-    String codec = body instanceof Frame ? Frame.Codec.NAME : null;
-    try {
-      return BUS.create(bus, address, body, codec);
-    } catch (IllegalArgumentException noCodec) {
-      restoreCodec(bus);
-      return BUS.create(bus, address, body, codec);
+  /** Publishes an announcement. */
+  void publish(String address, byte[] announcement) {
+    precedeOutboundInterceptors();
+    vertx.eventBus().publish(address, announcement, CLUSTERED);
+  }
+
+  /** Writes a frame. The write of one that an interceptor has swallowed succeeds, as when the network has lost it. */
+  Future<Void> send(String address, Frame frame) {
+    if (!precedeOutboundInterceptors()) {
+      return write(address, frame);
     }
+    return write(address, frame).recover(cause ->
+        cause instanceof ReplyException held && held.failureType() == ReplyFailure.TIMEOUT
+            ? Future.succeededFuture() : Future.failedFuture(cause));
+  }
+
+  private Future<Void> write(String address, Frame frame) {
+    MessageProducer<Frame> producer = vertx.eventBus().sender(address, FRAMES);
+    try {
+      return producer.write(frame);
+    } catch (IllegalArgumentException noCodec) {
+      restoreCodec(vertx.eventBus());
+      return producer.write(frame);
+    }
+  }
+
+  /**
+   * Keeps Borough's outbound interceptor on the bus only while the application has one, and returns whether it has.
+   * With any outbound interceptor, Vert.x no longer throws the exceptions of a codec at the caller of {@code send}.
+   */
+  private boolean precedeOutboundInterceptors() {
+    List<Handler<DeliveryContext<Object>>> all =
+        ofSending == null ? List.of() : ofSending.interceptorsOf(vertx.eventBus());
+    if (all.isEmpty()) {
+      return false;
+    } else if (all.size() == 1 && all.get(0) == firstOutbound) {
+      vertx.eventBus().removeOutboundInterceptor(firstOutbound);
+      return false;
+    }
+    ofSending.addFirst(vertx.eventBus(), firstOutbound);
+    return true;
   }
 
   /** Registers the codec of frames; returns false when the bus has it already. */
@@ -142,12 +164,36 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
     Consumed own = consumed.get(delivery.message().address());
     if (own == null) {
       delivery.next();
-      return;
+    } else if (BusInternals.isFromAnotherProcess(delivery.message())) {
+      inbound.pass(delivery, Route.FROM_OTHERS);
+    } else {
+      passWithinProcess(inbound, delivery, own);
     }
-    inbound.pass(BUS.remaining(delivery), new Passage(delivery.message(), delivery.body(), own.address.control, () -> {
-      BUS.deliver(delivery);
-      return Future.succeededFuture();
-    }));
+  }
+
+  private void sending(DeliveryContext<Object> delivery) {
+    Consumed own = consumed.get(delivery.message().address());
+    if (own != null && (delivery.send() || !vertx.isClustered())) {
+      passWithinProcess(outbound, delivery, own);
+    } else if (own != null || delivery.body() instanceof Frame) {
+      outbound.pass(delivery, Route.TO_OTHERS);
+    } else {
+      delivery.next();
+    }
+  }
+
+  /**
+   * An interceptor that holds even wake-ups back does not mean to separate the nodes of one process. Their messages
+   * then skip both directions, because an inbound interceptor may demand a header that an outbound one adds.
+   */
+  private void passWithinProcess(ApplicationInterceptors interceptors, DeliveryContext<Object> delivery, Consumed own) {
+    if (own.wakeUps) {
+      interceptors.pass(delivery, Route.WAKE_UP);
+    } else if (inbound.holdsWakeUps() || outbound.holdsWakeUps()) {
+      interceptors.skip(delivery);
+    } else {
+      interceptors.pass(delivery, Route.WITHIN_PROCESS);
+    }
   }
 
   /** Returns which interceptor holds back all frames now, as a clause; null when none does. */

@@ -9,7 +9,6 @@ import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.bus.OwnMessages;
-import io.borough.impl.transport.bus.OwnMessages.Address;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -30,7 +29,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * announces all that arrive before the service runs.
  *
  * <p>The messages wait in this inbox, and the event-bus message, which has no body, only announces them. So a service
- * is reached over the event bus, as every verticle is, at the cost of one event-bus message per batch.
+ * is reached over the event bus, as every verticle is, at the cost of one event-bus message per batch. The
+ * application can lose or delay that message, so a task follows it, which delivers the batch if the message has not.
  *
  * <p>Thread: any may add; the service's own context takes. Bounds: this node's pending calls, the credit of
  * streams, and {@link #MAX_FROM_PEERS}.
@@ -42,31 +42,28 @@ final class ServiceInbox {
   private static final int MAX_BATCH = 1_024; // then other tasks of the thread run
 
   private final Vertx vertx;
-  private final Address address;
+  private final String address;
   private final OwnMessages bus;
   private final Queue<Inbound<?>> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger size = new AtomicInteger(); // of waiting
   private final AtomicBoolean announced = new AtomicBoolean();
   private final AtomicReference<Serving> serving = new AtomicReference<>();
   private final Runnable wakeUp = this::announceNow;
+  private volatile long deliveries; // written by the serving context
 
   ServiceInbox(Vertx vertx, String address) {
     this.vertx = vertx;
-    this.address = Address.local(address);
+    this.address = address;
     this.bus = OwnMessages.of(vertx);
   }
 
   /** Delivers on the current context, until the context is undeployed or {@link #close} is called. */
   Future<Void> open(Handler<List<Inbound<?>>> handler) {
     Context context = vertx.getOrCreateContext();
-    Serving next = new Serving(context, handler, bus.consume(address, announcement -> {
-      if (OwnMessages.areProtected()) {
-        deliver(context);
-      }
-    }));
+    Serving next = new Serving(context, handler, bus.onWakeUp(address, () -> deliver(context)));
     if (!serving.compareAndSet(null, next)) {
       bus.unregister(next.consumer);
-      return Contexts.failed(context, ErrorCode.INVALID_ARGUMENT.failure(address.name() + " is served already"));
+      return Contexts.failed(context, ErrorCode.INVALID_ARGUMENT.failure(address + " is served already"));
     }
     // The hooks of other contexts run when the Vert.x begins to close, which is too early.
     if (Contexts.isDeployment(context)) {
@@ -99,14 +96,22 @@ final class ServiceInbox {
 
   private void announceNow() {
     if (!waiting.isEmpty() && announced.compareAndSet(false, true)) {
-      bus.send(address, null).onFailure(cause -> refuseAll());
       Serving now = serving.get();
-      if (now == null) { // the write succeeds if the application consumes the address too
+      if (now == null || !announceTo(now.context)) {
         refuseAll();
-      } else if (!OwnMessages.areProtected()) { // an interceptor may lose the announcement, or move it to any thread
-        CallerContext.runLater(now.context, () -> deliver(now.context));
       }
     }
+  }
+
+  /** Returns false when the context takes no more tasks. */
+  private boolean announceTo(Context context) {
+    long before = deliveries;
+    bus.wake(address).onFailure(cause -> refuseAll());
+    return CallerContext.runLater(context, () -> {
+      if (deliveries == before) {
+        deliver(context);
+      }
+    });
   }
 
   private void deliver(Context context) {
@@ -115,8 +120,9 @@ final class ServiceInbox {
       refuseAll();
       return;
     } else if (now.context != context) {
-      return; // the announcement was published to the serving context too
+      return; // that registration has ended, or was refused
     }
+    deliveries++;
     announced.set(false);
     List<Inbound<?>> batch = new ArrayList<>();
     Inbound<?> inbound;
@@ -133,7 +139,7 @@ final class ServiceInbox {
     try {
       now.handler.handle(batch);
     } catch (RuntimeException e) { // Vert.x reports it; the callers must not wait for their deadline
-      batch.forEach(each -> each.fail(ErrorCode.INTERNAL.failure(address.name() + " failed: " + e, e)));
+      batch.forEach(each -> each.fail(ErrorCode.INTERNAL.failure(address + " failed: " + e, e)));
       throw e;
     }
   }
@@ -148,7 +154,7 @@ final class ServiceInbox {
   }
 
   private BoroughException notServed() {
-    return ErrorCode.UNAVAILABLE.failure("nothing serves " + address.name());
+    return ErrorCode.UNAVAILABLE.failure("nothing serves " + address);
   }
 
   /** One registration of a service, which ends with its context. */
