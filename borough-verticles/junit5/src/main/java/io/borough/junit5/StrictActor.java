@@ -87,6 +87,8 @@ final class StrictActor extends PartitionActor {
   @Override
   public Future<Void> activate(ReadTurn state) {
     ReadView view = (ReadView) state;
+    Context own = Vertx.currentContext(); // later calls begin with its locals, which those of a service must not
+    view.runOn(kept.actor() instanceof ServiceActor ? Contexts.copy(own) : own);
     if (!mode.checks(state.partition())) {
       return kept.activate(view);
     }

@@ -221,14 +221,18 @@ class CallContextsTest {
 
   /** Sets a user in each of its methods, and expects that user after each kind of wait. */
   private final class Checking extends PartitionActor {
+    private final String inherited;
+
     Checking(boolean declaresState) {
+      inherited = declaresState ? null : "activation";
       if (declaresState) {
         declareValue("value", String.class, "");
       }
     }
 
     private Future<Void> check(String place, String user, ReadTurn state) {
-      enter(place, user);
+      expect(place, place.equals("activate") ? null : inherited);
+      USER.put(Vertx.currentContext(), user);
       return expectAfter(place + "'s get", user, state.get(KEY))
           .compose(read -> drain(place + "'s scan", user, state.scan(new ScanOptions())))
           .compose(scanned -> expectAfter(place + "'s put", user, state.otherPartition("other").put(KEY, KEY)))
@@ -276,7 +280,8 @@ class CallContextsTest {
 
     @Override
     public void deactivate(Deactivation why) {
-      enter("deactivate", "deactivation");
+      expect("deactivate", inherited);
+      USER.put(Vertx.currentContext(), "deactivation");
     }
   }
 
@@ -303,7 +308,7 @@ class CallContextsTest {
   }
 
   @Test
-  void anActiveActorKeepsNoLocalAlive() {
+  void anActiveActorKeepsOnlyTheLocalsOfItsActivationAlive() {
     Map<String, WeakReference<Object>> locals = new ConcurrentHashMap<>();
     await(node.deployActor("forgetful", () -> new PartitionActor() {
       private <T> Future<T> set(String place, ReadTurn state) {
@@ -332,7 +337,8 @@ class CallContextsTest {
     await(node.request("forgetful", Payload.of(null), READ));
     Awaitility.await().atMost(Futures.PATIENCE).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
       System.gc();
-      assertThat(locals.keySet()).hasSize(3).filteredOn(place -> locals.get(place).get() != null).isEmpty();
+      assertThat(locals.keySet()).hasSize(3).filteredOn(place -> locals.get(place).get() != null)
+          .containsExactly("activate");
     });
   }
 

@@ -2,6 +2,7 @@ package io.borough.verticles.handler.turn;
 
 import io.borough.ActorCalls;
 import io.borough.PartitionActor;
+import io.borough.ServiceActor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
@@ -16,6 +17,7 @@ import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -46,6 +48,7 @@ final class Activation {
   private final ValueCache values;
   private final MessageOrder messageOrder = new MessageOrder();
   private Set<OutboundStream> streams = Collections.emptySet(); // open ones; most actors never need a set
+  private volatile Context inherited; // has the locals with which the calls begin; null for none
   private ActorEnd end; // null while the actor may be called
 
   /**
@@ -75,6 +78,19 @@ final class Activation {
     return context;
   }
 
+  /** Returns a context for one call, with the locals that the activation has left for the actor's calls. */
+  Context newContext() {
+    return inherited == null ? Contexts.duplicate(context) : Contexts.copy(inherited);
+  }
+
+  /** Services, actors with declared state and traced calls inherit nothing: their locals hold a turn or a span. */
+  private void inheritFrom(Context activation) {
+    if (!(actor instanceof ServiceActor) && Contexts.tracer(context) == null
+        && Contexts.localOfType(activation, ReadView.class) == null) {
+      inherited = activation;
+    }
+  }
+
   boolean isOf(PartitionActor other) {
     return actor == other;
   }
@@ -87,7 +103,9 @@ final class Activation {
   Future<Void> activate(ReadView state) {
     List<Buffer> keys = ActorCalls.valueKeys(actor);
     if (keys.isEmpty()) {
-      return call(state, called -> called.activate(state));
+      Context own = Vertx.currentContext();
+      Future<Void> activated = call(state, called -> called.activate(state));
+      return activated == null ? null : activated.onSuccess(done -> inheritFrom(own));
     }
     state.use(values);
     return values.declare(state, keys).compose(loaded -> activateLoaded(state));
@@ -180,7 +198,7 @@ final class Activation {
 
   /** Tells the actor that it has ended. */
   void deactivate() {
-    Context own = Contexts.duplicate(context);
+    Context own = newContext();
     if (mayAwait(context)) {
       CallerContext.runLater(own, this::callDeactivate);
     } else {

@@ -10,6 +10,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Lanes;
 import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.PayloadCopies;
+import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.HandlerMessages.HandlerReply;
@@ -120,7 +121,7 @@ final class ActorCall {
   /** Returns what the caller has sent, with streams that belong to the context of the turn or read that follows. */
   Payload receive(Activation actor) {
     HandlerRequest message = request.message();
-    own = Contexts.duplicate(actor.context());
+    own = newContext(actor);
     received = true;
     Payload payload = Contexts.call(own, () -> streams.receive(message, request.inbound()));
     for (String name : payload.streamNames()) {
@@ -131,6 +132,12 @@ final class ActorCall {
       }
     }
     return payload;
+  }
+
+  /** Tracers and interceptors expect a call to begin without locals. */
+  private Context newContext(Activation actor) {
+    return ServedCall.isObserved(context, shared.interceptors()) ? Contexts.duplicate(actor.context())
+        : actor.newContext();
   }
 
   /** Returns a context for what outlives the actor's call. It has the call's locals, but not a service's turn. */
@@ -275,7 +282,7 @@ final class ActorCall {
   }
 
   private <T> Future<T> runObserved(Activation actor, ReadView view, Supplier<Future<T>> call, Purpose purpose) {
-    own = received ? own : Contexts.duplicate(actor.context());
+    own = received ? own : newContext(actor);
     received = false;
     view.runOn(own);
     view.discardBy(this::discardUnused);
