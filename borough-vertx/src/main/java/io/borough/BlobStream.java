@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
 
 /**
@@ -12,7 +13,7 @@ import java.time.Instant;
  *
  * <p>Thread: handlers run on the context on which the blob was asked for; methods may be called from any thread.
  */
-public interface BlobStream extends ItemStream<Buffer> {
+public interface BlobStream extends ReadStream<Buffer>, ItemStream<Buffer> {
   /**
    * Returns the length of the whole blob, also when the stream has only a range of it.
    *

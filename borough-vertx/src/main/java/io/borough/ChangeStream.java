@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.streams.ReadStream;
 
 /**
  * A change feed: what is written to one partition, or to all partitions with a prefix, as a stream with backpressure.
@@ -41,7 +42,7 @@ import io.vertx.core.Handler;
  * <p>A handler that throws fails the feed at once, with a {@link io.borough.error.BoroughException} made from
  * the throwable. The {@linkplain #cursor() cursor} is then before the write of that change.
  */
-public interface ChangeStream extends ItemStream<Change> {
+public interface ChangeStream extends ReadStream<Change>, ItemStream<Change> {
   @Override
   ChangeStream exceptionHandler(Handler<Throwable> handler);
 

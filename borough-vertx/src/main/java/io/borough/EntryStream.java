@@ -32,7 +32,7 @@ import java.util.function.Function;
  *
  * <p>A handler that throws fails the scan, with a {@link io.borough.error.BoroughException} made from the throwable.
  */
-public interface EntryStream extends ItemStream<Entry> {
+public interface EntryStream extends ReadStream<Entry>, ItemStream<Entry> {
   @Override
   EntryStream exceptionHandler(Handler<Throwable> handler);
 

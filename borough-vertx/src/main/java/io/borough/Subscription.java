@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.streams.ReadStream;
 
 /**
  * The items of a stream that is asked for again whenever it breaks: each once, in their order, and none left out.
@@ -26,7 +27,7 @@ import io.vertx.core.Handler;
  *
  * @param <T> the items
  */
-public interface Subscription<T> extends ItemStream<T> {
+public interface Subscription<T> extends ReadStream<T>, ItemStream<T> {
   /**
    * Sets the handler of the failure after which the stream is not asked for again.
    */

@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.streams.ReadStream;
 
 /**
  * A {@link ChangeStream} whose keys and values are decoded by codecs.
@@ -13,7 +14,7 @@ import io.vertx.core.Handler;
  * @param <K> the type of keys
  * @param <V> the type of values
  */
-public interface TypedChangeStream<K, V> extends ItemStream<TypedChange<K, V>> {
+public interface TypedChangeStream<K, V> extends ReadStream<TypedChange<K, V>>, ItemStream<TypedChange<K, V>> {
   @Override
   TypedChangeStream<K, V> exceptionHandler(Handler<Throwable> handler);
 

@@ -2,6 +2,7 @@ package io.borough;
 
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.streams.ReadStream;
 
 /**
  * An {@link EntryStream} whose keys and values are decoded by codecs.
@@ -13,7 +14,7 @@ import io.vertx.core.Handler;
  * @param <K> the type of keys
  * @param <V> the type of values
  */
-public interface TypedEntryStream<K, V> extends ItemStream<TypedEntry<K, V>> {
+public interface TypedEntryStream<K, V> extends ReadStream<TypedEntry<K, V>>, ItemStream<TypedEntry<K, V>> {
   @Override
   TypedEntryStream<K, V> exceptionHandler(Handler<Throwable> handler);
 

@@ -18,6 +18,7 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.routing.RoutedReply;
 import io.borough.impl.client.scan.FailedScan;
+import io.borough.impl.client.scan.PageSource;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.client.scan.ScanStream;
 import io.borough.impl.command.Cause;
@@ -208,10 +209,15 @@ public final class PartitionCalls {
   /** Returns a scan as a stream. A scan that cannot begin reports that to its exception handler. */
   public EntryStream scan(ScanOptions options) {
     try {
-      return new ScanStream(vertx(), pages(options, false));
+      return stream(pages(options, false));
     } catch (BoroughException e) {
       return new FailedScan(e);
     }
+  }
+
+  /** Returns the entries of a scan's pages as a stream. */
+  public EntryStream stream(PageSource pages) {
+    return new ScanStream(vertx(), pages, node.detachedScans());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.borough.impl.client.scan;
 import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -22,15 +23,18 @@ import java.util.Queue;
 public final class ScanStream extends PullStream<Entry, EntryStream> implements EntryStream {
   private final Vertx vertx;
   private final PageSource pages;
+  private final DetachedScans detachedScans;
   private final Queue<ScanEntry> page = new ArrayDeque<>(); // at most two pages
   private boolean asking;
   private boolean last;
   private Throwable failure; // reported after the entries before it
+  private Runnable expiry; // the last one that detachedScans has got, or null
 
-  public ScanStream(Vertx vertx, PageSource pages) {
+  public ScanStream(Vertx vertx, PageSource pages, DetachedScans detachedScans) {
     super(CallerContext.of(vertx));
     this.vertx = vertx;
     this.pages = pages;
+    this.detachedScans = detachedScans;
   }
 
   @Override
@@ -52,6 +56,27 @@ public final class ScanStream extends PullStream<Entry, EntryStream> implements 
       emitEnd();
     } else if (hadHandler()) { // the first handler begins the scan
       ask();
+    }
+  }
+
+  @Override
+  protected void readerDetached() {
+    if (hadHandler() && !last) { // otherwise there is no snapshot
+      detachedScans.remove(expiry);
+      expiry = () -> {
+        if (!run(this::expire)) {
+          pages.close(); // the reader's context has ended
+        }
+      };
+      detachedScans.add(expiry);
+    }
+  }
+
+  private void expire() {
+    if (isDetached() && !last) {
+      pages.close();
+      failure = ErrorCode.SCAN_EXPIRED.failure(
+          "the scan's reader had removed its handlers: pause a scan to keep it for a later reader");
     }
   }
 

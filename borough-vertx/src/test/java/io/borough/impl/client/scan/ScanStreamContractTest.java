@@ -1,19 +1,34 @@
 package io.borough.impl.client.scan;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.borough.Entry;
 import io.borough.error.BoroughException;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.testing.FailingPullStreamContract;
+import io.borough.testing.Futures;
+import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 @UnitTest
 class ScanStreamContractTest extends FailingPullStreamContract<Entry> {
+  private final List<Runnable> timers = new CopyOnWriteArrayList<>();
+  private final DetachedScans detachedScans = new DetachedScans((delayMs, task) -> timers.add(task));
+  private final AtomicInteger closed = new AtomicInteger();
+
   @Override
   protected ReadStream<Entry> stream(int count, BoroughException failure) {
     return new ScanStream(vertx, new PageSource() {
@@ -43,9 +58,46 @@ class ScanStreamContractTest extends FailingPullStreamContract<Entry> {
 
       @Override
       public void close() {
-        // holds nothing
+        closed.incrementAndGet();
       }
+    }, detachedScans);
+  }
+
+  /** Returns a scan of ten entries whose reader has left it at the first one. */
+  private ReadStream<Entry> left(Context context, Consumer<ReadStream<Entry>> how) {
+    Promise<ReadStream<Entry>> left = Promise.promise();
+    context.runOnContext(now -> {
+      ReadStream<Entry> scan = stream(10);
+      scan.handler(first -> how.accept(scan));
+      context.runOnContext(later -> left.complete(scan));
     });
+    return Futures.await(left.future());
+  }
+
+  private static long countRest(ReadStream<Entry> scan) {
+    Future<Long> count = scan.collect(Collectors.counting());
+    scan.resume();
+    return Futures.await(count);
+  }
+
+  @Test
+  void aScanWaitsForAnotherReaderIfItIsPausedOrOnlyItsHandlerIsRemoved() {
+    Context context = TestSource.context(vertx);
+    List<ReadStream<Entry>> scans = List.of(left(context, scan -> scan.handler(null).resume()),
+        left(context, scan -> scan.handler(null).exceptionHandler(null).resume().pause()),
+        left(context, scan -> scan.handler(null).exceptionHandler(null)).pause());
+    timers.forEach(Runnable::run);
+    assertThat(scans).map(ScanStreamContractTest::countRest).containsOnly(9L);
+    assertThat(closed).hasValue(0);
+  }
+
+  @Test
+  void onlyTheLatestDetachedScansKeepTheirSnapshots() {
+    Context context = TestSource.context(vertx);
+    List<ReadStream<Entry>> scans = IntStream.range(0, DetachedScans.MAX_SCANS + 2)
+        .mapToObj(i -> left(context, scan -> scan.handler(null).exceptionHandler(null).resume())).toList();
+    assertThat(closed).hasValue(2);
+    assertThat(countRest(scans.get(2))).isEqualTo(9);
   }
 
   @Override

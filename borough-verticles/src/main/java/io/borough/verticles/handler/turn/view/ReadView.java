@@ -21,7 +21,6 @@ import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
-import io.borough.impl.client.scan.ScanStream;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -463,7 +462,7 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
   }
 
   private EntryStream stream(TurnPages pages) {
-    return new ScanStream(partition.vertx(), pages);
+    return partition.stream(pages);
   }
 
   @Override
