@@ -58,6 +58,7 @@ public final class Channel<T> implements WriteStream<T> {
   private Throwable failure;
   private boolean drainOwed; // the queue has been full since the last drain
   private boolean seenFull; // by a writer that has set no drain handler since
+  private boolean lastDrainOffered; // to a handler that was set after the failure; more would make a loop spin
   private Listener<Void> drainListener;
   private Listener<Throwable> failureListener;
   private Reader reader; // null until it is asked for
@@ -226,13 +227,15 @@ public final class Channel<T> implements WriteStream<T> {
 
   /**
    * Sets the handler that is called whenever a full queue has become half empty. It is also called if that has happened
-   * between {@link #writeQueueFull} and this call.
+   * between {@link #writeQueueFull} and this call, and when a full channel fails: a pipe learns of a failure only from
+   * its next write.
    */
   @Override
   public Channel<T> drainHandler(Handler<Void> handler) {
     synchronized (lock) {
       drainListener = Listener.of(handler);
-      drainOwed |= seenFull;
+      drainOwed |= seenFull && !lastDrainOffered;
+      lastDrainOffered = failure != null;
       seenFull = false;
     }
     signalDrain();
@@ -255,8 +258,9 @@ public final class Channel<T> implements WriteStream<T> {
 
   /** Pipes a stream into this channel, and passes a failure of either to the other. */
   Future<Void> writeAll(ItemStream<T> source) {
-    source.pipe().endOnFailure(false).to(this).onFailure(this::fail);
-    return PullStream.forCaller(outcome.future().onFailure(cause -> Sources.release(source, cause)));
+    Future<Void> piped = source.pipe().endOnFailure(false).to(this).onFailure(this::fail);
+    Future<Void> both = Future.all(piped, outcome.future()).mapEmpty(); // a pipe notices a failure only when it writes
+    return PullStream.forCaller(both.onFailure(cause -> Sources.release(source, cause)));
   }
 
   private boolean isOpen() {
@@ -270,8 +274,8 @@ public final class Channel<T> implements WriteStream<T> {
   private void signalDrain() {
     Listener<Void> listener;
     synchronized (lock) {
-      if (!drainOwed || drainListener == null || !isOpen()
-          || waiting.size() > fullItems / 2 || waitingBytes > FULL_BYTES / 2) {
+      boolean drained = failure != null || waiting.size() <= fullItems / 2 && waitingBytes <= FULL_BYTES / 2;
+      if (!drained || !drainOwed || drainListener == null || ended) {
         return;
       }
       drainOwed = false;
@@ -288,6 +292,7 @@ public final class Channel<T> implements WriteStream<T> {
     }
     outcome.tryFail(cause);
     Listener.call(listener, cause);
+    signalDrain();
   }
 
   private void wake() {
@@ -373,10 +378,12 @@ public final class Channel<T> implements WriteStream<T> {
         cause = failure;
       }
       if (cause == null) {
-        emitEnd();
+        if (wantsEnd()) {
+          emitEnd();
+        }
         outcome.tryComplete();
       } else {
-        emitFailure(cause);
+        emitFailureOrReportLater(cause);
       }
     }
 

@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * A stream whose elements wait until its reader wants them. The end, or the failure, comes after them, with or
- * without demand. A reader that removes the handler of a flowing stream abandons it.
+ * A stream whose elements wait until its reader wants them. The end, or the failure, comes after them.
+ * A reader that removes the handler of a flowing stream abandons it.
  *
  * <p>Thread: as {@link PullStream}.
  *
@@ -41,9 +41,9 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   abstract void released(Throwable cause);
 
   /**
-   * Returns whether the stream is a service's result. Such a stream ends also without a handler, and a reader that
-   * removes its exception handler abandons it. Other streams do neither, so that a request that one node has refused
-   * can take them to another node.
+   * Returns whether the stream is a service's result. Such a stream ends also without a handler or demand, and a reader
+   * that removes its exception handler abandons it. Other streams do neither, so that a request that one node has
+   * refused can take them to another node.
    */
   boolean isResult() {
     return false;
@@ -111,16 +111,14 @@ abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
     }
     if (!ended) {
       refill();
-    } else if (isResult() || hadHandler()) {
-      finish();
-    }
-  }
-
-  private void finish() {
-    if (failure == null) {
-      emitEnd();
-    } else {
+    } else if (failure == null) {
+      if (isResult() || hadHandler() && wantsEnd()) {
+        emitEnd();
+      }
+    } else if (isResult()) {
       emitFailure(failure);
+    } else if (hadHandler()) {
+      emitFailureOrReportLater(failure);
     }
   }
 

@@ -119,6 +119,28 @@ class JsonLinesTest {
     assertThat(bytes.letGo).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {65_536, 4 * JsonLines.MAX_BYTES})
+  void aLongLineFailsAfterTheItemsBeforeItHoweverItIsCut(int size) {
+    ReadStream<Object> texts = read(String.class).pause().handler(heard::add).fetch(1);
+    Buffer all = Buffer.buffer("\"a\"\r\n\r\n\"b\"\n\"" + "x".repeat(JsonLines.MAX_BYTES) + "\"\n");
+    for (int from = 0; from < all.length(); from += size) {
+      bytes.add(all.slice(from, Math.min(all.length(), from + size)));
+    }
+    texts.resume();
+    assertThat(heard).hasSize(3).startsWith("a", "b");
+    assertThat(failure()).isEqualTo(ErrorCode.UNREADABLE_REPLY);
+  }
+
+  /** The beginning of a number is a number too. */
+  @Test
+  void aLineThatAFailureHasCutIsNoItem() {
+    read(Integer.class).handler(heard::add);
+    bytes.add(Buffer.buffer("100\n20"));
+    bytes.end(ErrorCode.STREAM_BROKEN.failure("on purpose"));
+    assertThat(heard).hasSize(2).startsWith(100);
+  }
+
   @Test
   void theFailureOfTheSourceAndAReaderThatGoesArePassedOn() {
     read(Note.class).handler(heard::add);

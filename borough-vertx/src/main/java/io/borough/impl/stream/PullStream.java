@@ -15,6 +15,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -45,6 +46,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   private volatile boolean hadHandler;
   private volatile boolean handlerRemoved;
   private volatile boolean exceptionHandlerRemoved;
+  private volatile boolean published;
   private boolean delivering; // this and the following fields belong to the context
   private boolean changed; // during the present delivery
   private boolean done;
@@ -241,6 +243,18 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     }
   }
 
+  /** As {@link #emitFailureOrReport}, but the reader may set its exception handler until the present task ends. */
+  protected final void emitFailureOrReportLater(Throwable cause) {
+    emitFailure(cause);
+    if (context != null) {
+      runLater(() -> {
+        if (hasHandler() && !hasExceptionHandler() && !exceptionHandlerRemoved) {
+          report(context, cause);
+        }
+      });
+    }
+  }
+
   /** Ends the stream without calling any handler. */
   protected final void endSilently() {
     done = true;
@@ -264,6 +278,14 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   /** Returns whether there is a handler and demand. */
   protected final boolean isWanted() {
     return handler != null && demand.get() > 0;
+  }
+
+  /**
+   * Returns whether the reader is ready for the end. One that pauses while it works on the last element is not, but a
+   * subscriber of Reactive Streams need not request the end.
+   */
+  protected final boolean wantsEnd() {
+    return published || demand.get() > 0;
   }
 
   /** Returns whether the reader has removed its handler and its exception handler, and the stream is not paused. */
@@ -382,6 +404,12 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   @Override
   public void release(Throwable cause) {
     close();
+  }
+
+  @Override
+  public Flow.Publisher<T> toPublisher() {
+    published = true;
+    return ItemStream.super.toPublisher();
   }
 
   private void checkDetached() {
