@@ -216,7 +216,9 @@ public interface Borough {
   /**
    * Stops the node. It keeps its data and its place in the ring and may be started again.
    *
-   * <p>First takes up to 9 s to transfer the leadership of its shards to other nodes, and serves each shard until its
+   * <p>First finishes the sends from the event bus that wait in this node, as long as they make progress.
+   *
+   * <p>It takes up to 9 s to transfer the leadership of its shards to other nodes, and serves each shard until its
    * transfer. Then it refuses requests, and waits up to 5 s for those that are still open in its handlers. On
    * a Vert.x of the node's own, the handlers then have {@code stopTimeoutMs} for their {@code stop()}.
    *

@@ -115,7 +115,8 @@ final class DataNode extends AbstractNode {
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
     this.gate = new SchemaGate(options, registry);
-    this.patterns = new PatternHandlers(registry, client.ticker(), options.getMaxRequestsInFlight(), client::isOpen);
+    this.patterns =
+        new PatternHandlers(registry, client.ticker(), options.getMaxRequestsInFlight(), client::isOpen, client::bus);
     this.deployer = new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, patterns,
         registry, gate);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));

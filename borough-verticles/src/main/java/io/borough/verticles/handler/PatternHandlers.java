@@ -7,7 +7,9 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.node.DeployedHandlers;
+import io.borough.impl.topology.NamePattern;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -34,6 +37,7 @@ public final class PatternHandlers implements DeployedHandlers.Node {
   private final Ticker ticker;
   private final int maxOpen;
   private final BooleanSupplier isRunning;
+  private final Supplier<NodeBus> bus;
   private final List<Member> members = new ArrayList<>(); // guarded by this
 
   /**
@@ -41,12 +45,15 @@ public final class PatternHandlers implements DeployedHandlers.Node {
    *
    * @param maxOpen the most requests that an instance may have open
    * @param isRunning whether the node can still send a reply
+   * @param bus throws while the node does not run
    */
-  public PatternHandlers(DeploymentRegistry registry, Ticker ticker, int maxOpen, BooleanSupplier isRunning) {
+  public PatternHandlers(DeploymentRegistry registry, Ticker ticker, int maxOpen, BooleanSupplier isRunning,
+      Supplier<NodeBus> bus) {
     this.registry = registry;
     this.ticker = ticker;
     this.maxOpen = maxOpen;
     this.isRunning = isRunning;
+    this.bus = bus;
   }
 
   @Override
@@ -108,6 +115,17 @@ public final class PatternHandlers implements DeployedHandlers.Node {
 
     @Override
     public Future<Void> drain() {
+      return Future.succeededFuture().compose(now -> awaitSends()).transform(sent -> finishRequests());
+    }
+
+    /** The sends that wait in this node's queues would find no handler, and nobody could repeat them. */
+    private Future<Void> awaitSends() {
+      List<String> own = List.of(deployment.pattern());
+      return takesRequests() ? bus.get().awaitSends(partition -> NamePattern.longest(own, partition) != null)
+          : Future.succeededFuture();
+    }
+
+    private Future<Void> finishRequests() {
       registry.noteUndeployment();
       draining = true;
       return awaitNone("requests", instance::open, DRAIN_MS)

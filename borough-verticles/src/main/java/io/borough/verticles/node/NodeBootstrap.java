@@ -84,6 +84,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   private static final long SETTINGS_READ_MS = 2_000;
   private static final long LAST_ATTEMPT_MS = 15_000; // after a restart, its shard may be the last to elect a leader
   private static final long FINISH_MS = 5_000; // for open requests
+  private static final long SENDS_MS = 5_000; // then leaderships move beside the sends: the process may be ended soon
   private static final long HAND_OVER_MS = 9_000; // up to 4 s of it until other voters have caught up
   private static final int NO_GATEWAY = -1;
 
@@ -490,7 +491,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
       return Future.succeededFuture();
     }
     NodeBus bus = client.bus();
-    return bus.flush().transform(flushed -> retire(front)).transform(retired -> bus.finish());
+    Future<Void> flushed = bus.flush();
+    return within(SENDS_MS, () -> bus.awaitSends(partition -> true)).transform(waited -> {
+      handOver(front);
+      return flushed;
+    }).transform(sent -> retire(front)).transform(retired -> bus.finish());
   }
 
   private Future<Void> retire(Front front) {

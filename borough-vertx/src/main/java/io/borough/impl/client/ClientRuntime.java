@@ -144,7 +144,8 @@ public final class ClientRuntime {
         messenger.budget().account(MemoryPlan.TURN_WRITES_SHARE), new Feeds(messenger, membership, router,
             options.getRequestTimeoutMs(), options.getStream().getMaxPendingCalls()),
         new NodeBus(new BusHost(vertx, options.getClusterName(), cluster::request, membership, routes,
-            messenger.budget(), messenger.refusals(), ticker(), options.getMaxRequestsInFlight()))));
+            messenger.budget(), messenger.refusals(), ticker(), options.getMaxRequestsInFlight(),
+            options.getStopTimeoutMs()))));
     views.open(vertx);
     exposed.open(bus());
   }

@@ -19,7 +19,7 @@ import io.vertx.core.Vertx;
  * @param maxInFlight the option {@code maxRequestsInFlight}, which leaders are assumed to share
  */
 public record BusHost(Vertx vertx, String clusterName, Requester requester, Membership membership, RoutingTable routes,
-    ByteBudget budget, RefusalLog refusals, Ticker ticker, int maxInFlight) {
+    ByteBudget budget, RefusalLog refusals, Ticker ticker, int maxInFlight, long stopTimeoutMs) {
   /** Sends a request, and gives up the streams of its reply, which no message can carry. */
   Future<Payload> request(BusRequest request) {
     return requester.request(request.partition(), request.payload(), request.options())

@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.memory.ByteBudget;
@@ -34,10 +35,7 @@ import java.util.function.Supplier;
  * <p>Thread: the context of the shared consumers. The methods that return a future may be called on any thread.
  */
 final class Endpoint implements SharedConsumers.Receiver {
-  /** How long a stop waits for the sends that have arrived, and how often it does so while some of them end. */
-  static final long FLUSH_MS = 5_000;
-  static final int FLUSH_ROUNDS = 3;
-  /** How long it then waits for other processes to send elsewhere, and again for open requests. */
+  /** How long a stop waits for other processes to send elsewhere, and again for open requests. */
   static final long FINISH_MS = 2_000;
   /** A request's deadline ends so long before its sender gives up, who then gets the failure's code. */
   private static final long REPLY_MS = 500;
@@ -52,7 +50,8 @@ final class Endpoint implements SharedConsumers.Receiver {
   private final SendQueue queue;
   private final Map<String, Future<Void>> addresses = new LinkedHashMap<>();
   private final Map<Message<?>, Promise<Void>> open = new LinkedHashMap<>(); // the queue and the router bound it
-  private Future<?> withdrawn; // null while the endpoint wants messages
+  private final Map<Future<Boolean>, String> openSends = new LinkedHashMap<>(); // with their partitions
+  private Future<Void> withdrawn; // null while the endpoint wants messages
   private boolean refusing;
 
   Endpoint(Vertx vertx, BusHost host, Dialect dialect, BusOptions options, ByteBudget.Account sends,
@@ -73,26 +72,28 @@ final class Endpoint implements SharedConsumers.Receiver {
         : addresses.computeIfAbsent(address, name -> consumers.add(name, this)));
   }
 
-  /** Directs further messages elsewhere, and waits for the sends that have arrived. The endpoint still serves. */
-  Future<Void> flush() {
+  /** Directs further messages elsewhere, and waits until no more come. The endpoint still serves. */
+  Future<Void> withdraw() {
     return onContext(() -> {
-      withdraw();
-      return awaitSends(endsOf(message -> message.replyAddress() == null), FLUSH_ROUNDS);
+      if (withdrawn == null) {
+        withdrawn = within(FINISH_MS,
+            Future.join(addresses.keySet().stream().map(each -> consumers.withdraw(each, this)).toList()));
+      }
+      return withdrawn;
     });
   }
 
-  private Future<Void> awaitSends(List<Future<Void>> sends, int rounds) {
-    return within(FLUSH_MS, Future.join(sends)).compose(waited -> {
-      List<Future<Void>> left = sends.stream().filter(send -> !send.isComplete()).toList();
-      return rounds == 1 || left.size() == sends.size() ? Future.succeededFuture() : awaitSends(left, rounds - 1);
-    });
+  /** Returns the unfinished sends to some partitions. Each completes with whether its handler has answered. */
+  Future<List<Future<Boolean>>> sendsTo(Predicate<String> partitions) {
+    return onContext(() -> Future.succeededFuture(
+        openSends.keySet().stream().filter(send -> partitions.test(openSends.get(send))).toList()));
   }
 
   /** Waits until no more messages come and the open ones have ended, and closes the endpoint. */
   Future<Void> finish() {
-    return onContext(() -> within(FINISH_MS, withdraw()).compose(quiet -> {
+    return withdraw().compose(quiet -> onContext(() -> {
       refusing = true;
-      return within(FINISH_MS, Future.join(endsOf(message -> true)));
+      return within(FINISH_MS, Future.join(open.values().stream().map(Promise::future).toList()));
     })).transform(finished -> close());
   }
 
@@ -109,17 +110,6 @@ final class Endpoint implements SharedConsumers.Receiver {
     }).otherwiseEmpty(); // a closed Vert.x has no consumers
   }
 
-  private Future<?> withdraw() {
-    if (withdrawn == null) {
-      withdrawn = Future.join(addresses.keySet().stream().map(each -> consumers.withdraw(each, this)).toList());
-    }
-    return withdrawn;
-  }
-
-  private List<Future<Void>> endsOf(Predicate<Message<?>> which) {
-    return open.keySet().stream().filter(which).map(message -> open.get(message).future()).toList();
-  }
-
   private Future<Void> within(long limitMs, Future<?> work) {
     Promise<Void> ended = Contexts.promise(context);
     long timer = Contexts.setTimer(context, limitMs, late -> ended.tryComplete());
@@ -131,8 +121,8 @@ final class Endpoint implements SharedConsumers.Receiver {
   }
 
   /** Runs a step after the messages that have been sent to the context. */
-  private Future<Void> onContext(Supplier<Future<Void>> step) {
-    Promise<Void> done = Promise.promise();
+  private <T> Future<T> onContext(Supplier<Future<T>> step) {
+    Promise<T> done = Promise.promise();
     if (!CallerContext.runLater(context, () -> Future.succeededFuture().compose(now -> step.get()).onComplete(done))) {
       done.fail(stopped());
     }
@@ -179,7 +169,13 @@ final class Endpoint implements SharedConsumers.Receiver {
     } catch (RuntimeException e) { // whatever the body's codec throws
       throw ErrorCode.INVALID_ARGUMENT.failure(Failures.messageOf(e), e);
     }
-    return queue.add(request, isSend);
+    Future<Payload> outcome = queue.add(request, isSend);
+    if (isSend) {
+      Future<Boolean> answered = outcome.map(true).otherwise(cause -> cause instanceof HandlerException);
+      openSends.put(answered, request.partition());
+      answered.onComplete(done -> openSends.remove(answered));
+    }
+    return outcome;
   }
 
   private long timeoutOf(Message<?> request) {

@@ -2,6 +2,7 @@ package io.borough.impl.client.bus;
 
 import io.borough.PartitionSender;
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Deadline;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.spi.BusTypes;
@@ -10,16 +11,21 @@ import io.borough.impl.transport.bus.SharedConsumers;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The addresses and senders of a node or a client, from one start to its stop. Thread: any. */
 public final class NodeBus {
+  /** A wait for sends gives up when none of them is answered for so long. A failover takes less. */
+  private static final long STALL_MS = 10_000;
+
   private final BusHost host;
   private final ByteBudget.Account sends;
   private final SendFailures failures = new SendFailures();
@@ -42,7 +48,7 @@ public final class NodeBus {
   private boolean isOfCluster(String address, String ofCluster) {
     String id = host.membership().clusterId();
     return address.equals(ofCluster) || address.length() == ofCluster.length() + 1 + id.length()
-        && address.startsWith(ofCluster) && address.endsWith(id);
+        && address.equals(ofCluster + "." + id);
   }
 
   /** Serves {@code borough.<clusterName>}, and the address with the cluster's id as soon as that is known. */
@@ -75,7 +81,7 @@ public final class NodeBus {
 
   /** Closes an endpoint gracefully. */
   Future<Void> retire(Endpoint endpoint) {
-    return endpoint.flush().transform(flushed -> finish(endpoint));
+    return flush(endpoint).transform(flushed -> finish(endpoint));
   }
 
   /** Does what {@link io.borough.Borough#sender(String, RequestOptions)} says. */
@@ -85,12 +91,48 @@ public final class NodeBus {
 
   /** The first step of a graceful stop: waits for the sends that have arrived. The addresses still serve. */
   public Future<Void> flush() {
-    return onAll(Endpoint::flush, Endpoint.FLUSH_ROUNDS * Endpoint.FLUSH_MS);
+    return onAll(this::flush);
+  }
+
+  private Future<Void> flush(Endpoint endpoint) {
+    return within(STALL_MS, endpoint.withdraw()).compose(quiet -> awaitSends(endpoint, partition -> true));
+  }
+
+  /** Waits for the sends to some partitions that have arrived, while they make progress. Never fails. */
+  public Future<Void> awaitSends(Predicate<String> partitions) {
+    return onAll(endpoint -> awaitSends(endpoint, partitions));
+  }
+
+  private Future<Void> awaitSends(Endpoint endpoint, Predicate<String> partitions) {
+    Deadline end = Deadline.after(host.ticker(), host.stopTimeoutMs());
+    return within(STALL_MS, endpoint.sendsTo(partitions))
+        .compose(open -> Future.future(done -> new SendsWait(open).until(end, done)));
+  }
+
+  /** A wait for sends. It runs outside the event loop of the addresses, which may be blocked. */
+  private final class SendsWait {
+    private final AtomicBoolean progressed = new AtomicBoolean();
+    private final Future<?> ended;
+
+    SendsWait(List<Future<Boolean>> open) {
+      open.forEach(send -> send.onSuccess(answered -> progressed.compareAndSet(false, answered)));
+      ended = Future.join(open);
+    }
+
+    void until(Deadline end, Promise<Void> done) {
+      within(Math.max(1, Math.min(STALL_MS, end.remainingMs())), ended).onComplete(waited -> {
+        if (waited.failed() && progressed.getAndSet(false) && !end.hasPassed()) {
+          until(end, done);
+        } else {
+          done.complete();
+        }
+      });
+    }
   }
 
   /** The last step of a graceful stop: waits for the open messages, and closes the addresses. */
   public Future<Void> finish() {
-    return onAll(this::finish, 3 * Endpoint.FINISH_MS);
+    return onAll(endpoint -> within(3 * Endpoint.FINISH_MS, finish(endpoint)));
   }
 
   private Future<Void> finish(Endpoint endpoint) {
@@ -102,7 +144,7 @@ public final class NodeBus {
     synchronized (this) {
       closed = true;
     }
-    return onAll(this::close, Endpoint.FINISH_MS);
+    return onAll(endpoint -> within(Endpoint.FINISH_MS, close(endpoint)));
   }
 
   /** Closes the addresses, and leaves the bus as the node has found it. */
@@ -116,14 +158,18 @@ public final class NodeBus {
     return endpoint.close();
   }
 
-  /** Never fails. The limit holds also when the event loop of the addresses is blocked. */
-  private Future<Void> onAll(Function<Endpoint, Future<Void>> step, long limitMs) {
+  /** The limit holds also when the event loop of the addresses is blocked. */
+  private <T> Future<T> within(long limitMs, Future<T> work) {
+    return work.isComplete() ? work : host.ticker().environment().timeout(work, limitMs);
+  }
+
+  /** Never fails. */
+  private Future<Void> onAll(Function<Endpoint, Future<Void>> step) {
     List<Endpoint> all;
     synchronized (this) {
       all = List.copyOf(endpoints.keySet());
     }
-    return all.isEmpty() ? Future.succeededFuture() : host.ticker().environment()
-        .timeout(Future.join(all.stream().map(step).toList()).<Void>mapEmpty(), limitMs).otherwiseEmpty();
+    return Future.join(all.stream().map(step).toList()).<Void>mapEmpty().otherwiseEmpty();
   }
 
   private synchronized void forget(Endpoint endpoint) {
