@@ -9,6 +9,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- Callers on the event bus name a service's arguments. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <main.verticle>com.example.counter.MainVerticle</main.verticle>
     <!-- The platform whose RocksDB library the jar gets, such as linux64; * is for all. See README.md. -->
