@@ -3,7 +3,6 @@ package io.borough;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
-import io.borough.impl.spi.BusTypes;
 import io.borough.impl.spi.ReplyMark;
 import io.borough.impl.spi.SentStreams;
 import io.borough.impl.spi.Sources;
@@ -42,9 +41,6 @@ final class PayloadValue implements Payload, SentStreams, ReplyMark {
     String contentType = BodyCodec.contentType(body); // refuses a body that cannot be sent
     if (contentType != null) {
       headers.set(HttpHeaders.CONTENT_TYPE, contentType);
-    }
-    if (body instanceof Record && BusTypes.codecOf(body.getClass()) != null) { // its JSON does not name its class
-      headers.set(BusTypes.RECORD, body.getClass().getName());
     }
   }
 

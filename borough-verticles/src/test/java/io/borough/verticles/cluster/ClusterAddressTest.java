@@ -91,6 +91,7 @@ class ClusterAddressTest {
       case "many" -> vertx.timer(200).map(Payload.of(null));
       case "refuses" -> Future.failedFuture(new HandlerException(409, "TAKEN", "the seat is taken"));
       case "stream" -> Future.succeededFuture(Payload.of(null).stream("body", Channel.<Buffer>create().reader()));
+      case "both" -> Future.succeededFuture(Payload.of("head").stream("rest", Channel.<Buffer>create().reader()));
       default -> Future.succeededFuture(Payload.of(request.payload().headers().getAll("tag").toString()));
     };
   }
@@ -171,6 +172,14 @@ class ClusterAddressTest {
   }
 
   @Test
+  void aReplyWithABodyLosesItsStreamsWithAWarning() {
+    try (CapturedLog log = new CapturedLog()) {
+      assertThat(await(plainVertx.eventBus().request(ADDRESS, "", to("both"))).body()).isEqualTo("head");
+      log.awaitLine("partition both", "without its streams [rest]");
+    }
+  }
+
+  @Test
   void aRepeatedHeaderKeepsItsValues() {
     DeliveryOptions delivery = to("tags").addHeader("tag", "a").addHeader("tag", "b");
     RequestOptions options = new RequestOptions().addHeader("tag", "a").addHeader("tag", "b");
@@ -204,7 +213,7 @@ class ClusterAddressTest {
       return done.future();
     }).toList();
     Awaitility.await().until(() -> seen("busy").size() > 100);
-    List<String> sent = send(busOf(node), "turn/last", 7);
+    List<String> sent = send(busOf(node), "turn/last", 50);
     try {
       await(node.stop());
       stopped.set(true);

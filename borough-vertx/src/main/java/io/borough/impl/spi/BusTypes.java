@@ -16,7 +16,7 @@ public final class BusTypes {
   public static final String FIELDS = "fields";
   /** The header of the reply to such a call: the class of the result. */
   public static final String RESULT = "borough-bus-result";
-  /** The header of a payload whose body is a record with a default codec on the bus: the record's class. */
+  /** The header of such a reply whose body is a record with a default codec on the bus: the record's class. */
   public static final String RECORD = "borough-bus-record";
   /** With this begins the type name of a body that no application has registered. No class has such a name. */
   public static final String PREFIX = "bus:";

@@ -175,6 +175,7 @@ class ExposedAddressTest {
     });
     node.requestHandler(ExposedAddressTest::handle);
     node.turns("echo/actor", turn -> Future.succeededFuture(Payload.of(turn.payload().body())));
+    node.turns("echo/corner", turn -> Future.succeededFuture(Payload.of(new Point(0, 0))));
     return Future.all(node.deployService("meter/*", Meter.class, Meter.Actor::new, new DeploymentOptions()),
         node.deployService("forms/*", Forms.class, FormsActor::new, new DeploymentOptions()));
   }
@@ -259,6 +260,9 @@ class ExposedAddressTest {
     assertThat(ask("echo", URI.create("a:b"), to("echo/uri"))).isEqualTo(URI.create("a:b"));
     assertThat(seen("echo/uri")).containsExactly(URI.create("a:b"));
     assertThat(ask("echo", new Point(1, 2), to("echo/point"))).isEqualTo(new Point(1, 2));
+    assertThat(ask("echo", "", to("echo/corner"))).isEqualTo(new Point(0, 0));
+    assertThat(await(node.request("echo/point", Payload.of(new Point(1, 2)))).headers().names())
+        .as("other callers get no header for the codec").containsExactly("content-type");
     assertThat(ask("forms", new Point(1, 2), action("flip"))).isEqualTo(new Point(2, 1));
     assertThat(ask("forms", new Reading(2), action("twice").setCodecName("reading"))).isEqualTo(new Reading(4));
   }
@@ -414,6 +418,8 @@ class ExposedAddressTest {
 
       assertThat(overBridge(socket, own, 5).getValue("body")).isEqualTo(5);
       assertThat(PRINCIPALS).containsEntry("meter/ann", "ann");
+      JsonObject dotless = JsonObject.of("partıtion", "meter/ann", "action", "note");
+      assertThat(overBridge(socket, dotless, 1).getValue("body")).as("the checked partition is used").isEqualTo(6);
       assertThat(overBridge(socket, own, -1).getValue("failureCode")).isEqualTo(422);
       for (String header : List.of("partition", "Partition")) {
         assertThat(overBridge(socket, own.copy().put(header, "meter/bob"), 5).getValue("body")).isEqualTo("rejected");

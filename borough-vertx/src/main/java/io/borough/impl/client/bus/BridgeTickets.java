@@ -50,6 +50,8 @@ public final class BridgeTickets {
     if (named.size() > 1 || partition == null || !permitted.test(partition)) {
       return false;
     }
+    headers.fieldNames().removeIf(BusRequest.PARTITION::equalsIgnoreCase); // also by letters that the bus tells apart
+    headers.put(BusRequest.PARTITION, partition);
     if (user != null) {
       headers.put(HEADER, ticket(base64(user.name().getBytes(StandardCharsets.UTF_8)), to.address(), partition));
     }

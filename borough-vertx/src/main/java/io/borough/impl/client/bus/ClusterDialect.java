@@ -6,13 +6,19 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.text.EscapingLog;
+import io.borough.impl.text.LogLimiter;
 import io.borough.options.RequestOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import java.time.Duration;
 import java.util.List;
 
 /** The addresses of the whole cluster. They pass all headers on, and a failure's code is the number of its error. */
 record ClusterDialect(BusHost host) implements Dialect {
+  private static final EscapingLog LOG = new EscapingLog(ClusterDialect.class);
+  private static final LogLimiter LINES = new LogLimiter(20, Duration.ofMinutes(1));
+
   /** Returns the address without the cluster's id. */
   String address() {
     return "borough." + host.clusterName();
@@ -50,6 +56,9 @@ record ClusterDialect(BusHost host) implements Dialect {
     Object body = reply.body();
     if (body == null && !reply.streamNames().isEmpty()) {
       throw Dialect.hasStreams(reply);
+    } else if (!reply.streamNames().isEmpty() && LINES.allowsDistinct(address() + reply.streamNames())) {
+      LOG.warn("The reply of partition " + message.headers().get(BusRequest.PARTITION) + " leaves " + address()
+          + " without its streams " + reply.streamNames() + ", which the event bus cannot carry: use Borough.request");
     }
     try {
       return BusValues.isStandard(body) ? body : BodyCodec.encode(body).bytes(); // every Vert.x can decode a buffer

@@ -8,6 +8,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamRef;
+import io.borough.impl.spi.BusTypes;
 import io.borough.impl.spi.SentStreams;
 import io.borough.impl.spi.Sources;
 import io.borough.impl.stream.IdleDeadline;
@@ -15,6 +16,7 @@ import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.Feature;
 import io.borough.impl.transport.Inbound;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +43,7 @@ public final class PayloadStreams {
   private final int maxBodyBytes;
   private final List<InboundStream> received = new ArrayList<>(); // at most what a payload may have
   private final List<OutboundStream> sent = new ArrayList<>();
+  private boolean answersBus; // the request has come from an exposed address
 
   /**
    * Makes the payload codec of one request, without streams.
@@ -88,7 +92,18 @@ public final class PayloadStreams {
   /** Encodes a payload's body and headers as they are now, without its streams. Fails as {@link #send} does. */
   public PayloadParts encode(Payload payload) {
     BodyCodec.Encoded body = encoded(payload.rawBody());
-    return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers(payload.headers()), List.of());
+    List<PayloadHeader> headers = headers(payload.headers());
+    if (answersBus && payload.rawBody() instanceof Record record && BusTypes.codecOf(record.getClass()) != null) {
+      headers.add(new PayloadHeader(BusTypes.RECORD, record.getClass().getName())); // its JSON does not name it
+    }
+    return new PayloadParts(body.kind(), body.typeName(), body.bytes(), headers, List.of());
+  }
+
+  /** Throws {@code UNSUPPORTED} when a node of a cluster of this level would take a body for plain bytes. */
+  public static void requireReadable(PayloadParts parts, IntSupplier featureLevel) {
+    if (parts.kind() == BodyCodec.KIND_TYPED && parts.typeName().startsWith(BusTypes.PREFIX)) {
+      Feature.BUS_VALUES.require(featureLevel.getAsInt());
+    }
   }
 
   private BodyCodec.Encoded encoded(Object body) {
@@ -117,6 +132,7 @@ public final class PayloadStreams {
   /** Decodes a request. With an idle timeout, the progress of its streams moves the deadline of its call. */
   public Payload receive(HandlerRequest request, Inbound<?> call) {
     Payload payload = receive(request.payload());
+    answersBus = payload.headers().contains(BusTypes.CALL);
     received.forEach(InboundStream::failOnUndeploy);
     if (request.idleTimeoutMs() > 0) {
       IdleDeadline deadline = new IdleDeadline(call.ticker(), request.idleTimeoutMs(), call.deadlineNanos());

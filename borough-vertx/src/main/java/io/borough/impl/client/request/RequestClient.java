@@ -3,7 +3,6 @@ package io.borough.impl.client.request;
 import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ServiceActor;
-import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -227,8 +226,9 @@ public final class RequestClient {
       streams = new PayloadStreams(transport, busId, maxBodyBytes);
       receiver = busId;
       PayloadParts parts = encoded == null ? streams.encode(payload) : encoded;
-      if (!Feature.BUS_VALUES.isAvailable(router.routes().featureLevel()) && hasBusValues(parts)) {
-        Feature.BUS_VALUES.require(router.routes().featureLevel());
+      PayloadStreams.requireReadable(parts, router.routes()::featureLevel);
+      if (payload.headers().contains(BusTypes.CALL) && payload.headers().contains(ServiceActor.METHOD)) {
+        Feature.BUS_VALUES.require(router.routes().featureLevel()); // an earlier version has no named arguments
       }
       if (offered != null) {
         parts = streams.add(offered.offerTo(busId, idle), parts);
@@ -238,12 +238,6 @@ public final class RequestClient {
           leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
           moves ? idleMs : 0);
       return read ? new ReadTurnRequest(request) : request;
-    }
-
-    /** Returns whether a node of an earlier version would misread the body. */
-    private boolean hasBusValues(PayloadParts parts) {
-      return parts.kind() == BodyCodec.KIND_TYPED && parts.typeName().startsWith(BusTypes.PREFIX)
-          || payload.headers().contains(BusTypes.CALL) && payload.headers().contains(ServiceActor.METHOD);
     }
 
     /** Decodes the reply. A reply that cannot be decoded still has streams, which are abandoned. */

@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.Principal;
 import io.borough.ServiceActor;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredQuestion;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 
 /** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
@@ -73,6 +75,14 @@ final class TurnOutbox {
       Cause cause = named != null ? named : turn;
       int place = counts.merge(new Series(cause, receiver, method), 1, Integer::sum);
       return cause.then("message", receiver, method, Integer.toString(place));
+    }
+
+    /** Throws when a node of the cluster would misread one of the payloads. */
+    void requireReadable(IntSupplier featureLevel) {
+      PayloadStreams.requireReadable(payload, featureLevel);
+      if (onRefusal != null) {
+        PayloadStreams.requireReadable(onRefusal, featureLevel);
+      }
     }
 
     /** Makes the message a question without callbacks. */

@@ -23,6 +23,7 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.client.partition.BatchClient;
 import io.borough.impl.client.partition.LateWrites;
 import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.client.request.TaskCallbacks;
@@ -450,6 +451,7 @@ public final class TurnView extends ReadView
       outbox = outbox == null ? new TurnOutbox(principal()) : outbox;
       TurnOutbox.Message added = outbox.add(delay, receiver, payload == null ? null : carried.apply(payload));
       added.causedBy(namedCause);
+      added.requireReadable(featureLevel);
       rules.checkMethod(receiver, payload);
       check(() -> batch.countOther(added.bytes()));
       return added;
@@ -471,6 +473,7 @@ public final class TurnView extends ReadView
     public void onRefusal(Payload undo) {
       use(() -> {
         int bytes = message.onRefusal(undo == null ? null : carried.apply(undo));
+        message.requireReadable(featureLevel);
         rules.checkMethod(partition(), undo);
         check(() -> batch.countOther(bytes));
         return null;
@@ -493,6 +496,7 @@ public final class TurnView extends ReadView
     return use(() -> {
       String stored = rules.storedTaskName(name);
       Buffer encoded = TaskRules.encodeInput(startingTask(stored, input), principal());
+      PayloadStreams.requireReadable(TaskRules.partsOfInput(encoded), featureLevel);
       return change(new TaskChange.Start(key, stored, encoded));
     });
   }
