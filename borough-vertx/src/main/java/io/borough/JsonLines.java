@@ -132,8 +132,8 @@ final class JsonLines {
     }
 
     @Override
-    public boolean isFed() {
-      return items instanceof FedStream;
+    public FedStream origin() {
+      return FedStream.originOf(items);
     }
 
     private synchronized boolean hasFailed() {

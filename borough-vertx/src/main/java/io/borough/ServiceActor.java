@@ -231,7 +231,7 @@ public abstract class ServiceActor extends PartitionActor {
 
   /** Tells the publisher or the channel's writer of a reply that it has no reader. */
   private static void stopFeeding(Payload reply) {
-    reply.streamNames().stream().map(reply::stream).filter(stream -> stream instanceof FedStream fed && fed.isFed())
+    reply.streamNames().stream().map(reply::stream).filter(stream -> FedStream.originOf(stream) != null)
         .forEach(stream -> ItemStream.of(stream).close());
   }
 

@@ -136,10 +136,12 @@ final class StrictActor extends PartitionActor {
     Supplier<Payload> payloads = payload == null ? () -> null : copiesOf(payload);
     String service = payload == null ? null : payload.headers().get(ServiceActor.METHOD);
     String subject = "The " + kind + (service == null ? "" : " " + service) + " of " + view.partition();
+    RehearsedReplies replies = new RehearsedReplies();
+    Invocation<T> rehearsed = (actor, copy) -> replies.watch(method.apply(actor, copy));
     Function<ReadView.StoredReads, Future<Rehearsal>> rehearsal =
-        reads -> rehearse(view, payloads.get(), method, reads);
+        reads -> rehearse(view, payloads.get(), rehearsed, reads);
     ReadTiming timing = new ReadTiming(context.owner());
-    return rehearsal.apply(timing.recording()).compose(first -> {
+    Future<T> counted = rehearsal.apply(timing.recording()).compose(first -> {
       timing.choose(first.outcome(), random);
       view.readBy(timing.mixed());
       awaitNextMillisecond();
@@ -151,6 +153,7 @@ final class StrictActor extends PartitionActor {
           compare(subject, view, first, Outcome.of(view, ended), timing, rehearsal).transform(compared ->
               ended.succeeded() ? Future.succeededFuture(ended.result()) : Future.failedFuture(ended.cause())));
     });
+    return counted.andThen(ended -> replies.discardBeside(ended.result()));
   }
 
   /** Two runs within one millisecond would read the same time from the system's clock. */

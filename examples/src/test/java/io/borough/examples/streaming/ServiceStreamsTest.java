@@ -36,7 +36,7 @@ import io.vertx.core.streams.WriteStream;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.stream.Collectors;
@@ -50,7 +50,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NodeTest
 @BoroughTest(callSeconds = 60)
 class ServiceStreamsTest {
-  private static final Set<String> CANCELLED = ConcurrentHashMap.newKeySet();
+  private static final Map<String, Integer> SUBSCRIPTIONS = new ConcurrentHashMap<>(); // the open ones of a partition
+  private static final Channel<Long> SHARED = Channel.create(); // by both runs of the strict mode
 
   // snippet: service-streams
   record Line(String text) {}
@@ -88,6 +89,8 @@ class ServiceStreamsTest {
 
     Future<Flow.Publisher<Long>> endless();
 
+    ItemStream<Long> shared();
+
     Future<ItemStream<Long>> refused();
 
     void endlessLater();
@@ -116,7 +119,13 @@ class ServiceStreamsTest {
     public Future<Flow.Publisher<Long>> endless() {
       String name = turn().partition();
       return Future.succeededFuture(Multi.createFrom().range(0, Integer.MAX_VALUE).map(Long::valueOf)
-          .onCancellation().invoke(() -> CANCELLED.add(name)));
+          .onSubscription().invoke(() -> SUBSCRIPTIONS.merge(name, 1, Integer::sum))
+          .onCancellation().invoke(() -> SUBSCRIPTIONS.merge(name, -1, Integer::sum)));
+    }
+
+    @Override
+    public ItemStream<Long> shared() {
+      return SHARED.reader();
     }
 
     @Override
@@ -176,8 +185,15 @@ class ServiceStreamsTest {
     await(borough.run(Forms.class, "forms/discarded", Forms::endless));
     await(borough.run(Forms.class, "forms/timer", Forms::endlessLater));
     Awaitility.await().untilAsserted(() ->
-        assertThat(CANCELLED).contains("forms/taken", "forms/discarded", "forms/timer"));
+        assertThat(SUBSCRIPTIONS).isEqualTo(Map.of("forms/taken", 0, "forms/discarded", 0, "forms/timer", 0)));
     assertThat(failure(await(forms.refused()).collect(Collectors.toList()))).isInstanceOf(HandlerException.class);
+  }
+
+  @Test
+  void theStrictModeLeavesAChannelOpenThatBothRunsReturn(Borough borough) {
+    ItemStream<Long> numbers = borough.service(Forms.class, "forms/shared").shared();
+    SHARED.end(7L);
+    assertThat(all(numbers)).containsExactly(7L);
   }
 
   @Test

@@ -30,8 +30,7 @@ final class CallScans {
 
   /** Completes when the scans of a reply have their snapshots, which the call must wait for. */
   Future<?> keepFor(Payload reply) {
-    boolean fed = reply.streamNames().stream()
-        .anyMatch(name -> reply.stream(name) instanceof FedStream stream && stream.isFed());
+    boolean fed = reply.streamNames().stream().anyMatch(name -> FedStream.originOf(reply.stream(name)) != null);
     return Future.all(List.copyOf(open).stream().filter(scan -> !scan.isOfIterator() && (fed || !scan.wasRead()))
         .map(TurnPages::keep).toList());
   }
