@@ -288,6 +288,7 @@ final class JsonLines {
       try {
         T item = (T) JsonValues.fromLine(line, type);
         itemCount++;
+        reportProgress(source); // one buffer may have thousands of items
         return item;
       } catch (RuntimeException e) { // also whatever the constructor of the item's class throws
         throw unreadable(400, "UNREADABLE_ITEM", Failures.messageOf(e), e);

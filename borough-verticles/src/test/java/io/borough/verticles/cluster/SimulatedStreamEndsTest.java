@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Channel;
+import io.borough.Entry;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Request;
@@ -25,6 +26,7 @@ import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -292,6 +294,79 @@ class SimulatedStreamEndsTest {
     }
     exchange.up.end();
     scenario.await(exchange.reply);
+  }
+
+  @Test
+  void eachItemOfOneBufferIsProgress() {
+    start(1);
+    handler = request -> Future.future(reply -> {
+      ReadStream<Integer> items = request.payload().items("body", Integer.class).pause();
+      items.exceptionHandler(reply::fail).endHandler(end -> reply.complete())
+          .handler(item -> leader.vertx().setTimer(1_000, later -> items.fetch(1))).fetch(1);
+    });
+    Channel<Buffer> lines = Channel.create();
+    lines.end(Buffer.buffer("1\n".repeat(10)));
+    scenario.await(client.call(node -> node.request("log", Payload.of(null).stream("body", lines.reader()), IDLE)));
+  }
+
+  /** A mapping as an application writes it, which does not even pass a removed handler on. */
+  private record Wrapper<T>(ReadStream<T> source, Function<T, Buffer> mapping) implements ReadStream<Buffer> {
+    @Override
+    public ReadStream<Buffer> handler(Handler<Buffer> next) {
+      source.handler(item -> next.handle(mapping.apply(item)));
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> exceptionHandler(Handler<Throwable> next) {
+      source.exceptionHandler(next);
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> endHandler(Handler<Void> next) {
+      source.endHandler(next);
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> pause() {
+      source.pause();
+      return this;
+    }
+
+    @Override
+    public ReadStream<Buffer> resume() {
+      return fetch(Long.MAX_VALUE);
+    }
+
+    @Override
+    public ReadStream<Buffer> fetch(long amount) {
+      source.fetch(amount);
+      return this;
+    }
+  }
+
+  @Test
+  void aScanAndAChannelAreReleasedThroughAWrapperOfTheApplication() {
+    start(1);
+    for (int i = 0; i < 10; i++) {
+      scenario.await(client.borough().partition("rows").put(Buffer.buffer("k" + i), Buffer.buffer(new byte[10_000])));
+    }
+    ReadStream<Entry> scan = leader.borough().partition("rows").scan(new ScanOptions().setPageSize(1));
+    Channel<String> texts = Channel.create();
+    handler = request -> Future.succeededFuture(Payload.of(null).stream("rows", new Wrapper<>(scan, Entry::value))
+        .stream("texts", new Wrapper<>(texts.reader(), Buffer::buffer)));
+    Payload reply = scenario.await(client.call(node -> node.request("rows", Payload.of(null))));
+    run(500);
+    reply.streamNames().forEach(name -> reply.items(name, Buffer.class).close());
+    run(2_000);
+    Future<Void> written = texts.write("late");
+    Future<Void> rest = Future.future(end ->
+        scan.exceptionHandler(end::fail).endHandler(end::complete).handler(entry -> { }).resume());
+    run(500);
+    assertThat(codeOf(written)).isEqualTo(ErrorCode.STREAM_RESET);
+    assertThat(codeOf(rest)).isEqualTo(ErrorCode.SCAN_EXPIRED);
   }
 
   @ParameterizedTest

@@ -25,12 +25,14 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.OpenOptions;
+import io.vertx.core.http.ClientWebSocket;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.WebSocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,6 +160,26 @@ class StreamEndsTest {
           .compose(request -> request.putHeader("content-type", "multipart/form-data; boundary=cut").send(form)))
           .statusCode()).isEqualTo(415);
     }
+  }
+
+  @Test
+  void aSocketKeepsWhatArrivesBetweenARefusedRequestAndTheNextOne() {
+    serve(request -> request.payload().body() == null ? Future.failedFuture(new HandlerException(503, "BUSY", "later"))
+        : Future.future(reply -> request.payload().stream("body").handler(text -> reply.complete(Payload.of(text)))));
+    Promise<Payload> retried = Promise.promise();
+    route(upgrade -> upgrade.toWebSocket().compose(socket -> {
+      Payload first = Payload.of(null).stream("body", socket);
+      return Future.join(borough.request(name, first, PATIENT), first.sent("body"))
+          .transform(refused -> socket.writeTextMessage("go on"))
+          .compose(written -> vertx.timer(200))
+          .compose(waited -> borough.request(name, Payload.of("again").stream("body", socket), PATIENT));
+    }).onComplete(retried));
+    WebSocketClient sockets = vertx.createWebSocketClient();
+    ClientWebSocket writer = sockets.webSocket();
+    writer.textMessageHandler(prompt -> writer.writeTextMessage("kept"));
+    await(writer.connect(server.actualPort(), HOST, "/"));
+    assertThat(await(retried.future()).<Buffer>body()).hasToString("kept");
+    sockets.close();
   }
 
   @Test

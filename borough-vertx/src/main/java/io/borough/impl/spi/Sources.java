@@ -4,13 +4,12 @@ import io.borough.ItemStream;
 import io.borough.error.Failures;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpServerFileUpload;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.WebSocketBase;
-import io.vertx.core.net.NetSocket;
 import io.vertx.core.parsetools.JsonParser;
 import io.vertx.core.parsetools.RecordParser;
 import io.vertx.core.streams.ReadStream;
@@ -25,6 +24,12 @@ import java.util.WeakHashMap;
  * <p>Thread: the one that reads the source. What a source throws goes to the current context's exception handler.
  */
 public final class Sources {
+  /**
+   * Set for a moment as the exception handler of an unknown source that is released. An application's wrapper passes it
+   * on, and so tells a scan, a blob or a channel behind it that its reader has left.
+   */
+  public static final Handler<Throwable> RELEASED = failure -> { };
+
   private static final EscapingLog LOG = new EscapingLog(Sources.class);
   private static final long POLL_MS = 50; // a response has only one end handler, which is the application's
   private static final long HTTP2_CANCEL = 8;
@@ -36,9 +41,9 @@ public final class Sources {
   private Sources() {}
 
   /**
-   * Releases a source for good. Borough's own streams are closed, and a download is reset. What else arrives on a
-   * connection is discarded, because a paused connection serves nothing more. Any other source may be endless, so it is
-   * left paused and without handlers.
+   * Releases a source for good. Borough's own streams are closed, and a download is reset. The rest of an upload is
+   * discarded, because a paused connection serves no further request. Any other source may be endless, or get another
+   * reader as a socket may, so it is left paused and without handlers.
    */
   public static void release(ReadStream<?> source, Throwable cause) {
     if (source instanceof Releasable own) {
@@ -53,6 +58,9 @@ public final class Sources {
           cancel(download);
         } else if (holdsUpConnection(source)) {
           source.resume();
+        } else {
+          source.exceptionHandler(RELEASED);
+          source.exceptionHandler(null);
         }
       });
     }
@@ -107,7 +115,6 @@ public final class Sources {
 
   private static boolean holdsUpConnection(ReadStream<?> source) {
     return source instanceof HttpServerRequest || source instanceof HttpServerFileUpload
-        || source instanceof WebSocketBase || source instanceof NetSocket
         || source instanceof RecordParser || source instanceof JsonParser; // they pause the stream that they parse
   }
 

@@ -305,7 +305,15 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
     long total = window.consume(bytes.length(), streams.windowBytes(peer));
     if (total >= 0 && !over.get() && !endSeen) {
       streams.sendMessage(peer, new StreamCredit(streamId, total));
-    } else if (deadline != null && !over.get() && ticker.nanos() - reportedNanos >= REPORT_NANOS) {
+      progress();
+    } else {
+      readerProgressed();
+    }
+  }
+
+  @Override
+  protected void readerProgressed() {
+    if (deadline != null && !over.get() && ticker.nanos() - reportedNanos >= REPORT_NANOS) {
       reportedNanos = ticker.nanos(); // a slow reader may take longer than the idle timeout for half a window
       streams.sendMessage(peer, new StreamCredit(streamId, SendCredit.NOTHING_MORE));
     }

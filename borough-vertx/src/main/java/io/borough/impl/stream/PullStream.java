@@ -8,6 +8,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.spi.Releasable;
 import io.borough.impl.spi.SerialRunner;
+import io.borough.impl.spi.Sources;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -46,6 +47,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   private volatile boolean hadHandler;
   private volatile boolean handlerRemoved;
   private volatile boolean exceptionHandlerRemoved;
+  private volatile boolean wrapperReleased; // since the last handler was set
   private volatile boolean published;
   private boolean delivering; // this and the following fields belong to the context
   private boolean changed; // during the present delivery
@@ -66,6 +68,13 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
   /** Returns the context for a stream that reads another one: that stream's, or else the current one or null. */
   protected static Context contextFor(ReadStream<?> source) {
     return source instanceof PullStream<?, ?> own && own.context != null ? own.context : Vertx.currentContext();
+  }
+
+  /** Tells a source, on its context, that a further part of its last element was read. */
+  protected static void reportProgress(ReadStream<?> source) {
+    if (source instanceof PullStream<?, ?> own) {
+      own.readerProgressed();
+    }
   }
 
   // What a subclass implements
@@ -111,6 +120,11 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
    */
   protected void readerDetached() {
     // the elements stay
+  }
+
+  /** Called by {@link #reportProgress}. */
+  protected void readerProgressed() {
+    // only the streams of a request have an idle timeout
   }
 
   /** Returns the handler that gets the next element, or null when the element must wait. */
@@ -288,9 +302,12 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     return published || demand.get() > 0;
   }
 
-  /** Returns whether the reader has removed its handler and its exception handler, and the stream is not paused. */
+  /**
+   * Returns whether the reader has removed its handler and its exception handler while the stream is not paused, or was
+   * a wrapper that is {@linkplain Sources#RELEASED released}.
+   */
   protected final boolean isDetached() {
-    return handlerRemoved && exceptionHandlerRemoved && demand.get() > 0;
+    return wrapperReleased || handlerRemoved && exceptionHandlerRemoved && demand.get() > 0;
   }
 
   protected final long demand() {
@@ -352,6 +369,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     handlerRemoved = next == null;
     if (next != null) {
       hadHandler = true;
+      wrapperReleased = false;
     }
     return readerChanged();
   }
@@ -382,8 +400,12 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
 
   @Override
   public S exceptionHandler(Handler<Throwable> next) {
-    exceptionHandlerRemoved = next == null;
-    failure.setHandler(next);
+    if (next == Sources.RELEASED) {
+      wrapperReleased = true;
+    } else {
+      exceptionHandlerRemoved = next == null;
+      failure.setHandler(next);
+    }
     checkDetached();
     return self();
   }

@@ -245,6 +245,11 @@ final class BlobReader extends PullStream<Buffer, ReadStream<Buffer>> implements
   }
 
   @Override
+  protected void readerDetached() {
+    closed();
+  }
+
+  @Override
   public boolean isReusable() {
     return true; // an unread stream takes none of the node's scans
   }
