@@ -49,6 +49,7 @@ public final class BoroughWeb {
   private static final EscapingLog LOG = new EscapingLog(BoroughWeb.class);
   private static final LogLimiter BRIDGE_LINES = new LogLimiter(1, Duration.ofMinutes(1));
   private static final String REQUEST_ID = "Idempotency-Key";
+  private static final String UPLOAD_LIMIT = "borough.uploadLimit"; // in the data of a routing context
   private static final long STREAM_TIMEOUT_MS = 60_000; // as long as proxies usually wait
 
   private BoroughWeb() {}
@@ -202,8 +203,9 @@ public final class BoroughWeb {
    * }</pre>
    *
    * <p>The call has the {@link #requestOptions request's principal and id}. Its headers are the content type, {@code
-   * X-*}, {@code Borough-Query}, and {@code Borough-Param-NAME} for each path parameter. A page of another origin is
-   * refused unless a {@code CorsHandler} names it. Failures are treated as by {@link #send}.
+   * X-*}, {@code Borough-Query}, and {@code Borough-Param-NAME} for each path parameter. The parameter {@code :action}
+   * also gives the header {@code action}. A page of another origin is refused unless a {@code CorsHandler} names it.
+   * Failures are treated as by {@link #send}.
    *
    * @param borough any node or client
    * @param partition as for {@link #blobHandler}
@@ -265,6 +267,21 @@ public final class BoroughWeb {
   }
 
   /**
+   * Returns a handler that limits the bodies which a later {@link #blobHandler} or {@link #streamHandler} takes. A
+   * longer body fails with {@code PAYLOAD_TOO_LARGE}, before any of it is read if it has a {@code Content-Length}.
+   *
+   * @param maxBytes replaces the limit of an earlier such handler
+   * @return a handler that any number of routers may share
+   * @throws IllegalArgumentException when the limit is negative
+   */
+  public static Handler<RoutingContext> uploadLimitHandler(long maxBytes) {
+    if (maxBytes < 0) {
+      throw new IllegalArgumentException("maxBytes: " + maxBytes + " is negative");
+    }
+    return routing -> routing.put(UPLOAD_LIMIT, maxBytes).next();
+  }
+
+  /**
    * Sends a stream as the response, as fast as the client reads. Unlike {@code response.send(stream)}, it resets the
    * response when the stream fails, so that the client does not take a part for the whole. A failure before the
    * response has begun goes to the {@link #failureHandler()}. When the client leaves, a stream of Borough's is closed.
@@ -294,7 +311,7 @@ public final class BoroughWeb {
 
   private static RouteExchange exchangeOf(RoutingContext routing) {
     RouteExchange exchange = new RouteExchange(routing.request(), routing.pathParams(), routing.body().buffer(),
-        cause -> routing.fail(Failures.of(cause).httpStatus(), cause));
+        routing.get(UPLOAD_LIMIT, Long.MAX_VALUE), cause -> routing.fail(Failures.of(cause).httpStatus(), cause));
     if (routing.response().ended() || routing.response().closed()) {
       exchange.end();
     } else {

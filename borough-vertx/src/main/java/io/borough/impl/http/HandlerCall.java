@@ -17,6 +17,7 @@ import io.vertx.core.streams.ReadStream;
 /** The request to a partition's handler that an HTTP request or a WebSocket of an application's server leads to. */
 public final class HandlerCall {
   private static final String STREAM = "body";
+  private static final String ACTION = "action";
 
   private final Borough borough;
   private final String partition;
@@ -37,12 +38,17 @@ public final class HandlerCall {
     HttpServerRequest request = exchange.request();
     BrowserRules.checkOrigin(request);
     if (request.headers().names().stream().anyMatch(PassedHeaders::isOwn)) {
-      throw ErrorCode.INVALID_ARGUMENT.failure("this route takes no header that begins with Borough-");
+      throw ErrorCode.INVALID_ARGUMENT.failure("this route takes no header that begins with Borough-: a method of a"
+          + " service is named by the route's RequestOptions, or served by BoroughWeb.serviceHandler");
+    } else if (request.headers().contains(ACTION)) { // a handler may have actions that are only for the event bus
+      throw ErrorCode.INVALID_ARGUMENT.failure("this route takes no header action: a route lets its clients choose"
+          + " the action by the path parameter :action");
     }
     this.borough = borough;
     this.partition = partitions.partition(exchange.parameters());
     this.options = options;
     PassedHeaders.copy(request.headers(), payload.headers());
+    pass(ACTION, exchange.parameters().get(ACTION));
     options.getHeaders().names().forEach(payload.headers()::remove); // the application's headers win
     exchange.parameters().forEach((name, value) -> pass("Borough-Param-" + name, value));
     pass("Borough-Query", request.query());

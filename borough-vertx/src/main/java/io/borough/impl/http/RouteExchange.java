@@ -37,9 +37,11 @@ public final class RouteExchange {
   private final Context context;
   private final Map<String, String> parameters;
   private final Buffer readBody;
+  private final long maxBodyBytes;
   private final Handler<Throwable> failureHandler;
   private final Promise<Void> ended;
   private boolean awaitsContinue;
+  private boolean failed; // the failure handler may take its time
   private long receivedBytes;
 
   /**
@@ -49,13 +51,14 @@ public final class RouteExchange {
    * @param readBody what a {@code BodyHandler} has read, or null
    * @param failureHandler answers a failure that comes before the response has begun
    */
-  public RouteExchange(HttpServerRequest request, Map<String, String> parameters, Buffer readBody,
+  public RouteExchange(HttpServerRequest request, Map<String, String> parameters, Buffer readBody, long maxBodyBytes,
       Handler<Throwable> failureHandler) {
     this.request = request;
     this.response = request.response();
     this.context = Contexts.of(request);
     this.parameters = new LinkedHashMap<>(parameters);
     this.readBody = readBody;
+    this.maxBodyBytes = maxBodyBytes;
     this.failureHandler = failureHandler;
     this.ended = Contexts.promise(context);
   }
@@ -118,6 +121,9 @@ public final class RouteExchange {
       throw ErrorCode.INVALID_ARGUMENT.failure("Content-Range: this route takes only a whole body");
     }
     receivedBytes = readBody == null ? 0 : readBody.length();
+    if (Math.max(receivedBytes, UnreadBodyDrain.declaredLength(request)) > maxBodyBytes) {
+      throw bodyTooLarge();
+    }
     // HTTP/2 also counts the bytes that wait in a paused request, so there a loss shows only at the end.
     if (receivedBytes < request.bytesRead() && (request.isEnded() || request.version() != HttpVersion.HTTP_2)) {
       throw bodyLost();
@@ -139,7 +145,12 @@ public final class RouteExchange {
   private void receive(ClientBytes body) {
     request.exceptionHandler(cause -> body.fail(StreamCopy.clientLeft())).handler(chunk -> {
       receivedBytes += chunk.length();
-      body.add(chunk);
+      if (receivedBytes > maxBodyBytes) {
+        body.fail(bodyTooLarge());
+        fail(bodyTooLarge()); // a partition's handler learns only that its stream was reset, and may never answer
+      } else {
+        body.add(chunk);
+      }
     }).endHandler(end -> {
       if (receivedBytes < request.bytesRead()) {
         body.fail(bodyLost());
@@ -147,6 +158,10 @@ public final class RouteExchange {
         body.complete();
       }
     });
+  }
+
+  private BoroughException bodyTooLarge() {
+    return ErrorCode.PAYLOAD_TOO_LARGE.failure("this route takes a body of at most " + maxBodyBytes + " bytes");
   }
 
   private static BoroughException bodyLost() {
@@ -193,9 +208,10 @@ public final class RouteExchange {
   }
 
   private void fail(Throwable cause) {
-    if (!isOpen() || response.ended()) {
+    if (failed || !isOpen() || response.ended()) {
       return;
     }
+    failed = true;
     if (response.headWritten()) {
       response.reset(INTERNAL_ERROR);
       if (request.version() != HttpVersion.HTTP_2) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
 import io.borough.Channel;
+import io.borough.KeyRange;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.ScanOptions;
@@ -150,6 +151,7 @@ class StreamingRoutesTest {
       case "count" -> count(asked.stream("body")).map(bytes -> Payload.of(bytes.toString()));
       case "items" -> Future.succeededFuture(
           Payload.of(null).items("body", Integer.class, asked.items("body", Integer.class)));
+      case "action" -> Future.succeededFuture(Payload.of(asked.headers().getAll("action").toString()));
       case "who" -> Future.succeededFuture(Payload.of(request.principal().name() + " "
           + asked.headers().get("Borough-Param-camera") + " " + asked.headers().get("Borough-Query")));
       default -> {
@@ -180,7 +182,8 @@ class StreamingRoutesTest {
     before("/buffered").handler(BodyHandler.create(false));
     before("/cors").handler(CorsHandler.create().addOrigin("https://friend.test"));
     before("/careless").handler(routing -> routing.request().handler(lost -> routing.next()));
-    List.of("/login", "/buffered", "/cors", "/careless")
+    before("/limited").handler(BoroughWeb.uploadLimitHandler(FILM.length()));
+    List.of("/login", "/buffered", "/cors", "/careless", "/limited")
         .forEach(prefix -> before(prefix).subRouter(routes(Router.router(vertx), borough)));
     port = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
     clients = Stream.of(HttpVersion.HTTP_1_1, HttpVersion.HTTP_2).collect(Collectors.toMap(version -> version,
@@ -321,6 +324,50 @@ class StreamingRoutesTest {
   }
 
   @BothVersions
+  void anUploadAboveItsLimitIsRefusedWithOrWithoutADeclaredLength(HttpVersion http) {
+    Buffer longer = FILM.copy().appendByte((byte) 0);
+    for (String line : List.of("PUT /limited/media/" + http + "/a", "POST /limited/logs/count")) {
+      HttpClientRequest chunked = open(http, line).setChunked(true);
+      Future<Answer> answer = answerOf(chunked);
+      chunked.write(longer);
+      chunked.end();
+
+      assertThat(await(answer).status()).as(line).isEqualTo(413);
+      assertThat(ask(http, line, longer).status()).as(line).isEqualTo(413);
+    }
+    until(() -> entries("media/" + http) == 0);
+    assertThat(ask(http, "POST /limited/logs/count", FILM).body()).hasToString("" + FILM.length());
+  }
+
+  @Test
+  void aClientChoosesTheActionOnlyWhereItsRouteLetsIt() {
+    HttpVersion http = HttpVersion.HTTP_1_1;
+    router.post("/free/:action").handler(BoroughWeb.streamHandler(borough, "log/action"));
+    router.post("/fixed/:action")
+        .handler(BoroughWeb.streamHandler(borough, "log/action", new RequestOptions().addHeader("action", "read")));
+
+    assertThat(ask(http, "POST /free/note", null).body()).hasToString("[note]");
+    assertThat(ask(http, "POST /fixed/note", null).body()).hasToString("[read]");
+    assertThat(ask(http, "POST /logs/action", null, "action: note").status()).isEqualTo(400);
+  }
+
+  @Test
+  void aRouteOfOnesOwnServesOnAfterItsUploadHasFailed() {
+    router.put("/own").handler(routing ->
+        borough.partition("media/own").putBlob(Buffer.buffer("a"), routing.request()).onFailure(routing::fail));
+    HttpClientRequest upload = open(HttpVersion.HTTP_1_1, "PUT /own").setChunked(true);
+    Future<Answer> answer = answerOf(upload);
+    upload.write(FILM);
+    until(() -> entries("media/own") > 0);
+
+    await(borough.partition("media/own").clear(KeyRange.all()));
+    upload.end(FILM.copy().appendBuffer(FILM));
+
+    assertThat(await(answer).status()).isEqualTo(503);
+    assertThat(ask(HttpVersion.HTTP_1_1, "POST /logs/count", null).connection()).isSameAs(upload.connection());
+  }
+
+  @BothVersions
   void anEndlessRefusedUploadIsCutOff(HttpVersion http) {
     HttpClientRequest endless = open(http, "POST /logs/refuse").setChunked(true);
 
@@ -330,8 +377,8 @@ class StreamingRoutesTest {
   }
 
   @BothVersions
-  void aClientThatWaitsIsAskedOnlyForABodyThatIsRead(HttpVersion http) {
-    Map.of("PUT /media/asked/a", 204, "POST /logs/count", 200, "PUT /media/a%2Fb/c", 400, "POST /logs/refuse", 415)
+  void aClientThatWaitsIsNotAskedForABodyThatTheRouteRefuses(HttpVersion http) {
+    Map.of("PUT /media/asked/a", 204, "POST /logs/count", 200, "PUT /media/a%2Fb/c", 400, "POST /logs/a%2Fb", 400)
         .forEach((line, status) -> {
           HttpClientRequest request = open(http, line, "Expect: 100-continue", "Content-Length: 5");
           Future<Answer> answer = answerOf(request);
