@@ -278,8 +278,8 @@ public interface Partition {
    * <p>The stream may take any time, so the deadline holds for each write, and not for the call.
    *
    * @param key 0 to {@code maxKeyBytes} - 21 bytes
-   * @param stream the bytes, read as fast as they are written. When the upload fails, a stream of Borough's is closed,
-   *     the rest of an HTTP request is discarded, and a file is left paused
+   * @param stream the bytes, read as fast as they are written; left paused after a failure, to be read on or closed.
+   *     Only a channel or a publisher is closed then, and an HTTP request is drained once its response has ended
    * @return the number of bytes. Fails as {@link #transact} does, and with the stream's failure as it is. The outcome
    *     is unknown only when that of the last write is, which shows the blob
    */

@@ -29,7 +29,8 @@ import java.util.function.Supplier;
  * been open for a day: each keeps a snapshot, and with it all that was deleted since.
  *
  * <p>A scan {@linkplain ScanOpen on standby} gives its place back after its first page, and takes one for its second.
- * Such scans have a limit of their own, beyond which the oldest is closed.
+ * While none is free it is read on standby, since a download that has begun cannot be refused any more. Such scans have
+ * a limit of their own, beyond which the oldest is closed.
  *
  * <p>Any thread; every method may wait for a page that is being read.
  */
@@ -89,9 +90,8 @@ final class ScanRegistry {
   }
 
   private synchronized void endStandby(long id) {
-    if (standby.contains(id)) {
-      takePlace();
-      standby.remove(id);
+    if (standby.remove(id) && !places.tryAcquire()) {
+      standby.add(id); // as the newest
     }
   }
 
@@ -103,14 +103,10 @@ final class ScanRegistry {
     return Optional.ofNullable(scan);
   }
 
-  private void takePlace() {
+  private ScanPage open(Supplier<SnapshotCursor> opening) {
     if (!places.tryAcquire()) {
       throw ErrorCode.OVERLOADED.failure(maxOpen + " scans are open on this node");
     }
-  }
-
-  private ScanPage open(Supplier<SnapshotCursor> opening) {
-    takePlace();
     SnapshotCursor scan;
     try {
       scan = opening.get();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.BlobStream;
 import io.borough.Entry;
 import io.borough.Partition;
+import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.info.BlobInfo;
@@ -101,6 +102,16 @@ class SimulatedBlobReadsTest {
     put(Buffer.buffer(new byte[BYTES]));
     assertThat(codeOf(bytesOf(opened.get(1)))).isEqualTo(ErrorCode.SCAN_EXPIRED);
     assertThat(scenario.await(bytesOf(opened.get(65)))).isEqualTo(FILM);
+  }
+
+  @Test
+  void anOpenedBlobIsReadAlthoughOthersHaveTakenAllScansSince() {
+    start(65_536);
+    BlobStream opened = scenario.await(partition.getBlob(KEY));
+    IntStream.range(0, 8).forEach(i -> scenario.await(partition.iterator(new ScanOptions().setPageSize(1)).next()));
+
+    assertThat(scenario.await(bytesOf(opened))).isEqualTo(FILM);
+    assertThat(codeOf(range(0, BYTES))).isEqualTo(ErrorCode.OVERLOADED);
   }
 
   @Test

@@ -78,6 +78,23 @@ class SimulatedBlobUploadsTest {
     assertThat(Failures.of(cleared.cause()).code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
+  @Test
+  void theSourceOfAFailedUploadCanBeReadOn() {
+    SimulatedCluster cluster = scenario.cluster().start(1);
+    node = scenario.borough(cluster.node(0));
+    Borough client = scenario.borough(cluster.addClient());
+    scenario.await(node.partition("whole").putBlob(KEY, new ByteSource(cluster.node(0).vertx(), 3 * MIB, 65_536)));
+    BlobStream source = scenario.await(node.partition("whole").getBlob(KEY));
+
+    Future<Long> copy = client.partition("copy").putBlob(KEY, source);
+    scenario.await(client.stop());
+    scenario.until(Duration.ofSeconds(30), copy::failed);
+
+    Future<Long> rest = source.collect(Collectors.summingLong(Buffer::length));
+    source.resume();
+    assertThat(scenario.await(rest)).isBetween(1L * MIB, 2L * MIB);
+  }
+
   private long lengthOf(String partition) {
     BlobStream blob = scenario.await(node.partition(partition).getBlob(KEY));
     return scenario.await(blob.collect(Collectors.summingLong(Buffer::length)));

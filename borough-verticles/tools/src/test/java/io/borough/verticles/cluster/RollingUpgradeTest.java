@@ -46,6 +46,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collector;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -108,6 +109,30 @@ class RollingUpgradeTest {
       Partition partition = cluster.client(new BoroughOptions()).partition("p");
       await(partition.importFrom(new ListStream<>(List.of(export), null)));
       assertThat(await(partition.getEntry(Buffer.buffer("key"))).expiresAt()).isEqualTo(expires);
+    }
+  }
+
+  /** The blob is so long that pages are fetched ahead. */
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void aLeaderOfTheReleaseServesBlobsAndTheirRanges() {
+    Buffer key = Buffer.buffer("film");
+    Buffer film = Buffer.buffer();
+    IntStream.range(0, 1_000_000).forEach(film::appendInt);
+    try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
+      cluster.start(List.of(cluster.make().running(PreviousBuild.RELEASE.classPath())));
+      Partition partition = cluster.client(new BoroughOptions()).partition("p");
+      await(partition.putBlob(key, new ListStream<>(List.of(film), null)));
+
+      assertThat(await(partition.blobInfo(key)).length()).isEqualTo(film.length());
+      for (int offset : new int[] {0, 1, 70_000, 200_001, film.length() - 1}) {
+        for (int length : new int[] {0, 1, 70_000, film.length()}) {
+          Buffer read = await(partition.getBlob(key, offset, length)
+              .compose(blob -> blob.collect(Collector.of(Buffer::buffer, Buffer::appendBuffer, Buffer::appendBuffer))));
+          assertThat(read.equals(film.slice(offset, Math.min(film.length(), offset + length))))
+              .as("%d from %d", length, offset).isTrue();
+        }
+      }
     }
   }
 

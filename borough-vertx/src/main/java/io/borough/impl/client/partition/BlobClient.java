@@ -14,12 +14,14 @@ import io.borough.impl.async.Environment;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.spi.Releasable;
 import io.borough.impl.spi.Sources;
 import io.borough.info.BlobInfo;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,6 +146,13 @@ final class BlobClient {
     return new Writer(ttl).write(stream);
   }
 
+  /** The application may read on after a failed upload, so only a writer that would wait for ever is let go. */
+  static void giveBack(ReadStream<Buffer> stream, Throwable cause) {
+    if (stream instanceof HttpServerRequest || stream instanceof Releasable own && !own.isReusable()) {
+      Sources.giveBack(stream, cause);
+    }
+  }
+
   /** Writes one stream. */
   private final class Writer {
     private final long beganMs = clock.wallMs();
@@ -167,6 +176,7 @@ final class BlobClient {
       lease.lost().onSuccess(code -> read.tryFail(code == ErrorCode.STOPPED
           ? code.failure("the node was stopped during the upload; nothing has changed") : partsRemoved()));
       call(read, () -> {
+        Sources.take(stream);
         stream.exceptionHandler(read::tryFail);
         stream.endHandler(ended -> read.tryComplete());
         stream.handler(buffer -> call(read, () -> take(buffer, stream, read)));
@@ -177,7 +187,8 @@ final class BlobClient {
           .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
           .recover(cause -> {
-            Sources.release(stream, cause);
+            call(read, stream::pause);
+            giveBack(stream, cause);
             waiting.clear();
             return chunks == 0 ? Future.failedFuture(cause) : written
                 .transform(done -> partition.transact(this::abandon)) // after the last chunk
@@ -198,7 +209,11 @@ final class BlobClient {
       }
       if (chunks > chunksBefore) {
         stream.pause();
-        written.onSuccess(revision -> call(read, stream::resume)).onFailure(read::tryFail);
+        written.onFailure(read::tryFail).onSuccess(revision -> {
+          if (!read.future().failed()) {
+            call(read, stream::resume);
+          }
+        });
       }
     }
 

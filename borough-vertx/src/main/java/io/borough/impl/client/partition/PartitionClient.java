@@ -37,9 +37,6 @@ import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.spi.Releasable;
-import io.borough.impl.spi.Sources;
-import io.borough.impl.stream.InboundStream;
 import io.borough.impl.topology.Feature;
 import io.borough.info.BlobInfo;
 import io.borough.info.ExportInfo;
@@ -48,7 +45,6 @@ import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
@@ -183,10 +179,8 @@ public final class PartitionClient implements Partition {
       return isNull("contents of the blob");
     }
     Future<Long> stored = badTtl != null ? calls.failed(badTtl) : blob(key, put);
-    // After a refusal the application may use its stream again, so only a writer that would wait for ever is told.
-    if (stored.failed() && (stream instanceof HttpServerRequest
-        || stream instanceof Releasable own && !own.isReusable() && !(stream instanceof InboundStream))) {
-      Sources.giveBack(stream, stored.cause());
+    if (stored.failed()) {
+      BlobClient.giveBack(stream, stored.cause());
     }
     return stored;
   }
