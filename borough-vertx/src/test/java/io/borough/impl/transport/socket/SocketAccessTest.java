@@ -12,6 +12,7 @@ import io.borough.impl.message.MessageSamples;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
+import io.borough.impl.message.StreamMessages.StreamData;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.HostAndPort;
@@ -50,6 +51,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,6 +76,7 @@ class SocketAccessTest {
   private final List<FrameMessenger> messengers = new ArrayList<>();
   private final List<NodeCertificates> certificates = new ArrayList<>();
   private final Set<MessageType> read = ConcurrentHashMap.newKeySet();
+  private final List<StreamData> streamed = new CopyOnWriteArrayList<>();
   private final List<String> answers = new CopyOnWriteArrayList<>(); // to those who connect without a messenger
   private final AtomicInteger answeredBytes = new AtomicInteger();
   private Vertx vertx;
@@ -113,6 +116,9 @@ class SocketAccessTest {
     for (Service service : Service.values()) {
       await(messenger.handle(OneHandler.of(service, inbound -> {
         read.add(inbound.type());
+        if (inbound.message() instanceof StreamData data) {
+          streamed.add(data);
+        }
         inbound.reply(new Ack());
       })));
     }
@@ -141,6 +147,25 @@ class SocketAccessTest {
     assertThat(node.nodes()).containsExactlyInAnyOrder(
         node.busId().instance(), friend.busId().instance(), client.busId().instance());
     assertThat(await(client.<Ack>request(node.busId(), ASK, 20_000))).isEqualTo(new Ack());
+  }
+
+  /** TLS cuts and joins the buffers that it is given, and a frame shares large ones with their owners. */
+  @Test
+  void largeAndSmallFieldsCrossTlsIntact() throws IOException {
+    FrameMessenger node = open(authority.issue("reader", "borough://test/node/reader"), "test", true);
+    FrameMessenger client = open(authority.issue("writer", "borough://test/client/writer"), "test", false);
+    await().until(() -> haveMet(node, client));
+    Random random = new Random(1);
+    List<StreamData> sent = new ArrayList<>();
+
+    for (int seq = 0; seq < 60; seq++) {
+      byte[] bytes = new byte[List.of(65_536, 10, 9_000).get(seq % 3)];
+      random.nextBytes(bytes);
+      sent.add(new StreamData(1, seq, Buffer.buffer(bytes)));
+      client.send(node.busId(), sent.get(seq));
+    }
+
+    await().until(() -> streamed.equals(sent));
   }
 
   /** The certificate and the hello are right each time, as the last connection shows. */
