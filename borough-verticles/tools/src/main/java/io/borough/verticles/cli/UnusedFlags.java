@@ -74,7 +74,9 @@ final class UnusedFlags {
   }
 
   private void checkBench() {
-    if (typed.hasMatchedOption("--url")) {
+    if (typed.hasMatchedOption("--beside-vertx")) {
+      return; // the command refuses the flags that do not apply to it
+    } else if (typed.hasMatchedOption("--url")) {
       add("--url measures a cluster that runs", "--data", "--config", "--shards", "--transport");
     } else if (typed.hasMatchedOption("--embedded")) {
       add("--embedded asks no gateway", "--ca", "--cert", "--key", "--token-file");

@@ -67,6 +67,7 @@ class BenchCommandTest {
     assertThat(TextTable.objects(report.getJsonArray("results"))).hasSameSizeAs(works).allSatisfy(result ->
         assertThat(result.getDouble("ratio")).isPositive().isEqualTo(result.getJsonObject("borough")
             .getDouble("perSecond") / result.getJsonObject("vertx").getDouble("perSecond")));
+    assertThat(run.err()).doesNotContain("not used");
     assertThat(BenchTables.ofComparison(report)).contains("transport " + transport).contains(works);
     assertThat(folder).isEmptyDirectory();
   }
