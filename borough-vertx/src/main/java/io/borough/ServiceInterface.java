@@ -413,8 +413,9 @@ final class ServiceInterface {
     Map<Integer, Operation> overloads = name == null || !stored && isInternal(name) ? null : operations.get(name);
     boolean ofBus = request.headers().contains(BusTypes.CALL);
     if (overloads == null) {
-      return Future.failedFuture(new HandlerException(501, "UNKNOWN_METHOD", type.getSimpleName() + " has no method "
-          + name + "; the header " + (ofBus ? "action" : ServiceActor.METHOD) + " names one of "
+      String problem = ofBus && name == null ? " is called without an action" : " has no method " + name;
+      return Future.failedFuture(new HandlerException(501, "UNKNOWN_METHOD", type.getSimpleName() + problem
+          + "; the header " + (ofBus ? "action" : ServiceActor.METHOD) + " names one of "
           + operations.keySet().stream().filter(each -> !isInternal(each)).toList()));
     }
     Operation first = overloads.values().iterator().next();

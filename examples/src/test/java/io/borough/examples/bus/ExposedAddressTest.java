@@ -287,6 +287,7 @@ class ExposedAddressTest {
   @Test
   void aFailureHasItsStatusAndNamesItsCause() {
     assertFails("meters", -1, to("meter/1").addHeader("action", "note"), 422, "NEGATIVE");
+    assertFails("forms", null, new DeliveryOptions(), 501, "without an action", "pay");
     assertFails("forms", null, action("dance"), 501, "UNKNOWN_METHOD", "dance", "the header action");
     assertFails("forms", JsonObject.of("to", "a", "amuont", 1), action("pay"), 400, "amuont", "[to, amount]");
     assertFails("forms", JsonObject.of("raeding", JsonObject.of("reading", 2)), action("twice"), 400, "raeding");
