@@ -71,8 +71,9 @@ final class SendQueue {
     }
     long bytes = request.heldBytes();
     if (heldBytes > 0 && heldBytes + bytes > options.getMaxQueuedBytes() || !account.tryReserve(bytes)) {
-      throw ErrorCode.OVERLOADED.failure("the message was dropped, because sends of " + heldBytes
-          + " bytes are unfinished; Borough.sender has backpressure");
+      throw ErrorCode.OVERLOADED.failure("the message was dropped, because unfinished sends take " + heldBytes
+          + " bytes of this address's maxQueuedBytes, and " + account.reserved() + " of the " + account.maxBytes()
+          + " bytes that the node's budget has for all addresses; Borough.sender has backpressure");
     }
     heldBytes += bytes;
     Promise<Payload> outcome = Promise.promise();
