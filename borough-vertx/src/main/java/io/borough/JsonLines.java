@@ -13,6 +13,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Type;
+import java.util.function.Consumer;
 
 /**
  * A stream of objects as bytes: each object is a line of JSON, of at most {@link #MAX_BYTES} with its line
@@ -60,12 +61,17 @@ final class JsonLines {
    * @param name of the stream, for messages
    */
   static ReadStream<Object> read(ReadStream<Buffer> lines, Type type, String name) {
-    return new Reader<>(lines, type, name, Origin.RESULT);
+    return new Reader<>(lines, type, name, Origin.RESULT, null);
   }
 
-  /** Returns the objects of a payload's stream of lines, as {@link #read(ReadStream, Type, String)} does. */
-  static <T> ItemStream<T> read(ReadStream<Buffer> lines, Class<T> type, String name, Origin origin) {
-    return new Reader<>(ItemStream.of(lines), type, name, origin);
+  /**
+   * Returns the objects of a payload's stream of lines, as {@link #read(ReadStream, Type, String)} does.
+   *
+   * @param unhandled gets a refusal for which the reader has no exception handler; may be null
+   */
+  static <T> ItemStream<T> read(ReadStream<Buffer> lines, Class<T> type, String name, Origin origin,
+      Consumer<HandlerException> unhandled) {
+    return new Reader<>(ItemStream.of(lines), type, name, origin, unhandled);
   }
 
   /** Where lines come from, which decides how a bad one is reported. */
@@ -201,6 +207,7 @@ final class JsonLines {
     private final Type type;
     private final String name;
     private final Origin origin;
+    private final Consumer<HandlerException> unhandled; // or null
     private Buffer chunk; // the last bytes of the source, until they are cut to their end
     private int offset; // within the chunk
     private Buffer begun; // the beginning of a line, or null
@@ -209,12 +216,13 @@ final class JsonLines {
     private boolean sourceEnded;
     private BoroughException sourceFailure;
 
-    Reader(ReadStream<Buffer> source, Type type, String name, Origin origin) {
+    Reader(ReadStream<Buffer> source, Type type, String name, Origin origin, Consumer<HandlerException> unhandled) {
       super(contextFor(source));
       this.source = source;
       this.type = type;
       this.name = name;
       this.origin = origin;
+      this.unhandled = unhandled;
       source.pause().exceptionHandler(cause -> post(() -> takeEnd(Failures.of(cause))));
       source.endHandler(done -> post(() -> takeEnd(null))).handler(bytes -> post(() -> take(bytes)));
     }
@@ -222,6 +230,15 @@ final class JsonLines {
     @Override
     boolean isResult() {
       return origin == Origin.RESULT;
+    }
+
+    @Override
+    protected void reportUnhandled(Throwable cause) {
+      if (unhandled != null && cause instanceof HandlerException refusal) {
+        unhandled.accept(refusal);
+      } else {
+        super.reportUnhandled(cause);
+      }
     }
 
     private void take(Buffer bytes) {

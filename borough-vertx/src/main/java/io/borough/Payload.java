@@ -149,7 +149,7 @@ public interface Payload {
    * @throws IllegalStateException when the stream is being read as another type
    */
   default <T> ItemStream<T> items(String name, Class<T> type) {
-    return new PayloadItems(this, false).read(name, type);
+    return new PayloadItems(this, false, null).read(name, type);
   }
 
   /**

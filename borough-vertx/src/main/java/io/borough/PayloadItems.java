@@ -1,12 +1,14 @@
 package io.borough;
 
 import io.borough.JsonLines.Origin;
+import io.borough.error.HandlerException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.streams.ReadStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** The streams of one payload as streams of objects. Used by one thread at a time. */
 final class PayloadItems {
@@ -14,11 +16,13 @@ final class PayloadItems {
 
   private final Payload payload;
   private final Origin origin;
+  private final Consumer<HandlerException> unhandled; // or null
   private final Map<String, Opened> opened = new HashMap<>(); // a second reader would take the first one's bytes
 
   private record Opened(Class<?> type, ItemStream<?> items) {}
 
-  PayloadItems(Payload payload, boolean reply) {
+  PayloadItems(Payload payload, boolean reply, Consumer<HandlerException> unhandled) {
+    this.unhandled = unhandled;
     this.payload = payload;
     this.origin = reply ? Origin.REPLY : Origin.REQUEST;
   }
@@ -41,13 +45,13 @@ final class PayloadItems {
     Objects.requireNonNull(type, "type");
     ReadStream<Buffer> bytes = payload.stream(name);
     if (bytes == null) {
-      Channel<T> missing = Channel.create();
+      Channel<Buffer> missing = Channel.create();
       missing.fail(origin.failure(400, "MISSING_STREAM",
           "the payload has no stream " + name + "; its streams are " + payload.streamNames(), null));
-      return missing.reader();
+      return JsonLines.read(missing.reader(), type, name, origin, unhandled);
     }
-    Opened stream = opened.computeIfAbsent(name, first ->
-        new Opened(type, type == Buffer.class ? ItemStream.of(bytes) : JsonLines.read(bytes, type, name, origin)));
+    Opened stream = opened.computeIfAbsent(name, first -> new Opened(type,
+        type == Buffer.class ? ItemStream.of(bytes) : JsonLines.read(bytes, type, name, origin, unhandled)));
     if (stream.type() != type) {
       throw new IllegalStateException("the stream " + name + " is being read as " + stream.type().getName());
     }

@@ -3,6 +3,8 @@ package io.borough;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
+import io.borough.error.HandlerException;
+import io.borough.impl.spi.ItemFailures;
 import io.borough.impl.spi.ReplyMark;
 import io.borough.impl.spi.SentStreams;
 import io.borough.impl.spi.Sources;
@@ -21,9 +23,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** The implementation of {@link Payload}. Used by one thread at a time. */
-final class PayloadValue implements Payload, SentStreams, ReplyMark {
+final class PayloadValue implements Payload, SentStreams, ReplyMark, ItemFailures {
   private static final int MAX_STREAMS = 64;
   private static final int MAX_NAME_LENGTH = 128;
 
@@ -33,6 +36,7 @@ final class PayloadValue implements Payload, SentStreams, ReplyMark {
   private Map<String, CompletableFuture<Void>> outcomes; // of the streams; null until needed; guarded by this
   private Object tree; // of a body that is JSON text, once it was asked for; its holder may have changed it
   private PayloadItems items; // null until a stream is read as objects
+  private Consumer<HandlerException> unhandledItem; // or null
   private boolean reply;
 
   PayloadValue(Object body) {
@@ -107,9 +111,14 @@ final class PayloadValue implements Payload, SentStreams, ReplyMark {
   @Override
   public <T> ItemStream<T> items(String name, Class<T> type) {
     if (items == null) {
-      items = new PayloadItems(this, reply);
+      items = new PayloadItems(this, reply, unhandledItem);
     }
     return items.read(name, type);
+  }
+
+  @Override
+  public void onUnhandledItem(Consumer<HandlerException> listener) {
+    unhandledItem = listener;
   }
 
   @Override

@@ -5,9 +5,11 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Flow;
 import java.util.function.Function;
 
 /** The codecs of the bodies that the event bus takes, and that have no kind of their own. Thread: any. */
@@ -61,6 +63,8 @@ final class BusBodies {
     } else if (body instanceof List<?> list) {
       return new JsonArray(list);
     }
-    throw new IllegalArgumentException("no codec is registered for a body of " + body.getClass().getName());
+    throw new IllegalArgumentException("no codec is registered for a body of " + body.getClass().getName()
+        + (body instanceof ReadStream || body instanceof Flow.Publisher
+            ? ": attach a stream by Payload.stream or Payload.items" : ""));
   }
 }

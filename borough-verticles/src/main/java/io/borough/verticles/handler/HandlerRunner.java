@@ -161,6 +161,7 @@ final class HandlerRunner {
     }
     if (payload != null) {
       LocalRequest local = new LocalRequest(cluster, callers, request.inbound(), leader, payload);
+      request.streams().failOnUnhandledItem(payload, cause -> completed(request, local, Future.failedFuture(cause)));
       call(request, local).onComplete(reply -> {
         local.end();
         completed(request, local, reply);

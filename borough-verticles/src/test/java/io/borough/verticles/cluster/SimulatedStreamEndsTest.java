@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -59,6 +60,7 @@ class SimulatedStreamEndsTest {
   private final Map<String, Exchange> exchanges = new LinkedHashMap<>();
   private Function<Request, Future<Payload>> handler =
       request -> exchanges.get(request.partition().name()).serve(request);
+  private Function<Turn, Future<Payload>> actor = turn -> exchanges.get(turn.partition()).serve(turn.payload());
   private SimulatedCluster cluster;
   private SimulatedNode leader;
   private SimulatedNode client;
@@ -146,7 +148,7 @@ class SimulatedStreamEndsTest {
             .deployActor(Server.ACTOR + "/*", () -> new PartitionActor() {
               @Override
               public Future<Payload> turn(Turn turn) {
-                return exchanges.get(turn.partition()).serve(turn.payload());
+                return actor.apply(turn);
               }
             }, new DeploymentOptions()))
         .start(nodes);
@@ -248,6 +250,7 @@ class SimulatedStreamEndsTest {
     List<Exchange> moving = ofEachKind(IDLE);
     flow(List.copyOf(exchanges.values()), each -> each.up, 20);
     assertThat(fixed).allMatch(each -> each.reply.failed());
+    assertThat(fixed.get(0).reply.cause()).hasMessageContaining("with idleTimeoutMs");
     moving.forEach(Exchange::replyWithStream);
     flow(moving, each -> each.up, 5); // either direction keeps the other one open
     flow(moving, each -> each.down, 5);
@@ -307,6 +310,41 @@ class SimulatedStreamEndsTest {
     Channel<Buffer> lines = Channel.create();
     lines.end(Buffer.buffer("1\n".repeat(10)));
     scenario.await(client.call(node -> node.request("log", Payload.of(null).stream("body", lines.reader()), IDLE)));
+  }
+
+  private static Future<Payload> readCarelessly(Payload asked) {
+    Channel<Integer> acks = Channel.create();
+    asked.items("body", Integer.class).handler(acks::write).endHandler(end -> acks.end());
+    return asked.<String>body().equals("duplex")
+        ? Future.succeededFuture(Payload.of(null).items("body", Integer.class, acks.reader()))
+        : Promise.<Payload>promise().future();
+  }
+
+  private void assertRefused(String partition, Payload asked, String reason) {
+    Future<Long> call = client.call(node -> node.request(partition, asked)
+        .compose(reply -> reply.items("body", Integer.class).collect(Collectors.counting())));
+    run(1_000);
+    assertThat(call.cause()).as(partition + " " + asked.<String>body())
+        .isInstanceOfSatisfying(HandlerException.class, refusal -> assertThat(refusal.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void aBadItemFailsItsCallByNameAlsoWithoutAnExceptionHandlerAndItsPayloadIsSpent() {
+    start(1);
+    handler = request -> readCarelessly(request.payload());
+    actor = turn -> readCarelessly(turn.payload());
+    for (String partition : List.of("log", Server.ACTOR + "/log")) {
+      for (String form : List.of("upload", "duplex")) {
+        Channel<Buffer> lines = Channel.create();
+        lines.write(Buffer.buffer("1\nbad\n"));
+        Payload asked = Payload.of(form).stream("body", lines.reader());
+        assertRefused(partition, asked, "UNREADABLE_ITEM");
+        assertThat(scenario.await(client.call(node -> node.request(partition, asked)).map("")
+            .otherwise(Throwable::getMessage))).contains("was sent before");
+        assertRefused(partition, Payload.of(form), "MISSING_STREAM");
+      }
+    }
+    verifyAll();
   }
 
   /** A mapping as an application writes it, which does not even pass a removed handler on. */

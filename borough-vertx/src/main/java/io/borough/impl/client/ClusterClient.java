@@ -207,6 +207,7 @@ public final class ClusterClient {
       return unsent(payload, ErrorCode.NAME_INVALID.failure(e.getMessage()));
     }
     try {
+      SentStreams.requireUnspent(payload);
       RequestOptions options = withPrincipal(requestOptions, origin);
       return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, chain, origin)
           : state.parts().requests().request(partition, payload, options, chain, origin);

@@ -2,6 +2,7 @@ package io.borough.impl.spi;
 
 import io.borough.Payload;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 
 /** The side of a payload by which a node completes {@link Payload#sent}. Thread: any. */
@@ -29,6 +30,18 @@ public interface SentStreams {
       }
     }
     return failure;
+  }
+
+  /** Refuses a payload, which may be null, whose items a former request has used up: they would never end again. */
+  static void requireUnspent(Payload payload) {
+    if (payload instanceof SentStreams streams) {
+      for (String name : payload.streamNames()) {
+        if (payload.stream(name) instanceof FedStream && streams.outcomeOf(name).isDone()) {
+          throw ErrorCode.INVALID_ARGUMENT.failure(
+              "the stream " + name + " was sent before: a retry needs a new payload with a new stream");
+        }
+      }
+    }
   }
 
   /** Has a payload get the reports of the copy that is sent in its place. */

@@ -212,6 +212,11 @@ final class MessageOutboundStream implements OutboundStream, Closeable {
     sourceEnded();
   }
 
+  @Override
+  public void failAfterSent(BoroughException cause) {
+    passOn(() -> sourceFailed(cause));
+  }
+
   /** Takes credit from the reader, or its report that it has read everything. Thread: any. */
   void granted(long total) {
     if (!CallerContext.run(context, () -> spend(total))) {

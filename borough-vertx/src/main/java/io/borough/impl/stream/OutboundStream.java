@@ -35,4 +35,7 @@ public interface OutboundStream {
 
   /** Reports the stream's progress to a deadline. Called before the reader knows the stream. */
   void watch(IdleDeadline deadline);
+
+  /** Fails the stream as a failure of its source does: after the bytes so far, unless it has ended. Thread: any. */
+  void failAfterSent(BoroughException cause);
 }

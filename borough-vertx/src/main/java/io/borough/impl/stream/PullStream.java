@@ -122,6 +122,11 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     // the elements stay
   }
 
+  /** Reports a failure that no exception handler of this stream takes. */
+  protected void reportUnhandled(Throwable cause) {
+    report(context, cause);
+  }
+
   /** Called by {@link #reportProgress}. */
   protected void readerProgressed() {
     // only the streams of a request have an idle timeout
@@ -197,7 +202,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     done = true;
     aborted(cause);
     if (wasDone || !failure.happen(cause)) {
-      report(context, cause);
+      reportUnhandled(cause);
     }
   }
 
@@ -252,7 +257,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     if (!done) {
       done = true;
       if (!failure.happen(cause) && !flowsUnread()) {
-        report(context, cause);
+        reportUnhandled(cause);
       }
     }
   }
@@ -263,7 +268,7 @@ public abstract class PullStream<T, S extends ReadStream<T>> implements ItemStre
     if (context != null) {
       runLater(() -> {
         if (hasHandler() && !hasExceptionHandler() && !exceptionHandlerRemoved) {
-          report(context, cause);
+          reportUnhandled(cause);
         }
       });
     }

@@ -124,6 +124,11 @@ final class ActorCall {
     own = newContext(actor);
     received = true;
     Payload payload = Contexts.call(own, () -> streams.receive(message, request.inbound()));
+    streams.failOnUnhandledItem(payload, cause -> {
+      if (replying != null) {
+        replying.failUnlessEnded(cause);
+      }
+    });
     for (String name : payload.streamNames()) {
       if (message.named() && message.digestOf(name) == null) {
         StreamHasher hasher = new StreamHasher(name);

@@ -4,11 +4,13 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.HandlerException;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamRef;
 import io.borough.impl.spi.BusTypes;
+import io.borough.impl.spi.ItemFailures;
 import io.borough.impl.spi.SentStreams;
 import io.borough.impl.spi.Sources;
 import io.borough.impl.stream.IdleDeadline;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
@@ -43,6 +46,7 @@ public final class PayloadStreams {
   private final int maxBodyBytes;
   private final List<InboundStream> received = new ArrayList<>(); // at most what a payload may have
   private final List<OutboundStream> sent = new ArrayList<>();
+  private volatile HandlerException badItem; // that no reader has handled, or null
   private boolean answersBus; // the request has come from an exposed address
 
   /**
@@ -77,6 +81,9 @@ public final class PayloadStreams {
       OutboundStream stream = transport.send(peerBusId, payload.stream(name));
       stream.ended().onComplete(ended -> SentStreams.report(payload, name, ended.cause()));
       streams.put(name, stream);
+      if (badItem != null) { // it has come while a turn's reply waited for the log
+        stream.failAfterSent(badItem);
+      }
     }
     return add(streams, encoded);
   }
@@ -140,6 +147,15 @@ public final class PayloadStreams {
       call.moveDeadline(deadline::nanos);
     }
     return payload;
+  }
+
+  /** Has a bad item of a request fail its call, or else its reply's streams, if its reader takes no failures. */
+  public void failOnUnhandledItem(Payload request, Consumer<HandlerException> failOpenCall) {
+    ((ItemFailures) request).onUnhandledItem(refusal -> {
+      badItem = refusal;
+      failOpenCall.accept(refusal);
+      List.copyOf(sent).forEach(stream -> stream.failAfterSent(refusal));
+    });
   }
 
   /** Decodes a payload that the other side sent. Its streams are paused. */

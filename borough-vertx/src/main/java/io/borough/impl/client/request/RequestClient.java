@@ -117,8 +117,9 @@ public final class RequestClient {
     return router.<WireMessage>request(sending.partition, sending::attempt, policy, timeoutMs, sending.begin(timeoutMs))
         .map(answer -> sending.received(answer.busId(), answer.reply()))
         .recover(failure -> {
-          sending.end(Failures.of(failure));
-          return failed(sending.partition, Failures.of(failure));
+          BoroughException explained = sending.explain(Failures.of(failure));
+          sending.end(explained);
+          return failed(sending.partition, explained);
         });
   }
 
@@ -268,6 +269,13 @@ public final class RequestClient {
         streams.failWhenStalled(CallerContext.of(vertx), idle);
       }
       return decoded;
+    }
+
+    /** Adds the remedy to the timeout of an upload. */
+    BoroughException explain(BoroughException failure) {
+      return failure.code() != ErrorCode.TIMEOUT || idleMs > 0 || !OfferedStreams.hasUpload(payload) ? failure
+          : ErrorCode.TIMEOUT.failure(failure.getMessage()
+              + "; with idleTimeoutMs an upload lasts for as long as it makes progress", failure.getCause());
     }
 
     /** Lets the shard release the reply, because the request is not sent again. */

@@ -232,6 +232,13 @@ public class ReadView extends ReceivedCall implements TurnCalls.Source, ActorCal
     return result == null ? null : operations.outcomeOf(result, discard);
   }
 
+  /** Fails the call as a failed operation does. */
+  public final void failUnlessEnded(Throwable cause) {
+    if (!hasEnded()) {
+      operations.fail(cause);
+    }
+  }
+
   final OpenOperations operations() {
     return operations;
   }
