@@ -49,7 +49,7 @@
           <statelessTestsetInfoReporter>
             <disable>false</disable>
           </statelessTestsetInfoReporter>
-          <forkCount>1</forkCount> <!-- Maven's other thread tests another module meanwhile -->
+          <forkCount>${tests.fewForks}</forkCount> <!-- the second tier's classes mostly wait -->
         </configuration>
       </plugin>
     </plugins>

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -25,24 +26,31 @@ class DeterminismTest {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void aSeedGivesTheSameTraceInAnotherJvm() throws IOException, InterruptedException {
+  void aSeedGivesTheSameTraceInAnotherJvm() throws ExecutionException, InterruptedException {
     compare(SEEDS);
   }
 
   @Test
   @LongTest
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void manySeedsGiveTheSameTracesInAnotherJvm() throws IOException, InterruptedException {
+  void manySeedsGiveTheSameTracesInAnotherJvm() throws ExecutionException, InterruptedException {
     compare(LongStream.range(0, 30).map(i -> Seeds.forTest() * 100 + i).boxed().toList());
   }
 
-  private static void compare(List<Long> seeds) throws IOException, InterruptedException {
-    List<RandomRun> here = Search.run(seeds.stream().mapToLong(Long::longValue));
+  private static void compare(List<Long> seeds) throws ExecutionException, InterruptedException {
     List<Long> reversed = new ArrayList<>(seeds);
     Collections.reverse(reversed);
+    FutureTask<List<String>> there = new FutureTask<>(() -> ForkedRuns.of(List.of(), List.of(), reversed));
+    Thread waiting = new Thread(there, "forked runs");
+    waiting.start();
+    try {
+      List<RandomRun> here = Search.run(seeds.stream().mapToLong(Long::longValue));
 
-    assertThat(here).extracting(RandomRun::digest).doesNotHaveDuplicates();
-    assertThat(ForkedRuns.of(List.of(), List.of(), reversed))
-        .containsExactlyInAnyOrderElementsOf(here.stream().map(RandomRun::toString).toList());
+      assertThat(here).extracting(RandomRun::digest).doesNotHaveDuplicates();
+      assertThat(there.get()).containsExactlyInAnyOrderElementsOf(here.stream().map(RandomRun::toString).toList());
+    } finally {
+      there.cancel(true); // the interruption ends the other JVM
+      waiting.join();
+    }
   }
 }
