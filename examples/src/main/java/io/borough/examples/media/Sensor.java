@@ -11,7 +11,7 @@ public final class Sensor extends VerticleBase {
   private static final int ATTEMPTS = 10; // of the first and the last line, which may meet an election
 
   private long number = System.currentTimeMillis(); // above the numbers of its earlier runs
-  private long timer;
+  private long timer = -1;
 
   @Override
   public Future<?> start() {
