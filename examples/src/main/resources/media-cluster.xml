@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Hazelcast for the media example, on 127.0.0.1 alone. media.port and media.members are system properties. -->
+<!-- Hazelcast for the media example, on 127.0.0.1 alone. media.port and media.first are system properties. -->
 <hazelcast xmlns="http://www.hazelcast.com/schema/config">
   <cluster-name>media</cluster-name>
 
@@ -12,7 +12,7 @@
     <property name="hazelcast.heartbeat.interval.seconds">1</property>
     <property name="hazelcast.max.no.heartbeat.seconds">15</property>
     <property name="hazelcast.operation.call.timeout.millis">5000</property>
-    <!-- Members that start at the same moment may miss each other, and would by default meet after five minutes. -->
+    <!-- Members that have lost each other would by default meet again after five minutes. -->
     <property name="hazelcast.merge.first.run.delay.seconds">5</property>
     <property name="hazelcast.merge.next.run.delay.seconds">5</property>
   </properties>
@@ -26,7 +26,9 @@
       <auto-detection enabled="false"/>
       <multicast enabled="false"/>
       <tcp-ip enabled="true">
-        <members>${media.members}</members>
+        <!-- Members that start at the same moment could otherwise miss each other, and form two clusters. -->
+        <required-member>${media.first}</required-member>
+        <member>${media.first}</member>
       </tcp-ip>
     </join>
   </network>

@@ -11,10 +11,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Three processes of Vert.x's launcher that run a {@link MediaNode} each, clustered by Hazelcast on 127.0.0.1. */
@@ -45,7 +44,7 @@ final class Launchers implements AutoCloseable {
           JsonObject.of("borough", options, "http.port", httpPort, "sensor", name).encodePrettily());
       List<String> command = java(folder);
       command.addAll(List.of("-Dvertx.hazelcast.config=" + clusterFile, "-Dmedia.port=" + ports.get(i),
-          "-Dmedia.members=" + String.join(",", members), VertxApplication.class.getName(), MediaNode.class.getName(),
+          "-Dmedia.first=" + members.get(0), VertxApplication.class.getName(), MediaNode.class.getName(),
           "--conf", config.toString(), "--cluster", "--cluster-host", "127.0.0.1"));
       Path output = folder.resolve(name + ".log");
       all.add(new Launcher(name, new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile())
@@ -64,14 +63,17 @@ final class Launchers implements AutoCloseable {
     return command;
   }
 
-  private static List<Integer> freePorts(int count) throws IOException {
-    Set<Integer> ports = new LinkedHashSet<>();
-    while (ports.size() < count) {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        ports.add(socket.getLocalPort());
-      }
+  /** The ports stay unbound while the JVMs start, so they lie between Borough's own and those of connections. */
+  private static List<Integer> freePorts(int count) {
+    return new Random().ints(1_000, 30_000, 32_768).distinct().filter(Launchers::isFree).limit(count).boxed().toList();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (IOException taken) {
+      return false;
     }
-    return List.copyOf(ports);
   }
 
   private void killAll() {

@@ -15,8 +15,7 @@ public final class Sensor extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    timer = vertx.setPeriodic(PAUSE_MS, tick -> note("motion"));
-    return confirm("on", ATTEMPTS);
+    return confirm("on", ATTEMPTS).onSuccess(on -> timer = vertx.setPeriodic(PAUSE_MS, tick -> note("motion")));
   }
 
   @Override
