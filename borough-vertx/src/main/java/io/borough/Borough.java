@@ -177,7 +177,7 @@ public interface Borough {
    *
    * <p>A running node restarts, with its id, its ports and its deployments, and its calls fail with {@code STOPPED}
    * meanwhile. A Vert.x of the node's own is replaced, so the deployments are made again and have new ids. A node that
-   * is not started, and whose folder has data or other members, starts as with these addresses in {@code base}.
+   * is not running starts as with these addresses in {@code base}, and never gives up the cluster of its folder.
    *
    * <p>Fails with {@link io.borough.error.RejectedException} {@code INVALID_ARGUMENT} when an address is malformed,
    * {@code UNSUPPORTED} when the running node holds data or its ring has other nodes, {@code WRONG_CLUSTER} when the

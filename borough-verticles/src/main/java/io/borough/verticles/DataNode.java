@@ -253,18 +253,7 @@ final class DataNode extends AbstractNode {
     options.setBase(base);
     return life.stop() // a start that failed makes way for this one
         .compose(stopped -> start())
-        .recover(cause -> {
-          options.setBase(before);
-          return Failures.of(cause).code() == ErrorCode.WRONG_CLUSTER && parts.wasAlone()
-              ? joinAfterRestart(base, cause) : Future.failedFuture(cause);
-        });
-  }
-
-  /** Only a node that runs can find whether it holds data. One that does stays stopped, with the first refusal. */
-  private Future<Void> joinAfterRestart(List<String> base, Throwable refusal) {
-    return life.stop().compose(stopped -> start()).compose(alone -> joinFromOwnCluster(base))
-        .recover(cause -> stop().transform(stopped ->
-            Future.failedFuture(Failures.of(cause).code() == ErrorCode.UNSUPPORTED ? refusal : cause)));
+        .onFailure(cause -> options.setBase(before));
   }
 
   private synchronized Future<Void> joinFromOwnCluster(List<String> base) {

@@ -81,6 +81,8 @@ final class LoneJoin {
   private static List<ShardId> shardsOfLoneNode(Ring ring) {
     if (ring.nodes().size() > 1) {
       throw ErrorCode.UNSUPPORTED.failure("join: the node is a member of a cluster already");
+    } else if (ring.split().isOpen()) { // the ring does not list the new shard yet
+      throw ErrorCode.UNSUPPORTED.failure("join: the node is splitting a shard");
     }
     return ring.shards().stream().map(RingShard::shard).filter(shard -> !shard.isSystem()).toList();
   }

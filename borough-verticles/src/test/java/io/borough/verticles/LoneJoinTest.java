@@ -1,33 +1,41 @@
 package io.borough.verticles;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
 import io.borough.Cron;
+import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Value;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.Ring;
 import io.borough.info.NodeInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.Transport;
 import io.borough.testing.Futures;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.DeployedHandlersTest.Named;
 import io.borough.verticles.net.FreePorts;
+import io.borough.verticles.ring.AbandonedCluster;
+import io.borough.verticles.ring.DataFolder;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -96,15 +104,20 @@ class LoneJoinTest {
     return node.deployService("counter/*", Counter.class, CounterActor::new, new ActorOptions());
   }
 
+  private static Partition scheduleYearly(Borough node, Future<Void> runEnds) {
+    node.schedule("yearly", Cron.parse("0 0 1 1 *", "UTC"), run -> runEnds);
+    Partition schedule = node.partition(".schedule/yearly");
+    Awaitility.await().atMost(Futures.PATIENCE).until(() -> !await(schedule.timers(null, 1)).isEmpty());
+    return schedule;
+  }
+
   @Test
   void aNodeWithoutDataJoinsWithItsIdAndItsDeployments() {
     Borough first = started(Borough.create(options("first")));
     await(deployCounter(first).compose(id -> first.call(Counter.class, "counter/a", Counter::add)));
     Borough lone = started(Borough.create(options("lone")));
     await(deployCounter(lone));
-    lone.schedule("yearly", Cron.parse("0 0 1 1 *", "UTC"), run -> Future.succeededFuture());
-    Awaitility.await().atMost(Futures.PATIENCE)
-        .until(() -> !await(lone.partition(".schedule/yearly").timers(null, 1)).isEmpty());
+    scheduleYearly(lone, Future.succeededFuture());
     await(lone.deploy("named/*", Named::new, new DeploymentOptions()));
     await(lone.partition("p").put(KEY, KEY).compose(written -> lone.partition("p").delete(KEY)));
     String id = lone.nodeId();
@@ -134,18 +147,63 @@ class LoneJoinTest {
   }
 
   @Test
-  void aStoppedNodeJoinsTooAndItsActorsAreComparedWithTheSchemasOfThatCluster(Vertx vertx) {
+  void onlyARunningNodeGivesUpItsClusterAndItsActorsAreComparedWithTheNewSchemas(Vertx vertx) {
     Borough first = started(Borough.create(options("counting")));
     await(deployCounter(first).compose(id -> first.call(Counter.class, "counter/a", Counter::add)));
     Borough lone = started(Borough.create(vertx, options("flags")));
     String flags = await(lone.deployService("counter/*", Counter.class, FlagActor::new, new ActorOptions()));
     await(lone.stop());
+    assertThat(failureCode(lone.join(addressOf(first)))).isEqualTo(ErrorCode.WRONG_CLUSTER);
+    await(lone.stop().compose(stopped -> lone.start()));
 
     assertThat(failureCode(lone.join(addressOf(first)))).isEqualTo(ErrorCode.INCOMPATIBLE_SCHEMA);
 
     await(vertx.undeploy(flags));
     await(lone.start(() -> deployCounter(lone)));
     assertThat(await(lone.call(Counter.class, "counter/a", Counter::add))).isEqualTo(2);
+  }
+
+  @Test
+  void whatNoListOfPartitionsShowsIsDataToo() {
+    Borough lone = started(Borough.create(options("unlisted")));
+    List<String> own = addressOf(lone); // with it, a node that is not refused founds a cluster anew
+    Promise<Void> runEnds = Promise.promise();
+    Partition schedule = scheduleYearly(lone, runEnds.future());
+    await(schedule.setTimer("yearly", Instant.now(), null));
+    Awaitility.await().atMost(Futures.PATIENCE).until(() -> !await(schedule.tasks(null, 1)).isEmpty());
+    assertThat(failure(lone.join(own))).hasMessageContaining("partition .schedule/yearly");
+    runEnds.complete();
+
+    await(lone.admin().pauseTasks("yearly"));
+    assertThat(failure(lone.join(own))).hasMessageContaining("a pause");
+    await(lone.admin().resetTaskLimits("yearly"));
+
+    await(deployCounter(lone));
+    await(lone.call(Counter.class, "counter/a", new RequestOptions().setRequestId("once"), Counter::add));
+    await(lone.partition("counter/a").drop());
+    assertThat(failure(lone.join(own))).hasMessageContaining("partition counter/a");
+
+    await(lone.admin().startErasure("counter/a"));
+    assertThat(failure(lone.join(own))).hasMessageContaining("an erasure");
+  }
+
+  @Test
+  void aNodeThatDiedWithItsClusterSetAsideStartsAndKeepsItsLaterWrites() throws IOException {
+    Borough lone = started(Borough.create(options("died")));
+    String name = await(lone.ring()).clusterName();
+    await(lone.stop());
+    Ring ring;
+    try (DataFolder stopped = DataFolder.open(folder.resolve("died"), name)) {
+      ring = stopped.ring();
+    }
+    AbandonedCluster.setAside(folder.resolve("died"), name, ring);
+
+    await(lone.start());
+    await(lone.partition("p").put(KEY, KEY));
+    await(lone.stop());
+    await(lone.start());
+    assertThat(await(lone.partition("p").get(KEY))).isEqualTo(KEY);
+    assertThat(folder.resolve("died/shards/alone")).doesNotExist();
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.borough.impl.node.VertxCloseHook;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.HostAndPort;
 import io.borough.impl.topology.NodeId;
-import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.transport.frame.Carrier;
 import io.borough.info.Health;
@@ -467,12 +466,6 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
   @Override
   public Future<Void> stop() {
     return retire().transform(retired -> resources.closeAll());
-  }
-
-  /** Returns whether the start has come as far as the ring, with the folder of a cluster of one node. */
-  public boolean wasAlone() {
-    Ring saved = member == null ? null : member.front().data().home().folder().ring();
-    return saved != null && saved.nodes().size() == 1;
   }
 
   /** Returns the stores, once the node has started. */

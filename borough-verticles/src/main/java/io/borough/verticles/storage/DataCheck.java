@@ -1,24 +1,30 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.BoroughException;
+import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Trait;
+import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /**
- * Finds whether a node's stores hold an entry, a timer, a task or a message. It looks again when each store closes,
- * because only then can no further write be acknowledged. Thread: any.
+ * Finds whether a node's stores hold anything that the node would not write again by itself. It looks again when each
+ * store closes, because only then can no further write be acknowledged. Thread: any.
  */
 public final class DataCheck {
-  private static final List<KeySpace> DATA =
-      KeySpace.where(space -> space.isByPartition() && space.is(Trait.CONTENT) && space != KeySpace.REPLY);
+  private static final List<KeySpace> STATE = List.of(KeySpace.ENTRY, KeySpace.TIMER, KeySpace.REPLY);
+  private static final List<KeySpace> WORK =
+      KeySpace.where(space -> space.isByPartition() && space.is(Trait.CONTENT) && !STATE.contains(space));
 
   private final RocksStores stores;
   private final Predicate<String> isDerived;
@@ -27,7 +33,7 @@ public final class DataCheck {
   /**
    * Creates a check that has not looked yet.
    *
-   * @param isDerived whether the node writes a partition again by itself, so that it does not count
+   * @param isDerived whether the node writes a partition again by itself, so that only its tasks and messages count
    */
   public DataCheck(RocksStores stores, Predicate<String> isDerived) {
     this.stores = stores;
@@ -45,7 +51,9 @@ public final class DataCheck {
 
   /** Returns why shards that have closed since {@link #whileOpen} may hold data. */
   public Optional<String> whenClosed(List<ShardId> shards) {
-    return shards.stream().flatMap(shard -> atClose.getOrDefault(shard, unread(shard)).stream()).findFirst();
+    return shards.stream() // a store may have been opened again, and have outlasted the time limit of the stop
+        .map(shard -> stores.find(shard) != null ? unread(shard) : atClose.getOrDefault(shard, unread(shard)))
+        .flatMap(Optional::stream).findFirst();
   }
 
   private Optional<String> dataOf(ShardId shard) {
@@ -55,18 +63,41 @@ public final class DataCheck {
     }
     try {
       store.settle(JournalLayout.values());
-      return store.onCurrent(current -> current.use("look for data in shard " + shard, db -> {
-        try (PartitionWalk partitions = new PartitionWalk(db, DATA, 0, null)) {
-          for (byte[] key = partitions.next(); key != null; key = partitions.next()) {
-            if (!isDerived.test(KeyLayout.partition(key))) {
-              return Optional.of(holding(KeyLayout.partition(key)));
-            }
-          }
-          return Optional.empty();
-        }
-      }));
+      return store.onCurrent(current -> current.use("look for data in shard " + shard, this::dataIn));
     } catch (BoroughException e) {
       return unread(shard).map(why -> why + ": " + e.getMessage());
+    }
+  }
+
+  private Optional<String> dataIn(RocksDB db) throws RocksDBException {
+    if (hasAny(db, KeySpace.OPEN_ERASURE) || hasAny(db, KeySpace.COMPLETE_ERASURE)) {
+      return Optional.of("the node holds the record of an erasure");
+    }
+    byte[] settings = db.get(KeyLayout.key(KeyLayout.prefix(TaskSettings.PARTITION), TaskSettings.key()));
+    if (settings != null && !TaskSettings.of(KeyLayout.userValue(settings)).byName().isEmpty()) {
+      return Optional.of("the node holds a pause or a limit of tasks, which resetTaskLimits removes");
+    }
+    Optional<String> state = firstOf(db, STATE, isDerived);
+    return state.isPresent() ? state : firstOf(db, WORK, partition -> false);
+  }
+
+  private static boolean hasAny(RocksDB db, KeySpace space) throws RocksDBException {
+    try (RangeIterator range = RangeIterator.toEndOfSpace(db, space.prefix())) {
+      RocksIterator first = range.first();
+      first.status(); // throws after a failure, which looks like the end
+      return first.isValid();
+    }
+  }
+
+  private static Optional<String> firstOf(RocksDB db, List<KeySpace> spaces, Predicate<String> isSkipped)
+      throws RocksDBException {
+    try (PartitionWalk partitions = new PartitionWalk(db, spaces, 0, null)) {
+      for (byte[] key = partitions.next(); key != null; key = partitions.next()) {
+        if (!isSkipped.test(KeyLayout.partition(key))) {
+          return Optional.of(holding(KeyLayout.partition(key)));
+        }
+      }
+      return Optional.empty();
     }
   }
 
