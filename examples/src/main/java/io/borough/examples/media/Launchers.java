@@ -57,6 +57,7 @@ final class Launchers implements AutoCloseable {
   private static List<String> java(Path folder) {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + folder,
+        "-Dvertx.disableDnsResolver=true", // it would bind a UDP port on all interfaces
         "-cp", System.getProperty("java.class.path")));
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.matches("(--|-Djava.util.concurrent|-Dio.netty.jfr).*")).forEach(command::add);
