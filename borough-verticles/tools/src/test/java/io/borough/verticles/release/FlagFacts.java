@@ -66,6 +66,8 @@ final class FlagFacts {
       before = synopsis;
       synopsis = synopsis.replaceAll("\\[[^\\[\\]]*]", "");
     } while (!synopsis.equals(before));
+    // The records know a required choice by its second flag. A further alternative requires nothing new.
+    synopsis = synopsis.replaceAll("(\\([^()|]*\\|[^()|]*)\\|[^()]*\\)", "$1)");
     return Pattern.compile("(?<=\\s)--?\\w[\\w-]*").matcher(synopsis).results().map(flag -> flag.group()).toList();
   }
 
