@@ -43,7 +43,8 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
   private final Handler<DeliveryContext<Object>> firstOutbound = this::sending;
   private final Map<String, Consumed> consumed = new ConcurrentHashMap<>();
 
-  private record Consumed(boolean wakeUps, int consumers) {}
+  /** An address. Only one of wake-ups has an {@code arrival}. */
+  private record Consumed(Handler<Runnable> arrival, int consumers) {}
 
   OwnMessages(Vertx vertx, BusInternals ofReceiving, BusInternals ofSending, long holdMs) {
     this.vertx = vertx;
@@ -67,20 +68,25 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
     return new OwnMessages(vertx, BusInternals.INBOUND, BusInternals.OUTBOUND, HOLD_MS);
   }
 
-  /** Registers a local consumer of wake-ups on the current context, which {@link #unregister} must end. */
-  public MessageConsumer<Object> onWakeUp(String address, Runnable task) {
+  /**
+   * Registers a local consumer of wake-ups on the current context, which {@link #unregister} must end.
+   *
+   * @param arrival runs each wake-up's passage through the inbound interceptors, and so sees whether the task has run
+   */
+  public MessageConsumer<Object> onWakeUp(String address, Runnable task, Handler<Runnable> arrival) {
     // Vert.x calls a consumer on the thread on which the last interceptor has passed the message on.
-    return register(address, true, wakeUp -> CallerContext.run(Vertx.currentContext(), task));
+    return register(address, arrival, wakeUp -> CallerContext.run(Vertx.currentContext(), task));
   }
 
   /** Registers a consumer of frames or announcements on the current context, which {@link #unregister} must end. */
   MessageConsumer<Object> consume(String address, Handler<Message<Object>> handler) {
-    return register(address, false, handler);
+    return register(address, null, handler);
   }
 
-  private MessageConsumer<Object> register(String address, boolean wakeUps, Handler<Message<Object>> handler) {
-    consumed.merge(address, new Consumed(wakeUps, 1), (old, one) -> new Consumed(wakeUps, old.consumers + 1));
-    return vertx.eventBus().consumer(new MessageConsumerOptions().setAddress(address).setLocalOnly(wakeUps)
+  private MessageConsumer<Object> register(String address, Handler<Runnable> arrival,
+      Handler<Message<Object>> handler) {
+    consumed.merge(address, new Consumed(arrival, 1), (old, one) -> new Consumed(arrival, old.consumers + 1));
+    return vertx.eventBus().consumer(new MessageConsumerOptions().setAddress(address).setLocalOnly(arrival != null)
         .setMaxBufferedMessages(Integer.MAX_VALUE), handler); // never paused, so that nothing is dropped
   }
 
@@ -88,7 +94,7 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
   public Future<Void> unregister(MessageConsumer<Object> consumer) {
     Future<Void> ended = consumer.unregister();
     consumed.computeIfPresent(consumer.address(),
-        (name, old) -> old.consumers == 1 ? null : new Consumed(old.wakeUps, old.consumers - 1));
+        (name, old) -> old.consumers == 1 ? null : new Consumed(old.arrival, old.consumers - 1));
     return ended;
   }
 
@@ -96,6 +102,11 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
   public Future<Void> wake(String address) {
     precedeOutboundInterceptors();
     return vertx.eventBus().sender(address, LOCAL).write(null);
+  }
+
+  /** Returns whether a wake-up may be lost before its arrival is seen. */
+  public boolean mayLoseWakeUps() {
+    return ofSending == null || !ofSending.interceptorsOf(vertx.eventBus()).isEmpty();
   }
 
   /** Publishes an announcement. */
@@ -166,6 +177,8 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
       delivery.next();
     } else if (BusInternals.isFromAnotherProcess(delivery.message())) {
       inbound.pass(delivery, Route.FROM_OTHERS);
+    } else if (own.arrival != null) {
+      own.arrival.handle(() -> inbound.pass(delivery, Route.WAKE_UP));
     } else {
       passWithinProcess(inbound, delivery, own);
     }
@@ -187,7 +200,7 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
    * then skip both directions, because an inbound interceptor may demand a header that an outbound one adds.
    */
   private void passWithinProcess(ApplicationInterceptors interceptors, DeliveryContext<Object> delivery, Consumed own) {
-    if (own.wakeUps) {
+    if (own.arrival != null) {
       interceptors.pass(delivery, Route.WAKE_UP);
     } else if (inbound.holdsWakeUps() || outbound.holdsWakeUps()) {
       interceptors.skip(delivery);

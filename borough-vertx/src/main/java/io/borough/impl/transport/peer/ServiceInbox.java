@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>The messages wait in this inbox, and the event-bus message, which has no body, only announces them. So a service
  * is reached over the event bus, as every verticle is, at the cost of one event-bus message per batch. The
- * application can lose or delay that message, so a task follows it, which delivers the batch if the message has not.
+ * application can lose or delay that message, and a task then delivers the batch.
  *
  * <p>Thread: any may add; the service's own context takes. Bounds: this node's pending calls, the credit of
  * streams, and {@link #MAX_FROM_PEERS}.
@@ -60,7 +60,7 @@ final class ServiceInbox {
   /** Delivers on the current context, until the context is undeployed or {@link #close} is called. */
   Future<Void> open(Handler<List<Inbound<?>>> handler) {
     Context context = vertx.getOrCreateContext();
-    Serving next = new Serving(context, handler, bus.onWakeUp(address, () -> deliver(context)));
+    Serving next = new Serving(context, handler, bus.onWakeUp(address, () -> deliver(context), this::wakeUpArrives));
     if (!serving.compareAndSet(null, next)) {
       bus.unregister(next.consumer);
       return Contexts.failed(context, ErrorCode.INVALID_ARGUMENT.failure(address + " is served already"));
@@ -96,22 +96,27 @@ final class ServiceInbox {
 
   private void announceNow() {
     if (!waiting.isEmpty() && announced.compareAndSet(false, true)) {
-      Serving now = serving.get();
-      if (now == null || !announceTo(now.context)) {
-        refuseAll();
+      long before = deliveries;
+      boolean mayBeLost = bus.mayLoseWakeUps();
+      bus.wake(address).onFailure(cause -> refuseAll());
+      if (mayBeLost || bus.mayLoseWakeUps()) { // an interceptor may come or go meanwhile
+        ensureDelivery(before);
       }
     }
   }
 
-  /** Returns false when the context takes no more tasks. */
-  private boolean announceTo(Context context) {
+  private void wakeUpArrives(Runnable passage) {
     long before = deliveries;
-    bus.wake(address).onFailure(cause -> refuseAll());
-    return CallerContext.runLater(context, () -> {
-      if (deliveries == before) {
-        deliver(context);
-      }
-    });
+    passage.run();
+    ensureDelivery(before);
+  }
+
+  /** Delivers by a task, unless a delivery has begun since their count was {@code before}. */
+  private void ensureDelivery(long before) {
+    Serving now = serving.get();
+    if (deliveries == before && (now == null || !CallerContext.runLater(now.context, () -> deliver(now.context)))) {
+      refuseAll();
+    }
   }
 
   private void deliver(Context context) {

@@ -138,7 +138,7 @@ class OwnMessagesTest {
     Awaitility.await().atMost(Futures.PATIENCE).until(() -> !received.isEmpty());
     here.eventBus().addInboundInterceptor(delivery -> ForkJoinPool.commonPool().execute(delivery::next));
     Promise<Boolean> onItsThread = Promise.promise();
-    await(own.onWakeUp("inbox", () -> onItsThread.complete(Context.isOnEventLoopThread())).completion());
+    await(own.onWakeUp("inbox", () -> onItsThread.complete(Context.isOnEventLoopThread()), Runnable::run).completion());
     own.wake("inbox");
     assertThat(await(onItsThread.future())).isTrue();
     assertThat(own.trouble()).isNull();
