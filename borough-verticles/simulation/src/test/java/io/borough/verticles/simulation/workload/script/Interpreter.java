@@ -80,6 +80,7 @@ final class Interpreter {
   }
 
   private void take(int outcome) {
-    hash = hash * 31 + outcome;
+    // A receipt contains the hash. Without the rotation their sum loses bits, until all rounds have equal arguments.
+    hash = Integer.rotateLeft(hash * 31, 13) + outcome;
   }
 }
