@@ -59,7 +59,7 @@ final class Leaks {
       "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
       "ShardService.(polls|duties)",
       // A view always has a poll open, and a scan whose page was lost stays open until it is idle for too long.
-      "WaitingPolls", "OpenPoll", "FeedServer.open", "ScanRegistry.open", "(Scan|Export|FeedSnapshot)Cursor",
+      "WaitingPolls", "OpenPoll", "FeedServer.open", "ScanRegistry.(open|standby)", "(Scan|Export|FeedSnapshot)Cursor",
       "PartitionWalk", "GuardedRocksDb.snapshots");
   private static final Pattern ONE_PER_REPLICA = anyOf("Replicas.(byId|byShard)", "RocksStores", "WriteBuffers",
       "FeedWindows.windows", "FeedLogs.open", "TermDriver", "ReplicaPurges.progresses", "ShardMetrics.led",
@@ -76,7 +76,7 @@ final class Leaks {
       "ValueCaches.bytes = ValueCache.bytes",
       "FeedServer.open = OpenPoll",
       "FeedWindows.bytes = FeedWindow.bytes",
-      "ScanRegistry.maxOpen = ScanRegistry.places + ScanRegistry.open",
+      "ScanRegistry.maxOpen + ScanRegistry.standby = ScanRegistry.places + ScanRegistry.open",
       "GuardedRocksDb.snapshots = ScanRegistry.open",
       "ReplyTable.replies = ReplySession.byNumber",
       "ReplyTable.records = ReplySession.records",
@@ -123,13 +123,17 @@ final class Leaks {
     Map<String, Long> excess = new TreeMap<>();
     largest.forEach((name, most) -> excess.put(node + ": " + name, Math.max(0, most - boundOf(name))));
     for (String balance : BALANCES) {
-      List<Long> terms = Stream.of(balance.split(" [=+] ")).map(name -> sums.getOrDefault(name, 0L)).toList();
-      excess.put(node + ": " + balance, terms.stream().reduce((total, part) -> total - part).orElseThrow());
+      String[] sides = balance.split(" = ");
+      excess.put(node + ": " + balance, sumOf(sides[0]) - sumOf(sides[1]));
     }
     excess.put(node + ": leases without an actor",
         Math.max(0, sums.getOrDefault("GateLeases.byPartition", 0L) - sums.getOrDefault("IdleActors.all", 0L)));
     excess.values().removeIf(amount -> amount == 0);
     return excess;
+  }
+
+  private long sumOf(String terms) {
+    return Stream.of(terms.split(" \\+ ")).mapToLong(name -> sums.getOrDefault(name, 0L)).sum();
   }
 
   private long boundOf(String name) {
