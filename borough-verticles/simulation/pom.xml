@@ -84,13 +84,6 @@
 
   <profiles>
     <profile>
-      <!-- The search computes for minutes in one JVM, which repays the optimizing JIT compiler. -->
-      <id>cluster</id>
-      <properties>
-        <tests.compiler>-XX:ReservedCodeCacheSize=512m</tests.compiler>
-      </properties>
-    </profile>
-    <profile>
       <id>coverage</id>
       <properties>
         <tests.jvmFlags>${tests.compiler} -XX:+UseSerialGC -Xms1g @{coverage.agent}</tests.jvmFlags>
