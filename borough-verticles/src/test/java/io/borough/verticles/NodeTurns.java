@@ -1,7 +1,7 @@
 package io.borough.verticles;
 
 import io.borough.Borough;
-import io.borough.verticles.handler.turn.TurnMetrics;
+import io.borough.verticles.actor.TurnMetrics;
 
 /** Gives tests of other packages the metrics of a data node's actors, without a gateway. */
 public final class NodeTurns {

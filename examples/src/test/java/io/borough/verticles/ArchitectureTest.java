@@ -130,13 +130,14 @@ class ArchitectureTest {
   @Test
   void onlyTheListedClassesUseTheInternalsOfVertx() {
     String allowed = String.join("|",
-        "Contexts", "Lanes", "ServiceCallContext", "VertxCloseHook", "VerticleHooks", // contexts and close hooks
+        "Contexts", "ContextInternals", "Strands", "ServiceCallContext", // contexts
+        "VertxCloseHook", "VerticleHooks", // close hooks
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
         "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
-        "BusAddresses", "ClusterManagerView", "RemoteRequest", // the clustered event bus
+        "BusAddresses", "ClusterManagerMembers", "RemoteRequest", // the clustered event bus
         "MessageInternals", "StickySelector", // the order, the timeouts and the codecs of the application's messages
         "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
@@ -195,7 +196,7 @@ class ArchitectureTest {
         + "|java.*\\.(delayedExecutor|orTimeout|parkNanos|parallelStream)|.*\\.DedicatedThread\\..*",
         "FailedMain", // for a node with a Vert.x of its own
         "SharedThread", // the simulation has no virtual threads
-        "cluster.impl.RefusalLog", // it needs only the public API, and its timer only lets a warning be repeated
+        "CallWarnings", // it needs only the public API, and its timer only lets a warning be repeated
         "TrainingRun"); // a program of its own
   }
 
@@ -363,8 +364,8 @@ class ArchitectureTest {
   void thePackagesOfEachPartImportDownwards() {
     assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".peer", ".folder");
     assertOrder("verticles.shard", "", ".monitor", ".outbox", ".task", ".term", ".replica", ".write", ".time", ".read");
-    assertOrder("verticles.handler", "", ".turn", ".turn.version", ".turn.view", ".turn.queue", ".turn.reply",
-        ".deadlock");
+    assertOrder("verticles", ".handler", ".actor", ".actor.version", ".actor.data", ".actor.queue", ".actor.reply",
+        ".actor.deadlock");
     assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");
@@ -397,7 +398,7 @@ class ArchitectureTest {
     slices().assignedFrom(new SliceAssignment() {
       @Override
       public SliceIdentifier getIdentifierOf(JavaClass type) {
-        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.handler)\\..*")
+        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor))\\..*")
             ? SliceIdentifier.of(type.getName().split("\\$")[0]) : SliceIdentifier.ignore();
       }
 

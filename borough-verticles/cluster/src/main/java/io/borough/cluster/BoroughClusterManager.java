@@ -1,11 +1,11 @@
 package io.borough.cluster;
 
 import io.borough.Borough;
+import io.borough.cluster.impl.CallWarnings;
 import io.borough.cluster.impl.PartitionNames;
-import io.borough.cluster.impl.RefusalLog;
 import io.borough.cluster.impl.members.BlockingMap;
 import io.borough.cluster.impl.members.Member;
-import io.borough.cluster.impl.members.NodeEvents;
+import io.borough.cluster.impl.members.MemberList;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.info.RingInfo;
@@ -49,8 +49,8 @@ public final class BoroughClusterManager implements ClusterManager {
   private final Borough borough;
   private final SharedDataOptions options;
   private final String nodeId = UUID.randomUUID().toString();
-  private final NodeEvents events = new NodeEvents();
-  private final RefusalLog refusals = new RefusalLog();
+  private final MemberList events = new MemberList();
+  private final CallWarnings refusals = new CallWarnings();
   private final AtomicReference<Future<Void>> left = new AtomicReference<>();
   private volatile RegistrationListener registrationListener = new RegistrationListener() {};
   private volatile Context context;

@@ -7,7 +7,7 @@ import io.borough.Borough;
 import io.borough.cluster.impl.Deployed;
 import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.value.EntryFormat;
-import io.borough.impl.async.Lanes;
+import io.borough.impl.async.Strands;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.ProcessTest;
@@ -72,7 +72,7 @@ class JvmModulesTest {
     /** Opens the lanes on other threads than virtual ones, which Java 17 lacks. */
     private static void reachIntoVertx() throws ReflectiveOperationException {
       Vertx vertx = Vertx.vertx();
-      Method open = Lanes.class.getDeclaredMethod("open", Context.class, Executor.class, long.class);
+      Method open = Strands.class.getDeclaredMethod("open", Context.class, Executor.class, long.class);
       open.setAccessible(true);
       for (int i = 0; i < 2; i++) {
         open.invoke(null, vertx.getOrCreateContext(), ForkJoinPool.commonPool(), 1_000);

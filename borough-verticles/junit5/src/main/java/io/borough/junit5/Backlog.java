@@ -38,7 +38,7 @@ final class Backlog {
 
   private final Leaders leaders;
   private final Borough client;
-  private final Waiter waiter;
+  private final BoundedWait waiter;
   private final TestClock clock;
   private final long tasksFromMs;
   private final boolean awaitsRetries;
@@ -59,7 +59,8 @@ final class Backlog {
    * @param awaitsRetries whether failed work is awaited although its next attempt is not due, and so are shards
    *     without a majority, and tasks that a pause, a rate or a {@code RetryLater} keeps from beginning
    */
-  Backlog(Leaders leaders, Borough client, Waiter waiter, TestClock clock, long tasksFromMs, boolean awaitsRetries) {
+  Backlog(Leaders leaders, Borough client, BoundedWait waiter, TestClock clock, long tasksFromMs,
+      boolean awaitsRetries) {
     this.leaders = leaders;
     this.client = client;
     this.waiter = waiter;

@@ -52,15 +52,15 @@ import org.junit.jupiter.api.Assertions;
  */
 public final class BoroughCluster {
   private static final Duration VIEW_WAIT = Duration.ofSeconds(1); // then a view may turn out to be removed
-  private static final Waiter BEFORE_A_JUMP = new Waiter(Duration.ofSeconds(2));
+  private static final BoundedWait BEFORE_A_JUMP = new BoundedWait(Duration.ofSeconds(2));
   private static final int OPENING_TIMEOUTS = 5; // election timeouts in which all nodes open their groups
 
   private final ClusterPlan plan;
-  private final Waiter waiter;
+  private final BoundedWait waiter;
   private final Random random;
   private final Path folder;
   private final String name = "test-" + UUID.randomUUID(); // so that no other test's node is taken for one of these
-  private final Journal journal = new Journal();
+  private final ActionLog journal = new ActionLog();
   private final TestClock clock = new TestClock(this);
   private final StrictMode strictMode;
   private final Runnable unwatchValues;
@@ -80,7 +80,7 @@ public final class BoroughCluster {
   private BoroughCluster(ClusterPlan plan, Path folder) {
     this.plan = plan;
     this.folder = folder;
-    this.waiter = new Waiter(plan.timeout());
+    this.waiter = new BoundedWait(plan.timeout());
     this.random = new Random(plan.seed());
     this.strictMode = new StrictMode(plan.settings());
     this.nodes = IntStream.range(0, plan.settings().nodes()).mapToObj(index -> new TestNode(this, index, network.add()))
@@ -256,8 +256,8 @@ public final class BoroughCluster {
    * @param timeout after which an {@link AssertionError} names what is stuck, and its last failure
    */
   public void awaitDrained(Duration timeout) {
-    new Waiter(timeout).until("messages and tasks to drain", backlog(0, true)::poll);
-    new Waiter(timeout).until("views to catch up", this::laggingViews);
+    new BoundedWait(timeout).until("messages and tasks to drain", backlog(0, true)::poll);
+    new BoundedWait(timeout).until("views to catch up", this::laggingViews);
   }
 
   private List<String> laggingViews() {
@@ -439,13 +439,13 @@ public final class BoroughCluster {
     return routes == null ? seed.ring() : routes.ring();
   }
 
-  Waiter waiter() {
+  BoundedWait waiter() {
     return waiter;
   }
 
   /** Notes a fault that is about to be injected. */
   void record(String fault) {
-    Waiter.requireTestThread();
+    BoundedWait.requireTestThread();
     disturbed = true;
     journal.add(fault);
   }

@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 final class Leaders {
   private final List<TestNode> nodes;
   private final Supplier<Ring> ring;
-  private final Waiter waiter;
+  private final BoundedWait waiter;
 
   /** A shard's leader, and its view of the shard. */
   record Leader(TestNode node, Led shard) {}
 
-  Leaders(List<TestNode> nodes, Supplier<Ring> ring, Waiter waiter) {
+  Leaders(List<TestNode> nodes, Supplier<Ring> ring, BoundedWait waiter) {
     this.nodes = nodes;
     this.ring = ring;
     this.waiter = waiter;

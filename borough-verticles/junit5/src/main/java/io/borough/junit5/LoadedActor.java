@@ -3,8 +3,8 @@ package io.borough.junit5;
 import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.impl.async.Contexts;
-import io.borough.verticles.handler.turn.view.ReadView;
-import io.borough.verticles.handler.turn.view.ValueCache;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.data.ValueCache;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -27,18 +27,18 @@ final class LoadedActor {
   }
 
   /** Loads the declared values, and then activates the actor. */
-  Future<Void> activate(ReadView state) {
+  Future<Void> activate(ReadableData state) {
     return load(state, called -> called.activate(state));
   }
 
   /** Loads the declared values, and then makes the actor's first call. */
-  <T> Future<T> load(ReadView view, Function<PartitionActor, Future<T>> first) {
+  <T> Future<T> load(ReadableData view, Function<PartitionActor, Future<T>> first) {
     values = view.cache();
     return values.declare(view, ActorCalls.valueKeys(actor)).compose(loaded -> call(view, first));
   }
 
   /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */
-  <T> Future<T> call(ReadView view, Function<PartitionActor, Future<T>> method) {
+  <T> Future<T> call(ReadableData view, Function<PartitionActor, Future<T>> method) {
     Promise<T> ended = Contexts.promise(context);
     Context own = view.ownContext() != null ? view.ownContext() : Contexts.duplicate(context);
     own.runOnContext(now -> Future.succeededFuture().compose(begun -> {

@@ -12,9 +12,9 @@ import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.OutboxChange;
-import io.borough.verticles.handler.turn.reply.Refusals;
-import io.borough.verticles.handler.turn.view.ReadView;
-import io.borough.verticles.handler.turn.view.TurnView;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.data.TurnData;
+import io.borough.verticles.actor.reply.Refusals;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -41,8 +41,8 @@ record Outcome(String result, List<Mutation> writes, Throwable failure) {
   private static final int MAX_CHARACTERS = 300;
 
   /** Describes a run whose actor has just ended. */
-  static Outcome of(ReadView view, AsyncResult<?> ended) {
-    TurnView turn = view instanceof TurnView writing ? writing : null;
+  static Outcome of(ReadableData view, AsyncResult<?> ended) {
+    TurnData turn = view instanceof TurnData writing ? writing : null;
     Throwable failure =
         turn != null && turn.aborted() != null ? turn.aborted() : BoroughException.unwrap(ended.cause());
     if (Refusals.isAnswer(failure) && failure instanceof HandlerException refusal) {

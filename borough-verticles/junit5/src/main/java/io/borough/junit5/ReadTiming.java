@@ -1,7 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.impl.async.CallerContext;
-import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.actor.data.ReadableData;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -30,7 +30,7 @@ final class ReadTiming {
   }
 
   /** Returns the reads of the first run. */
-  ReadView.StoredReads recording() {
+  ReadableData.StoredReads recording() {
     return (keys, store) -> {
       List<Buffer> asked = keys.stream().map(Buffer::copy).toList();
       return late(store.get().map(values -> {
@@ -43,7 +43,7 @@ final class ReadTiming {
   }
 
   /** Returns reads that are all late. */
-  ReadView.StoredReads allLate() {
+  ReadableData.StoredReads allLate() {
     return (keys, store) -> late(store.get());
   }
 
@@ -58,7 +58,7 @@ final class ReadTiming {
   }
 
   /** Returns the reads of a further run. */
-  ReadView.StoredReads mixed() {
+  ReadableData.StoredReads mixed() {
     AtomicInteger reads = new AtomicInteger();
     return (keys, store) -> !early.keySet().containsAll(keys) || reads.incrementAndGet() % (EARLY_IN_A_ROW + 1) == 0
         ? late(store.get())

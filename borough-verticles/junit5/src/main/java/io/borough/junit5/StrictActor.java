@@ -17,8 +17,8 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.RaftMessages.ConfirmReads;
 import io.borough.impl.message.RaftMessages.ReadsConfirmed;
 import io.borough.impl.transport.Messenger;
-import io.borough.verticles.handler.turn.version.StepRows;
-import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.version.StepRows;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -56,7 +56,7 @@ final class StrictActor extends PartitionActor {
   private Future<Long> directWrite; // the last one before the activation; null when the partition is not checked
 
   /** A method of actors, called with a view. */
-  private interface Invocation<T> extends BiFunction<PartitionActor, ReadView, Future<T>> {}
+  private interface Invocation<T> extends BiFunction<PartitionActor, ReadableData, Future<T>> {}
 
   /**
    * A run whose writes were discarded.
@@ -76,7 +76,7 @@ final class StrictActor extends PartitionActor {
   /** Asks for small steps, which the node rehearses itself. */
   @Override
   protected Future<Boolean> migrateState(Migration migration) {
-    ReadView view = (ReadView) migration.turn();
+    ReadableData view = (ReadableData) migration.turn();
     if (mode.checks(view.partition())) {
       ((StepRows) view.origin()).beStrict();
     }
@@ -86,7 +86,7 @@ final class StrictActor extends PartitionActor {
 
   @Override
   public Future<Void> activate(ReadTurn state) {
-    ReadView view = (ReadView) state;
+    ReadableData view = (ReadableData) state;
     Context own = Vertx.currentContext(); // later calls begin with its locals, which those of a service must not
     view.runOn(kept.actor() instanceof ServiceActor ? Contexts.copy(own) : own);
     if (!mode.checks(state.partition())) {
@@ -128,7 +128,7 @@ final class StrictActor extends PartitionActor {
   }
 
   private <T> Future<T> run(String kind, ReadTurn call, Invocation<T> method) {
-    ReadView view = (ReadView) call;
+    ReadableData view = (ReadableData) call;
     Payload payload = view.payload();
     if (directWrite == null || payload != null && !payload.streamNames().isEmpty()) { // a stream is read only once
       return kept.call(view, actor -> method.apply(actor, view));
@@ -138,7 +138,7 @@ final class StrictActor extends PartitionActor {
     String subject = "The " + kind + (service == null ? "" : " " + service) + " of " + view.partition();
     RehearsedReplies replies = new RehearsedReplies();
     Invocation<T> rehearsed = (actor, copy) -> replies.watch(method.apply(actor, copy));
-    Function<ReadView.StoredReads, Future<Rehearsal>> rehearsal =
+    Function<ReadableData.StoredReads, Future<Rehearsal>> rehearsal =
         reads -> rehearse(view, payloads.get(), rehearsed, reads);
     ReadTiming timing = new ReadTiming(context.owner());
     Future<T> counted = rehearsal.apply(timing.recording()).compose(first -> {
@@ -174,10 +174,10 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Runs a call on a rebuilt actor. The future succeeds also when the actor fails. */
-  private <T> Future<Rehearsal> rehearse(ReadView real, Payload payload, Invocation<T> method,
-      ReadView.StoredReads reads) {
-    ReadView state = real.duplicateForActivation();
-    ReadView view = real.duplicate(payload);
+  private <T> Future<Rehearsal> rehearse(ReadableData real, Payload payload, Invocation<T> method,
+      ReadableData.StoredReads reads) {
+    ReadableData state = real.duplicateForActivation();
+    ReadableData view = real.duplicate(payload);
     view.readBy(reads);
     return Future.succeededFuture().map(begun -> new LoadedActor(Contexts.call(state.ownContext(), actors), context))
         .compose(rebuilt -> rebuilt.activate(state).compose(activated -> {
@@ -209,8 +209,8 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Reports a difference between two runs, unless a fault explains it. */
-  private Future<?> compare(String subject, ReadView view, Rehearsal first, Outcome real, ReadTiming timing,
-      Function<ReadView.StoredReads, Future<Rehearsal>> rehearsal) {
+  private Future<?> compare(String subject, ReadableData view, Rehearsal first, Outcome real, ReadTiming timing,
+      Function<ReadableData.StoredReads, Future<Rehearsal>> rehearsal) {
     String difference = first.outcome().differenceTo(real);
     if (difference == null || view.hasEnded()) {
       return Future.succeededFuture();
@@ -245,7 +245,7 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Confirms that this node still leads, and returns the number of the partition's last write from outside. */
-  private Future<Long> lastDirectWrite(ReadView view) {
+  private Future<Long> lastDirectWrite(ReadableData view) {
     return Future.succeededFuture().map(begun -> node.get())
         .compose(messenger -> messenger.<ReadsConfirmed>request(messenger.busId(),
             new ConfirmReads(view.leader().shard(), view.leader().term(), List.of(view.partition())), CONFIRM_MS))

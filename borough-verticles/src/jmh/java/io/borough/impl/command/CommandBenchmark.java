@@ -42,8 +42,8 @@ public class CommandBenchmark extends MicroBenchmark {
   }
 
   @Benchmark
-  public CommandView checkCommand() {
-    return CommandView.checked(encoded);
+  public EncodedCommand checkCommand() {
+    return EncodedCommand.checked(encoded);
   }
 
   @Benchmark
@@ -56,14 +56,14 @@ public class CommandBenchmark extends MicroBenchmark {
   @OperationsPerInvocation(PUTS)
   public void readEntryInPlace(Blackhole reader) {
     Positions positions = new Positions(reader);
-    for (CommandView each : LogEntry.of(entry).commands()) {
+    for (EncodedCommand each : LogEntry.of(entry).commands()) {
       reader.consume(each.id());
       each.forEach(positions);
     }
   }
 
   /** Takes where things are. */
-  private record Positions(Blackhole reader) implements CommandView.Visitor<RuntimeException> {
+  private record Positions(Blackhole reader) implements EncodedCommand.Visitor<RuntimeException> {
     @Override
     public void put(int key, int keyLength, int value, int valueLength) {
       reader.consume(key + keyLength + value + valueLength);

@@ -1,10 +1,10 @@
 package io.borough.verticles.handler;
 
 import io.borough.PartitionActor;
-import io.borough.impl.async.Lanes;
+import io.borough.impl.async.Strands;
 import io.borough.impl.client.HandlerHost;
 import io.borough.options.ActorOptions;
-import io.borough.verticles.handler.turn.TurnRunner;
+import io.borough.verticles.actor.TurnRunner;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Gives the actors of one pattern a context, which is that of the user's deployment options. If they may run beside a
- * blocked virtual thread, their runner has the main one of the verticle's {@link Lanes}, and each actor another one.
+ * blocked virtual thread, their runner has the main one of the verticle's {@link Strands}, and each actor another one.
  */
 public final class ActorVerticle extends VerticleBase {
   private final HandlerHost host;
@@ -40,7 +40,7 @@ public final class ActorVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     Supplier<? extends PartitionActor> supplier = registry.wrapped(registry.viewSources().watching(actors));
-    runnerContext = options.isConcurrentWhenBlocked() ? Lanes.open(context, options.getTurnTimeoutMs()) : context;
+    runnerContext = options.isConcurrentWhenBlocked() ? Strands.open(context, options.getTurnTimeoutMs()) : context;
     runner = new TurnRunner(host, runnerContext, registry.metrics(), supplier, true, options, maxOpen,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner, context);
@@ -52,6 +52,6 @@ public final class ActorVerticle extends VerticleBase {
   public Future<?> stop() {
     registry.remove(actors);
     runner.stop();
-    return Lanes.close(runnerContext); // on virtual threads the actors are deactivated by later tasks
+    return Strands.close(runnerContext); // on virtual threads the actors are deactivated by later tasks
   }
 }

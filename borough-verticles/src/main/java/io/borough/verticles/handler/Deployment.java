@@ -7,7 +7,7 @@ import io.borough.PartitionActor;
 import io.borough.impl.client.service.ServiceSupplier;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.topology.PartitionHash;
-import io.borough.verticles.handler.turn.TurnRunner;
+import io.borough.verticles.actor.TurnRunner;
 import io.vertx.core.Context;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

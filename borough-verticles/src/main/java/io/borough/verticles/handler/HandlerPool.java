@@ -4,7 +4,7 @@ import io.borough.Payload;
 import io.borough.Request;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
-import io.borough.verticles.handler.turn.reply.ReplyForecast;
+import io.borough.verticles.actor.reply.ReplyForecast;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
-import io.borough.verticles.handler.turn.reply.ReplyForecast;
+import io.borough.verticles.actor.reply.ReplyForecast;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**

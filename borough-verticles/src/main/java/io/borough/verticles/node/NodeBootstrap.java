@@ -328,7 +328,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               client.routes()::featureLevel, client.budget(), client.streams(), client.bus(),
               data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
-          GatewayNodeView view = viewOf(data, gauges);
+          GatewayOperations view = viewOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
               view.httpLoad(), splits, options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(),
               client.views(), client.routes()::featureLevel);
@@ -340,11 +340,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         });
   }
 
-  private GatewayNodeView viewOf(Data data, NodeGauges gauges) {
-    GatewayNodeView.Network network = new GatewayNodeView.Network(client.vertx(), client.messengerContext(),
+  private GatewayOperations viewOf(Data data, NodeGauges gauges) {
+    GatewayOperations.Network network = new GatewayOperations.Network(client.vertx(), client.messengerContext(),
         client.messenger(), client.membership(), client.routes(), client.budget(),
         data.network().ports().busPort() > 0);
-    return new GatewayNodeView(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
+    return new GatewayOperations(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,
         ApplicationRegistry.of(given), application.registry(),
         new ClusterSurvey(data.home().nodeId(), client.messenger(), client.membership(), client.routes(),
@@ -358,7 +358,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return joining == null ? null : joining.front().probes().readiness();
   }
 
-  private Future<GatewayVerticle> deployGateway(Data data, GatewayNodeView view) {
+  private Future<GatewayVerticle> deployGateway(Data data, GatewayOperations view) {
     NodeHome home = data.home();
     return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
       GatewayVerticle gateway = new GatewayVerticle(

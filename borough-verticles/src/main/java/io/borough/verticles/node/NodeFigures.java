@@ -15,7 +15,7 @@ import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.view.Views;
-import io.borough.verticles.handler.turn.TurnMetrics;
+import io.borough.verticles.actor.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
 import io.borough.verticles.shard.ShardService;
 import java.util.HashMap;

@@ -37,7 +37,7 @@ final class AcceptedSchemas {
   }
 
   /** Notes the parts of a candidate. Blocks. */
-  synchronized void add(Candidate candidate) {
+  synchronized void add(OfferedCode candidate) {
     DigestList before = accepted;
     candidate.parts().forEach(part -> accepted = accepted.with(part.digest(), MAX_DIGESTS));
     try {

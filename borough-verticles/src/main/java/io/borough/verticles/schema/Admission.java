@@ -92,7 +92,7 @@ final class Admission {
   }
 
   /** Returns whether {@link #admit} waits until the node has joined. */
-  boolean asksCluster(Candidate candidate) {
+  boolean asksCluster(OfferedCode candidate) {
     return options.getSchemaCheck().refuses() && (!upgraded || joined.isComplete())
         && !candidate.parts().stream().allMatch(part -> accepted.list().has(part.digest()));
   }
@@ -102,7 +102,7 @@ final class Admission {
    *
    * @param isStart whether the node starts with the candidate, so that its views belong to it
    */
-  Future<Void> admit(Candidate candidate, boolean isStart) {
+  Future<Void> admit(OfferedCode candidate, boolean isStart) {
     DigestList served = accepted.list();
     Future<Boolean> remembered = !asksCluster(candidate) ? Future.succeededFuture(false)
         : CallerContext.later(context, joined).compose(up -> !hasLevel() ? Future.succeededFuture(false)
@@ -117,7 +117,8 @@ final class Admission {
   }
 
   /** Checks a candidate, and returns whether the cluster has remembered it too. */
-  private Future<Boolean> ask(Candidate candidate, boolean isStart, DigestList served, Deadline deadline, int retries) {
+  private Future<Boolean> ask(OfferedCode candidate, boolean isStart, DigestList served, Deadline deadline,
+      int retries) {
     return store.histories(candidate, Consistency.LINEARIZABLE)
         // Without a quorum, a stale history still suffices for a candidate that it already contains.
         .recover(cause -> store.histories(candidate, Consistency.LOCAL).compose(stale ->
@@ -151,7 +152,7 @@ final class Admission {
    *
    * @param asks false to assume that there are none
    */
-  private Future<Map<String, Boolean>> metData(Candidate candidate, Map<String, SchemaStore.History> histories,
+  private Future<Map<String, Boolean>> metData(OfferedCode candidate, Map<String, SchemaStore.History> histories,
       boolean asks) {
     Map<String, Boolean> met = new HashMap<>();
     return Future.all(candidate.actors().keySet().stream().filter(pattern -> histories.get(pattern).revision() == 0)
@@ -166,7 +167,7 @@ final class Admission {
    * Stores the schemas of a candidate without objections, and returns whether they were stored. A full disk does not
    * keep the candidate from serving, because its code may be what frees the space.
    */
-  private Future<Boolean> rememberNow(Candidate candidate, Map<String, SchemaStore.History> histories) {
+  private Future<Boolean> rememberNow(OfferedCode candidate, Map<String, SchemaStore.History> histories) {
     return metData(candidate, histories, host.savedRing() != null) // a new cluster's start waits for no further shard
         .compose(met -> store.remember(candidate, histories, met)).map(true)
         .recover(cause -> isTransient(cause) && Failures.of(cause).code() != ErrorCode.DISK_FULL
@@ -174,7 +175,7 @@ final class Admission {
   }
 
   /** Remembers a candidate that serves already. Retries until the node stops. */
-  private void rememberLater(Candidate candidate, DigestList served, int retries) {
+  private void rememberLater(OfferedCode candidate, DigestList served, int retries) {
     if (closed) {
       return;
     }
@@ -194,7 +195,7 @@ final class Admission {
         });
   }
 
-  private Future<List<String>> objections(Candidate candidate, DigestList served,
+  private Future<List<String>> objections(OfferedCode candidate, DigestList served,
       Map<String, SchemaStore.History> histories) {
     List<String> subjects = changed(candidate, served, histories).stream()
         .filter(subject -> !histories.get(subject).list().digests().isEmpty()).toList();
@@ -203,11 +204,11 @@ final class Admission {
   }
 
   /** Returns the subjects of the parts that neither this node nor its cluster has served. */
-  private static List<String> changed(Candidate candidate, DigestList served,
+  private static List<String> changed(OfferedCode candidate, DigestList served,
       Map<String, SchemaStore.History> histories) {
     return candidate.parts().stream()
         .filter(part -> !served.has(part.digest()) && !histories.get(part.subject()).list().has(part.digest()))
-        .map(Candidate.Part::subject).toList();
+        .map(OfferedCode.Part::subject).toList();
   }
 
   private static boolean isTransient(Throwable cause) {

@@ -50,7 +50,7 @@ final class HazardSearch {
 
   private final SchemaHost host;
   private final SchemaStore store;
-  private final Candidate candidate;
+  private final OfferedCode candidate;
   private final Set<String> patterns;
   private final List<Hazard> hazards;
   private final Deadline deadline;
@@ -58,7 +58,7 @@ final class HazardSearch {
   private boolean isPartial;
 
   /** Prepares a search. The longest of the patterns that matches a partition is the one that serves it. */
-  HazardSearch(SchemaHost host, SchemaStore store, Candidate candidate, Set<String> patterns, List<Hazard> hazards) {
+  HazardSearch(SchemaHost host, SchemaStore store, OfferedCode candidate, Set<String> patterns, List<Hazard> hazards) {
     this.host = host;
     this.store = store;
     this.candidate = candidate;

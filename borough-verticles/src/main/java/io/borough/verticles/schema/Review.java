@@ -41,7 +41,7 @@ final class Review {
   private final SchemaHost host;
   private final Context context;
   private final SchemaStore store;
-  private final Candidate candidate;
+  private final OfferedCode candidate;
   private final DigestList served;
   private final BooleanSupplier wanted;
   private final Set<String> patterns = new HashSet<>(); // the present and the previous ones
@@ -62,7 +62,7 @@ final class Review {
    * @param served what this node has served before
    * @param wanted false when the node has stopped
    */
-  Review(SchemaHost host, Context context, SchemaStore store, Candidate candidate, DigestList served,
+  Review(SchemaHost host, Context context, SchemaStore store, OfferedCode candidate, DigestList served,
       BooleanSupplier wanted) {
     this.host = host;
     this.context = context;
@@ -75,7 +75,7 @@ final class Review {
 
   /** Returns a line with its remedy for each harmful difference of some parts, and logs the other differences. */
   Future<List<String>> objections(List<String> subjects, boolean refusesGuesses) {
-    return SchemaStore.inOrder(subjects, subject -> subject.equals(Candidate.OUTLINE)
+    return SchemaStore.inOrder(subjects, subject -> subject.equals(OfferedCode.OUTLINE)
             ? store.read(subject, Outline::of).compose(this::compareOutline) : compare(subject, subject, subject))
         .compose(compared -> countPending())
         .compose(counted -> searchForHazards(refusesGuesses))
@@ -97,7 +97,7 @@ final class Review {
    */
   private Future<List<String>> withWaysBack(List<String> subjects) {
     List<String> lines = new ArrayList<>();
-    List<String> refused = subjects.stream().filter(subject -> !subject.equals(Candidate.OUTLINE)
+    List<String> refused = subjects.stream().filter(subject -> !subject.equals(OfferedCode.OUTLINE)
         && objections.stream().anyMatch(each -> each.startsWith(subject + ", "))).toList();
     return SchemaStore.inOrder(refused, pattern -> store.metData(pattern).compose(met ->
         (met != null ? Future.succeededFuture(met) : store.read(pattern, SchemaJson::readActor)).map(schemas -> {
@@ -180,7 +180,7 @@ final class Review {
   private Future<Void> compareOutline(List<Outline> earlier) {
     Outline now = candidate.outline();
     Outline own = last(earlier.stream()
-        .filter(each -> served.has(Candidate.digestOf(Candidate.OUTLINE, each.toJson()))).toList());
+        .filter(each -> served.has(OfferedCode.digestOf(OfferedCode.OUTLINE, each.toJson()))).toList());
     Outline before = own != null ? own
         : last(earlier.stream().filter(each -> !Collections.disjoint(each.patterns(), now.patterns())).toList());
     if (before == null) {

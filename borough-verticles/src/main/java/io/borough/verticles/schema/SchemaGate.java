@@ -104,7 +104,7 @@ public final class SchemaGate {
     }
     Run now = run;
     Future<Void> check = described.compose(schema -> schema == null ? Future.<Void>succeededFuture()
-            : now.admit(Candidate.of(Map.of(actors.pattern(), schema), null).withStateOf(Set.of(actors)), false))
+            : now.admit(OfferedCode.of(Map.of(actors.pattern(), schema), null).withStateOf(Set.of(actors)), false))
         .map(admitted -> {
           registry.release(actors);
           return null;
@@ -171,7 +171,7 @@ public final class SchemaGate {
       Map<String, ActorSchema> schemas = new TreeMap<>();
       taken.forEach((actors, schema) -> schemas.put(actors.pattern(), schema.result()));
       schemas.values().removeIf(Objects::isNull);
-      Candidate candidate = Candidate.of(schemas, outline).withStateOf(taken.keySet());
+      OfferedCode candidate = OfferedCode.of(schemas, outline).withStateOf(taken.keySet());
       boolean asks = admission.asksCluster(candidate);
       next.verdict = next.admit(candidate, true).andThen(admitted -> {
         if (admitted.succeeded()) {
@@ -216,7 +216,7 @@ public final class SchemaGate {
       return verdict;
     }
 
-    private Future<Void> admit(Candidate candidate, boolean isStart) {
+    private Future<Void> admit(OfferedCode candidate, boolean isStart) {
       return host.resources().whileOpen(admission().compose(opened -> opened.admit(candidate, isStart)));
     }
 

@@ -53,7 +53,7 @@ final class SchemaStore {
   }
 
   /** Reads the histories of a candidate's parts, by their subjects. */
-  Future<Map<String, History>> histories(Candidate candidate, Consistency consistency) {
+  Future<Map<String, History>> histories(OfferedCode candidate, Consistency consistency) {
     Map<String, History> found = new HashMap<>();
     return inOrder(candidate.parts(), part -> history(part.subject(), consistency)
         .map(history -> found.put(part.subject(), history))).map(found);
@@ -113,10 +113,10 @@ final class SchemaStore {
    *
    * @param metData whether the patterns that get their first schemas have partitions, as far as that is known
    */
-  Future<Void> remember(Candidate candidate, Map<String, History> histories, Map<String, Boolean> metData) {
+  Future<Void> remember(OfferedCode candidate, Map<String, History> histories, Map<String, Boolean> metData) {
     WriteBatch batch = partition.batch();
     boolean changes = false;
-    for (Candidate.Part part : candidate.parts()) {
+    for (OfferedCode.Part part : candidate.parts()) {
       History history = histories.get(part.subject());
       DigestList next = history.list().with(part.digest(), MAX_HISTORY);
       if (!next.equals(history.list())) {

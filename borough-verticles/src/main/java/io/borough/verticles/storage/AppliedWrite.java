@@ -1,6 +1,6 @@
 package io.borough.verticles.storage;
 
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.verticles.storage.feed.FeedRecord;
 import java.util.List;
 
@@ -13,7 +13,7 @@ import java.util.List;
  * @param command null for an expiry
  * @param expired the partition's keys that an expiry has removed; none for a command
  */
-public record AppliedWrite(long timeMs, long timersMs, long logTimeMs, long revision, CommandView command,
+public record AppliedWrite(long timeMs, long timersMs, long logTimeMs, long revision, EncodedCommand command,
     List<FeedRecord.Expired> expired) {
   public String partition() {
     return command != null ? command.partition() : expired.get(0).partition();

@@ -10,7 +10,7 @@ import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.TaskCallbacks;
 import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.client.request.TaskRules;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.PendingMessages.PendingCount;
@@ -104,7 +104,7 @@ final class PendingQuery {
     String holder = KeyLayout.partition(key);
     switch (space) {
       case TIMER -> {
-        if (KeyLayout.expiresMs(value) != ImportMark.AT_MS) {
+        if (KeyLayout.expiresMs(value) != ImportFlag.AT_MS) {
           PayloadParts payload = StoredTimer.of(KeyLayout.userValue(value)).payload();
           add(Kind.TIMER, holder, header(payload, Timer.CALLS_METHOD) == null ? null : methodOf(payload), holder);
         }

@@ -3,7 +3,7 @@ package io.borough.verticles.storage;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.ScheduleMessages.CronTimer;
 import io.borough.impl.message.ScheduleMessages.SchedulesPage;
 import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
@@ -60,7 +60,7 @@ final class ScheduleQuery {
 
   private static void addIfCron(List<CronTimer> found, TimerPlace place, byte[] value) {
     long atMs = KeyLayout.expiresMs(value);
-    StoredTimer timer = atMs == ImportMark.AT_MS ? null : StoredTimer.of(KeyLayout.userValue(value));
+    StoredTimer timer = atMs == ImportFlag.AT_MS ? null : StoredTimer.of(KeyLayout.userValue(value));
     if (timer != null && timer.cron() != null) {
       found.add(
           new CronTimer(place, timer.cron().expression(), timer.cron().zone(), timer.dueMs(atMs), timer.lastFailure()));

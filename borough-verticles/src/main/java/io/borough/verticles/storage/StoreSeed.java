@@ -7,7 +7,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
@@ -112,7 +112,7 @@ public final class StoreSeed implements AutoCloseable {
 
   /** Applies an entry likewise, but first passes on all its commands, including those that will not take effect. */
   public List<AppliedWrite> apply(long term, long index, byte[] entry, Predicate<String> partitions,
-      Consumer<List<CommandView>> ahead) {
+      Consumer<List<EncodedCommand>> ahead) {
     LogEntry decoded = EntryApplier.decode(shard, index, entry);
     ahead.accept(decoded.commands());
     List<AppliedWrite> writes = new ArrayList<>();
@@ -142,7 +142,7 @@ public final class StoreSeed implements AutoCloseable {
   }
 
   /** To be called before the command's entry is applied: a removal by time is judged by the state before its entry. */
-  private boolean removesOnlyGoneTimers(CommandView command) {
+  private boolean removesOnlyGoneTimers(EncodedCommand command) {
     List<Mutation.RemoveTimer> removals = command.onlyTimerRemovals();
     return !removals.isEmpty() && removals.stream()
         .allMatch(removal -> removal.atMs() != 0 && !hasTimer(command.partition(), removal.id(), removal.atMs()));
@@ -160,7 +160,7 @@ public final class StoreSeed implements AutoCloseable {
         : Math.max(dateMs, LogEntry.timersMs(store.timeMs(), store.clockLagMs()));
   }
 
-  private AppliedWrite written(long revision, CommandView command, List<FeedRecord.Expired> expired) {
+  private AppliedWrite written(long revision, EncodedCommand command, List<FeedRecord.Expired> expired) {
     long timersMs = LogEntry.isUnknownLag(store.clockLagMs()) ? timeMs() : store.timeMs() + store.clockLagMs();
     return new AppliedWrite(timeMs(), timersMs, store.timeMs(), revision, command, expired);
   }

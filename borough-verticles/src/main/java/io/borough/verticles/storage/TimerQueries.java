@@ -1,7 +1,7 @@
 package io.borough.verticles.storage;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -68,14 +68,14 @@ final class TimerQueries {
   /**
    * Returns what {@link StoredTimerRequest} asks for.
    *
-   * @throws io.borough.error.UnavailableException while the partition has an {@link ImportMark}, so that its timers
+   * @throws io.borough.error.UnavailableException while the partition has an {@link ImportFlag}, so that its timers
    *     stay as they are and come again
    */
   static ReadReply firstStored(RocksStore store, StoredTimerRequest request) {
     byte[] prefix = KeyLayout.prefix(request.partition());
     List<ReadResult> found = store.onCurrent(current -> current.use("read a timer", db -> {
       byte[] mark = db.get(KeyLayout.importMark(prefix));
-      if (mark != null && KeyLayout.expiresMs(mark) == ImportMark.AT_MS) {
+      if (mark != null && KeyLayout.expiresMs(mark) == ImportFlag.AT_MS) {
         throw ErrorCode.UNAVAILABLE.failure("the import into partition " + request.partition() + " has not ended");
       }
       List<ReadResult> read = new ArrayList<>();

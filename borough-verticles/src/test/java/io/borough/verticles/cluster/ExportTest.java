@@ -18,7 +18,7 @@ import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.stream.Digests;
 import io.borough.impl.stream.PullStream;
@@ -241,7 +241,7 @@ class ExportTest {
   private static Future<Long> writeAnything(Partition partition, Random random) {
     Buffer key = bytes(random, 12);
     Duration time = DAY.plusMillis(random.nextInt(1_000_000));
-    String id = random.nextInt(10) == 0 ? ImportMark.ID : "ü" + random.nextInt(100);
+    String id = random.nextInt(10) == 0 ? ImportFlag.ID : "ü" + random.nextInt(100);
     Payload payload = Payload.of(Arrays.asList(null, bytes(random, 9_000), "text", new JsonObject().put("n", 1.5),
         new JsonArray().add("ü")).get(random.nextInt(5)));
     random.ints(random.nextInt(3), 0, 2).forEach(name -> payload.headers().add("h" + name, "v" + random.nextInt()));
@@ -367,7 +367,7 @@ class ExportTest {
     Awaitility.await().until(() -> !scan("alarm/witness").isEmpty()); // later timers have run meanwhile
     assertThat(scan("alarm/slow")).isEmpty();
     assertThat(await(node.partition("alarm/cut").get(KEY))).isNull();
-    assertThat(timerIds("alarm/cut")).contains("0000", ImportMark.ID);
+    assertThat(timerIds("alarm/cut")).contains("0000", ImportFlag.ID);
 
     feed.end(end(200));
     await(imported);

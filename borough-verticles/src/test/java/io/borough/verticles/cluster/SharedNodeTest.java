@@ -3,6 +3,7 @@ package io.borough.verticles.cluster;
 import io.borough.impl.client.partition.BlobClientTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import io.borough.verticles.actor.MessagesTest;
 import io.borough.verticles.cluster.values.BlobLifetimesTest;
 import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.ChangedValuesTest;
@@ -17,7 +18,6 @@ import io.borough.verticles.cluster.values.RoundTripsTest;
 import io.borough.verticles.cluster.values.ServiceInterfacesTest;
 import io.borough.verticles.cluster.values.ServiceValuesTest;
 import io.borough.verticles.gateway.RequestIdsHttpTest;
-import io.borough.verticles.handler.turn.MessagesTest;
 import org.junit.jupiter.api.Nested;
 
 /**

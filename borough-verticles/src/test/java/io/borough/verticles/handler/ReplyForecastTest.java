@@ -21,7 +21,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
-import io.borough.verticles.handler.turn.reply.ReplyForecast;
+import io.borough.verticles.actor.reply.ReplyForecast;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -27,7 +27,7 @@ import io.borough.verticles.FakeBus;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.raft.log.SegmentReader;
 import io.borough.verticles.statemachine.ShardStore;
-import io.borough.verticles.storage.format.AppliedDigestChain;
+import io.borough.verticles.storage.format.RunningDigest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -464,10 +464,10 @@ class RaftFaultTest {
     RaftOptions audited = TestNode.options().setAuditMs(200);
     a = node("a", audited).start();
     lead(a);
-    write(AppliedDigestChain.EVERY); // replicas are compared at that index
+    write(RunningDigest.EVERY); // replicas are compared at that index
     TestNode c = node("c", audited).start();
     a.grow(GROUP, c);
-    await().atMost(PATIENCE).until(() -> c.state().appliedIndex() > AppliedDigestChain.EVERY);
+    await().atMost(PATIENCE).until(() -> c.state().appliedIndex() > RunningDigest.EVERY);
     int asked = bus.sent(DigestsRequest.class).size();
     await().atMost(PATIENCE).until(() -> bus.sent(DigestsRequest.class).size() >= asked + 4); // two rounds
     assertThat(a.differing()).isZero();

@@ -7,7 +7,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.command.Command.Condition;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.membership.LiveNodes;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -284,7 +284,7 @@ final class RingCluster implements AfterEachCallback {
     if (isRefused(member, inbound)) {
       return;
     }
-    CommandView command = CommandView.checked(inbound.message().command());
+    EncodedCommand command = EncodedCommand.checked(inbound.message().command());
     Condition condition = command.conditions().get(0);
     long current = table == null ? 0 : revision;
     if (condition.isMetBy(current)) {
@@ -315,10 +315,10 @@ final class RingCluster implements AfterEachCallback {
   }
 
   /** Takes the value of a command's put as the table. */
-  private final class Put implements CommandView.Visitor<RuntimeException> {
-    private final CommandView command;
+  private final class Put implements EncodedCommand.Visitor<RuntimeException> {
+    private final EncodedCommand command;
 
-    Put(CommandView command) {
+    Put(EncodedCommand command) {
       this.command = command;
     }
 

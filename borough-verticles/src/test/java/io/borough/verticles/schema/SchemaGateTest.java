@@ -364,7 +364,7 @@ class SchemaGateTest {
     Partition partition = node.partition(FeedScope.SCHEMA_PARTITION);
     SchemaStore store = new SchemaStore(partition);
     IntConsumer remember = number -> {
-      Candidate next = Candidate.of(Map.of(), new Outline(List.of("p" + number), List.of("t"), ActorSchema.EMPTY));
+      OfferedCode next = OfferedCode.of(Map.of(), new Outline(List.of("p" + number), List.of("t"), ActorSchema.EMPTY));
       await(store.histories(next, Consistency.LINEARIZABLE).compose(read -> store.remember(next, read, Map.of())));
     };
     remember.accept(0);
@@ -373,7 +373,7 @@ class SchemaGateTest {
     assertThat(await(partition.get(key))).hasToString("{\"format\":1,\"patterns\":[\"p0\"],\"tasks\":[\"t\"]}");
 
     await(partition.put(key, Buffer.buffer("{")));
-    assertThat(await(store.read(Candidate.OUTLINE, Outline::of))).isEmpty();
+    assertThat(await(store.read(OfferedCode.OUTLINE, Outline::of))).isEmpty();
 
     IntStream.rangeClosed(1, SchemaStore.MAX_HISTORY).forEach(remember);
     assertThat(remembered(node)).hasSize(SchemaStore.MAX_HISTORY).extracting(Entry::key).doesNotContain(key);

@@ -43,14 +43,14 @@ final class Leaks {
       "TaskDriver.slots", "TaskSlots.size",
       // What mirrors a store or the target of backups.
       "ReplyTable.(byId|shared|replies|records)", "ReplySession", "SessionTable.(byId|bySilence)",
-      "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "AppliedDigestChain",
+      "WriteSession.(answers|records)", "ErasureTable.complete", "ErasedPartitions", "RunningDigest",
       "EntryApplier.format", "Feed(Log|Segment)", "BackupLister", "MomentCoordinator.rows",
       "Journal.(unwritten|entries)", "ReplicaPurges.Progress.seen",
       // Caches, and memories with a bound of their own.
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
       "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
-      "TimerStats.failing", "GateLeases.byPartition", "RunnerMeters",
+      "TimerStats.failing", "GatePermits.byPartition", "RunnerMeters",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
@@ -127,7 +127,7 @@ final class Leaks {
       excess.put(node + ": " + balance, sumOf(sides[0]) - sumOf(sides[1]));
     }
     excess.put(node + ": leases without an actor",
-        Math.max(0, sums.getOrDefault("GateLeases.byPartition", 0L) - sums.getOrDefault("IdleActors.all", 0L)));
+        Math.max(0, sums.getOrDefault("GatePermits.byPartition", 0L) - sums.getOrDefault("IdleActors.all", 0L)));
     excess.values().removeIf(amount -> amount == 0);
     return excess;
   }

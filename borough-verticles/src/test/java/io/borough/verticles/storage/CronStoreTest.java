@@ -10,7 +10,7 @@ import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredTimer.CronText;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
@@ -126,6 +126,6 @@ class CronStoreTest extends OpenStore {
         + "01" + "0000000000000000" + "0000000000000000" + "00000000" + "ffffffff" // due, every, failures
         + "00000000" + "00000000" + "00000000" + "00000000" + "00000000" // the payload
         + "0000000930202a202a202a202a" + "00000003555443" + "0000000000000005");
-    assertThat(CommandView.checked(command).level()).isEqualTo(11);
+    assertThat(EncodedCommand.checked(command).level()).isEqualTo(11);
   }
 }

@@ -15,7 +15,7 @@ import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.GeneratedId;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.OutboxChange;
@@ -126,7 +126,7 @@ class ErasureStoreTest extends OpenStore {
   @Test
   void anOpenErasureRefusesARewindOfItsPartitionAlsoInItsOwnEntry() {
     List<Command> rewinds = Stream.of("p", "q").map(name ->
-        new Command(name, 0, List.of(ImportMark.NO_OPEN_ERASURE), List.of(new Mutation.Put(SECRET, SECRET)))).toList();
+        new Command(name, 0, List.of(ImportFlag.NO_OPEN_ERASURE), List.of(new Mutation.Put(SECRET, SECRET)))).toList();
     assertThat(apply(NOW_MS, erase("p"), rewinds.get(0), rewinds.get(1))).map(CommandResult::status)
         .containsExactly(CommandResult.Status.APPLIED, CommandResult.Status.REFUSED, CommandResult.Status.APPLIED);
     step(ErasureStep.SWEEP);

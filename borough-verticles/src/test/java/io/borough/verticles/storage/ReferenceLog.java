@@ -9,8 +9,8 @@ import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.storage.apply.SessionTable;
-import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.borough.verticles.storage.format.AppliedState;
+import io.borough.verticles.storage.format.RunningDigest;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,7 +96,7 @@ public final class ReferenceLog {
 
   private void add(AppliedState before, long now, byte[] bytes, List<CommandResult> results) {
     long term = Math.max(1, before.term());
-    long digest = AppliedDigestChain.next(before.digest(), last() + 1, bytes, results);
+    long digest = RunningDigest.next(before.digest(), last() + 1, bytes, results);
     add(new Entry(term, last() + 1, bytes), new AppliedState(term, last() + 1, model.revision(), now, digest));
   }
 

@@ -9,7 +9,7 @@ import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.TaskChange.Cancel;
 import io.borough.impl.command.TaskChange.NoteFailure;
 import io.borough.impl.command.TaskChange.Start;
@@ -92,7 +92,7 @@ class TaskStoreTest extends OpenStore {
         + " 0000000d 00000009 00000001 00000001 6b fffffffffffffff8 00000004"
         + " 14 00000001 6b 00000001 6e 00000002 696e  15 00000001 6b  16 00000001 6b 0000000000000005 00000001 6f"
         + " 17 00000001 6b 0000000000000005 01 00000002 00000001 78 0000000000000007"));
-    assertThat(CommandView.checked(command.toBytes()).level()).isEqualTo(10);
+    assertThat(EncodedCommand.checked(command.toBytes()).level()).isEqualTo(10);
     assertThat(HEX.formatHex(TaskOutcome.ofFailure(3, "R", "x").toBuffer().getBytes()))
         .isEqualTo(hex("01 00000003 01 000001f4 00000001 52 00000001 78 ffffffff"));
   }
@@ -116,7 +116,7 @@ class TaskStoreTest extends OpenStore {
     Command start = Command.of("p", new Start("k", "n", Buffer.buffer("in"), new Cause(1, 2)));
     assertThat(HEX.formatHex(start.toBytes()))
         .endsWith(hex("1d 00000001 6b 00000001 6e 00000002 696e 0000000000000001 0000000000000002"));
-    assertThat(CommandView.checked(start.toBytes()).level()).isEqualTo(12);
+    assertThat(EncodedCommand.checked(start.toBytes()).level()).isEqualTo(12);
     apply(0x1000, start);
     assertThat(records().get(1)).endsWith(hex("00 00000000 ffffffff 0000000000000001 0000000000000002"));
     apply(0x1000, failure(STARTED, false, 1));

@@ -36,14 +36,14 @@ final class RunRow {
 
   /** Encodes the run, with the names of its open steps for those who read this value alone. */
   Buffer toBuffer(List<String> open) {
-    return new StoredJson(null).with("format", FORMAT).with("id", id).with("version", version).with("state", state)
+    return new RecordJson(null).with("format", FORMAT).with("id", id).with("version", version).with("state", state)
         .with("number", number).with("started", started).with("deadline", deadline).with("ended", ended)
         .with("open", open).with("cancelled", cancelled).with("failure", failure).with("blockedBy", blockedBy)
         .with("refusedSettlement", refusedSettlement).with("level", level).toBuffer();
   }
 
   static RunRow read(Buffer stored) {
-    StoredJson json = StoredJson.read(stored);
+    RecordJson json = RecordJson.read(stored);
     JsonObject fields = json.fields();
     if (!Integer.valueOf(FORMAT).equals(fields.getValue("format"))) {
       throw new IllegalArgumentException(

@@ -73,7 +73,7 @@ public final class Settlement {
   }
 
   Buffer toBuffer(StepRow step) {
-    return new StoredJson(result).with("step", step.name).with("revision", step.revision)
+    return new RecordJson(result).with("step", step.name).with("revision", step.revision)
         .with("failure", refusal == null ? null : WorkflowFailure.of(null, refusal)).toBuffer();
   }
 
@@ -86,7 +86,7 @@ public final class Settlement {
 
   static Order read(Buffer text) {
     try {
-      StoredJson json = StoredJson.read(text);
+      RecordJson json = RecordJson.read(text);
       WorkflowFailure failure = json.failure("failure");
       if ((failure == null) == (json.result() == null)) {
         throw new IllegalArgumentException("it needs either a result or a failure");

@@ -121,11 +121,11 @@ final class StepRow {
     result = json;
     failure = why;
     outcomeBytes = json != null ? json.length()
-        : why != null ? new StoredJson(null).with("failure", why).toBuffer().length() : 0;
+        : why != null ? new RecordJson(null).with("failure", why).toBuffer().length() : 0;
   }
 
   Buffer toBuffer() {
-    StoredJson json = new StoredJson(result).with("name", name).with("kind", kind).with("method", method)
+    RecordJson json = new RecordJson(result).with("name", name).with("kind", kind).with("method", method)
         .with("partition", partition).with("state", state).with("began", began).with("revision", revision)
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
         .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
@@ -139,7 +139,7 @@ final class StepRow {
   }
 
   static StepRow read(int number, Buffer stored) {
-    StoredJson json = StoredJson.read(stored);
+    RecordJson json = RecordJson.read(stored);
     JsonObject fields = json.fields();
     StepRow row = new StepRow(number, json.required("name"), Kind.valueOf(json.required("kind")),
         fields.getString("method"), fields.getString("partition"));

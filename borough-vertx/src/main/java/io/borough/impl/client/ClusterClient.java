@@ -18,8 +18,8 @@ import io.borough.impl.async.Deadline;
 import io.borough.impl.client.admin.BackupClient;
 import io.borough.impl.client.admin.ClusterAdmin;
 import io.borough.impl.client.admin.ErasureClient;
+import io.borough.impl.client.admin.NameStream;
 import io.borough.impl.client.admin.OutboxSearch;
-import io.borough.impl.client.admin.PartitionNames;
 import io.borough.impl.client.admin.PartitionSearch;
 import io.borough.impl.client.admin.ScheduleClient;
 import io.borough.impl.client.admin.SplitClient;
@@ -132,7 +132,7 @@ public final class ClusterClient {
 
   /** Returns the names of partitions as a stream: see {@link io.borough.Borough#partitions}. */
   public ReadStream<String> partitions(String prefix) {
-    return new PartitionNames(state, Objects.requireNonNull(prefix, "prefix"), defaultTimeoutMs);
+    return new NameStream(state, Objects.requireNonNull(prefix, "prefix"), defaultTimeoutMs);
   }
 
   /** Opens the feed of a prefix: see {@link io.borough.Borough#changes}. */
@@ -157,7 +157,7 @@ public final class ClusterClient {
    * @param after the last name of the list before, or null
    */
   public Future<List<String>> partitions(String prefix, String after, int limit, long timeoutMs) {
-    return PartitionNames.list(state, prefix, after, limit, timeoutMs);
+    return NameStream.list(state, prefix, after, limit, timeoutMs);
   }
 
   /**

@@ -13,7 +13,7 @@ import java.util.List;
  * One atomic write to one partition: if every condition holds, every mutation is applied in order, under one revision.
  *
  * <p>Encoded once, where the caller called ({@link #toBytes}); the same bytes go to the shard's leader, into its log
- * and to the store, which reads them with {@link CommandView}.
+ * and to the store, which reads them with {@link EncodedCommand}.
  *
  * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
@@ -233,7 +233,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
    *
    * @param key of an entry; the id of a request for {@link #REPLIED}; a {@link RangeCondition} for {@link #UNCHANGED}
    * @param revision the one the key must have, {@link #ABSENT}, {@link #PRESENT}, {@link #REPLIED}, {@link
-   *     #UNCHANGED}, or the kind of an {@link OutboxCondition}, a {@link TaskCondition} or an {@link ImportMark}'s
+   *     #UNCHANGED}, or the kind of an {@link OutboxCondition}, a {@link TaskCondition} or an {@link ImportFlag}'s
    *     condition, whose fields are the key
    */
   public record Condition(Buffer key, long revision) {

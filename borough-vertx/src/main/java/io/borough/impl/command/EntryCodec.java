@@ -129,19 +129,19 @@ final class EntryCodec {
     return ErrorCode.FORMAT_TOO_NEW.failure("the entry has " + what + ", and this version reads those up to " + newest);
   }
 
-  private static List<CommandView> commands(WireReader wire, byte[] entry, int version, int level) {
+  private static List<EncodedCommand> commands(WireReader wire, byte[] entry, int version, int level) {
     int count = wire.int32();
     if (count < 0 || count > wire.remaining()) {
       throw new WireFormatException("an entry of " + count + " commands in " + wire.remaining() + " bytes");
     }
     boolean idsBeside = version != IDS_WITHIN_COMMANDS;
-    List<CommandView> commands = new ArrayList<>(count);
+    List<EncodedCommand> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       int length = wire.int32();
       WriteId id = idsBeside && wire.bool() ? WriteId.readFrom(wire) : null;
       int from = wire.position();
       wire.skip(length);
-      CommandView command = level < FeatureLevel.ENTRY_CHECKSUMS ? new CommandView(entry, from, length, id, level)
+      EncodedCommand command = level < FeatureLevel.ENTRY_CHECKSUMS ? new EncodedCommand(entry, from, length, id, level)
           : commandOrMalformed(entry, from, length, id, level);
       if (idsBeside && command.holdsId()) {
         throw new WireFormatException("a command holds an id itself, in an entry of format " + version);
@@ -156,13 +156,13 @@ final class EntryCodec {
   }
 
   /** Reads a command of an entry that matches its checksum. One that cannot be read does not touch the others. */
-  private static CommandView commandOrMalformed(byte[] entry, int from, int length, WriteId id, int level) {
+  private static EncodedCommand commandOrMalformed(byte[] entry, int from, int length, WriteId id, int level) {
     try {
-      CommandView command = new CommandView(entry, from, length, id, level);
+      EncodedCommand command = new EncodedCommand(entry, from, length, id, level);
       command.checkName();
-      return command.holdsId() ? CommandView.malformed(id) : command;
+      return command.holdsId() ? EncodedCommand.malformed(id) : command;
     } catch (WireFormatException | RejectedException e) {
-      return CommandView.malformed(id);
+      return EncodedCommand.malformed(id);
     }
   }
 }

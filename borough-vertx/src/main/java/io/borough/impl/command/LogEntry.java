@@ -83,7 +83,7 @@ public sealed interface LogEntry {
   long timeMs();
 
   /** Returns the entry's commands in order. Only {@link Commands} has any. */
-  default List<CommandView> commands() {
+  default List<EncodedCommand> commands() {
     return List.of();
   }
 
@@ -167,7 +167,7 @@ public sealed interface LogEntry {
   }
 
   /** Writes, which are applied in order. {@link CommandBatch} has the format. */
-  record Commands(int level, long timeMs, List<CommandView> commands) implements LogEntry {
+  record Commands(int level, long timeMs, List<EncodedCommand> commands) implements LogEntry {
     @Override
     public Kind kind() {
       return Kind.COMMANDS;

@@ -79,7 +79,7 @@ public final class SentRequest extends InterceptedCall {
     }
     Context calling = Vertx.currentContext();
     Promise<Payload> reply = CallerContext.promise(context);
-    InterceptorChain<Invocation, Payload> chain = new InterceptorChain<>(interceptors, this, context,
+    Interception<Invocation, Payload> chain = new Interception<>(interceptors, this, context,
         rest -> Vertx.currentContext() == calling ? runNow(rest) : CallerContext.run(context, rest),
         () -> reply.future().isComplete() ? reply.future() : sender.apply(Math.max(1, deadline.remainingMs())));
     failAfter(deadline.remainingMs() + GRACE_MS, reply, chain);
@@ -94,7 +94,7 @@ public final class SentRequest extends InterceptedCall {
   }
 
   /** Bounds the time of the interceptors. An open request ends by its own deadline, which progress may have moved. */
-  private void failAfter(long ms, Promise<Payload> reply, InterceptorChain<Invocation, Payload> chain) {
+  private void failAfter(long ms, Promise<Payload> reply, Interception<Invocation, Payload> chain) {
     Timer late = Contexts.timer(context, ms);
     reply.future().onComplete(done -> late.cancel());
     late.onSuccess(over -> {

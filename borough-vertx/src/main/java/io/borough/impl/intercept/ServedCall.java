@@ -120,7 +120,7 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
       reached = true;
       return Contexts.call(context, code);
     }
-    InterceptorChain<Incoming, T> chain = new InterceptorChain<>(interceptors, this, context,
+    Interception<Incoming, T> chain = new Interception<>(interceptors, this, context,
         rest -> CallerContext.run(context, rest), () -> {
           if (isOver.getAsBoolean()) {
             return Future.failedFuture(ErrorCode.TURN_OVER.failure("an interceptor proceeded after the call's time"));
@@ -214,7 +214,7 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
 
   @Override
   public Incoming passOn(String header) {
-    if (InterceptorChain.isOwn(header)) {
+    if (Interception.isOwn(header)) {
       throw new IllegalArgumentException("the header " + header + " belongs to Borough, and cannot be passed on");
     } else if (headers().contains(header)) {
       passedOn = passedOn == null ? MultiMap.caseInsensitiveMultiMap() : passedOn;

@@ -27,7 +27,7 @@ final class ForeignNodes {
   private final Announcements announcements;
   private final Ticker ticker;
   private final Set<BusId> missed = new HashSet<>(); // bus ids that were not there at the last check
-  private volatile MembershipView known = MembershipView.EMPTY;
+  private volatile AnnouncedNodes known = AnnouncedNodes.EMPTY;
   private boolean checking;
   private long answeredNanos; // when a client was last answered
 
@@ -62,7 +62,7 @@ final class ForeignNodes {
 
   /** Removes the nodes whose bus ids match; returns true when there were any. */
   boolean remove(Predicate<BusId> busId) {
-    MembershipView before = known;
+    AnnouncedNodes before = known;
     known = known.without(busId);
     return before != known;
   }

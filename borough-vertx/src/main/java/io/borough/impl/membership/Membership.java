@@ -45,9 +45,9 @@ public final class Membership implements LiveNodes {
   private final Context context;
   private final Announcements announcements;
   private final ForeignNodes foreign;
-  private final Successors successors;
+  private final NodeIdRivals successors;
   private final ContextListeners<Void> changes;
-  private volatile MembershipView known = MembershipView.EMPTY;
+  private volatile AnnouncedNodes known = AnnouncedNodes.EMPTY;
   private long changesOfSelf; // guarded by this
   private List<String> turns = List.of(); // guarded by this
   private List<String> handlers = List.of(); // guarded by this
@@ -67,7 +67,7 @@ public final class Membership implements LiveNodes {
     this.context = messenger.context();
     this.announcements = messenger.carrier().announcements();
     this.foreign = new ForeignNodes(context, announcements, messenger.ticker());
-    this.successors = new Successors(vertx, this::replace);
+    this.successors = new NodeIdRivals(vertx, this::replace);
     this.changes = new ContextListeners<>(vertx);
   }
 
@@ -265,7 +265,7 @@ public final class Membership implements LiveNodes {
       change(known.with(announcement.withAnswer(false)));
     } else {
       successors.add(earlier.busId(), announcement.withAnswer(false));
-      if (!Successors.mayBothRun(earlier, announcement)) {
+      if (!NodeIdRivals.mayBothRun(earlier, announcement)) {
         replace(earlier.busId());
       } else if (own != null) { // otherwise this node's first announcement asks
         messenger.send(earlier.busId(), own.withAnswer(true));
@@ -300,7 +300,7 @@ public final class Membership implements LiveNodes {
 
   /** Removes processes that have ended. Their successors take their places in the same change. */
   private void remove(Predicate<BusId> ended) {
-    MembershipView next = known.without(ended);
+    AnnouncedNodes next = known.without(ended);
     for (NodeAnnouncement successor : successors.remove(ended)) {
       next = isForeign(successor) ? next : next.with(successor);
     }
@@ -350,7 +350,7 @@ public final class Membership implements LiveNodes {
     }
   }
 
-  private void change(MembershipView next) {
+  private void change(AnnouncedNodes next) {
     boolean isNew = next != known;
     known = next;
     changed(isNew);

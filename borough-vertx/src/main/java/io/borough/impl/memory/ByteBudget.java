@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Whoever keeps bytes for longer than a task has an {@link Account}: each other node, the gateway, the streams, the
  * calls of this node. It reserves the bytes before it keeps them, and releases the same number once, however the
- * keeping ends; a {@link Lease} keeps that number. Where {@link Account#tryReserve} returns false, the call fails with
+ * keeping ends; a {@link Reservation} keeps that number. Where {@link Account#tryReserve} returns false, the call fails
+ * with
  * {@link #exhausted}, or the reader is paused. Everything is released when nothing is open, so that a leak shows in
  * {@link #reserved}.
  *
@@ -106,8 +107,8 @@ public final class ByteBudget {
     }
 
     /** Reserves bytes as {@link #tryReserve} does, and returns their lease; null when they do not fit. */
-    public Lease tryLease(long bytes) {
-      return tryReserve(bytes) ? new Lease(this, bytes) : null;
+    public Reservation tryLease(long bytes) {
+      return tryReserve(bytes) ? new Reservation(this, bytes) : null;
     }
 
     /** Reserves bytes that are in memory already and cannot be refused any more. */

@@ -104,7 +104,7 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param revision the last one that the shard has applied
    * @param lease by which the next turns may begin, or null. It never leaves the node
    */
-  record TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision, GateLease lease)
+  record TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision, GatePermit lease)
       implements RaftMessages {
     /** A turn without a lease. */
     public TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision) {

@@ -96,7 +96,7 @@ final class CatchBlock {
   }
 
   private Class<?> thrownBy(Instruction end) {
-    Member maker = source(end).member;
+    MemberRef maker = source(end).member;
     return maker == null ? Throwable.class : code.resolve(maker.isConstructor() ? maker.owner()
         : maker.result().substring(1, maker.result().length() - 1).replace('/', '.'));
   }

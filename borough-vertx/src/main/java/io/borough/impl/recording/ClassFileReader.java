@@ -49,7 +49,7 @@ final class ClassFileReader {
   }
 
   /** Returns the method that a lambda or a method reference calls, given the constant of its instruction. */
-  static Member targetOfLambda(Class<?> type, int constant) {
+  static MemberRef targetOfLambda(Class<?> type, int constant) {
     ClassFileReader reader = open(type);
     reader.method(type, "", null); // passes all methods
     ByteBuffer table = reader.attribute(reader.file, "BootstrapMethods").position(2);
@@ -81,7 +81,7 @@ final class ClassFileReader {
     }
     for (int methods = file.getChar(); methods > 0; methods--) {
       int modifiers = file.getChar();
-      Member method = new Member(type.getName(), text(file.getChar()), text(file.getChar()));
+      MemberRef method = new MemberRef(type.getName(), text(file.getChar()), text(file.getChar()));
       ByteBuffer code = attribute(file, "Code");
       if (code != null && method.name().equals(name)
           && (descriptor == null || method.descriptor().equals(descriptor))) {
@@ -91,7 +91,7 @@ final class ClassFileReader {
     return null;
   }
 
-  private MethodCode code(Class<?> type, Member method, int modifiers, ByteBuffer attribute) {
+  private MethodCode code(Class<?> type, MemberRef method, int modifiers, ByteBuffer attribute) {
     skip(attribute, 2);
     int localSlots = attribute.getChar();
     NavigableMap<Integer, Instruction> instructions = new TreeMap<>();
@@ -128,10 +128,10 @@ final class ClassFileReader {
     return bytes.slice(bytes.position() - length, length);
   }
 
-  private Member member(int index) {
+  private MemberRef member(int index) {
     int at = constants[index];
     int nameAndType = constants[file.getChar(at + 2)];
-    return new Member(file.get(at - 1) == INVOKE_DYNAMIC ? "" : className(file.getChar(at)),
+    return new MemberRef(file.get(at - 1) == INVOKE_DYNAMIC ? "" : className(file.getChar(at)),
         text(file.getChar(nameAndType)), text(file.getChar(nameAndType + 2)));
   }
 

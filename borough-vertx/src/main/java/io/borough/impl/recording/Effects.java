@@ -8,7 +8,7 @@ import java.util.Set;
 /** Makes one search for code that does more than compute and log. */
 final class Effects {
   private final Class<?> service;
-  private final Set<Member> seen = new HashSet<>();
+  private final Set<MemberRef> seen = new HashSet<>();
 
   Effects(Class<?> service) {
     this.service = service;
@@ -25,7 +25,7 @@ final class Effects {
   }
 
   /** A call is made for its effect if its result is discarded, or is the future of further work. */
-  boolean ofCall(MethodCode caller, Member callee, boolean discarded) {
+  boolean ofCall(MethodCode caller, MemberRef callee, boolean discarded) {
     if (!discarded && !callee.beginsWork() || callee.computes() || callee.logs() || callee.checksNull()
         || callee.name().equals("interrupt") || !seen.add(callee)) {
       return false;

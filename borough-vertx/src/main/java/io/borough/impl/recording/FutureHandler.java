@@ -34,7 +34,7 @@ public final class FutureHandler {
         || code.instructions().values().stream().anyMatch(each -> each != maker && each.next.contains(site.offset))) {
       return false;
     }
-    Member target = ClassFileReader.targetOfLambda(code.type(), maker.constant);
+    MemberRef target = ClassFileReader.targetOfLambda(code.type(), maker.constant);
     Effects effects = new Effects(service);
     MethodCode body = target.logs() ? null : code.codeOf(target);
     if (body == null || !target.owner().equals(code.type().getName())) {

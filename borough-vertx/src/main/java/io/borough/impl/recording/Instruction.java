@@ -28,11 +28,11 @@ final class Instruction {
   int pops; // slots
   int pushes;
   int local = -1;
-  Member member; // null unless the instruction names one
+  MemberRef member; // null unless the instruction names one
   int constant; // the member's index in the class file
 
   /** Reads the instruction at the position of a method's code. */
-  Instruction(ByteBuffer code, IntFunction<Member> members) {
+  Instruction(ByteBuffer code, IntFunction<MemberRef> members) {
     offset = code.position();
     int first = Byte.toUnsignedInt(code.get());
     opcode = first == WIDE ? Byte.toUnsignedInt(code.get()) : first;
@@ -134,7 +134,7 @@ final class Instruction {
   }
 
   private void readAccess(ByteBuffer code) {
-    int size = Member.slots(member.result());
+    int size = MemberRef.slots(member.result());
     switch (opcode) {
       case 178, 180 -> set(Kind.COMPUTE, opcode == 180 ? 1 : 0, size); // getstatic and getfield
       case 179, 181 -> set(Kind.WRITE, opcode == 181 ? size + 1 : size, 0);
@@ -142,7 +142,7 @@ final class Instruction {
         boolean dynamic = opcode == INVOKEDYNAMIC; // makes a lambda, or joins strings
         int receiver = dynamic || opcode == INVOKESTATIC ? 0 : 1;
         set(dynamic ? Kind.COMPUTE : Kind.INVOKE,
-            receiver + member.parameters().stream().mapToInt(Member::slots).sum(), size);
+            receiver + member.parameters().stream().mapToInt(MemberRef::slots).sum(), size);
         skip(code, opcode > INVOKESTATIC ? 2 : 0);
       }
     }

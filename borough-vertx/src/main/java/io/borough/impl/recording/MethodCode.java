@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The bytecode of a method. The keys of its maps are offsets. */
-record MethodCode(Class<?> type, Member method, int modifiers, int localSlots,
+record MethodCode(Class<?> type, MemberRef method, int modifiers, int localSlots,
     NavigableMap<Integer, Instruction> instructions, List<Catch> catches, NavigableMap<Integer, Integer> lines) {
 
   /** A row of the exception table. The type is null for {@code finally}. */
@@ -69,7 +69,7 @@ record MethodCode(Class<?> type, Member method, int modifiers, int localSlots,
   }
 
   /** Returns the code of a method that this one names, or null if it is abstract or the JDK's. */
-  MethodCode codeOf(Member callee) {
+  MethodCode codeOf(MemberRef callee) {
     MethodCode found = null;
     for (Class<?> owner = resolve(callee.owner()); found == null && owner != null && !isOfJdk(owner);
         owner = owner.getSuperclass()) {
@@ -89,7 +89,7 @@ record MethodCode(Class<?> type, Member method, int modifiers, int localSlots,
 
   /** Returns the local variable of one of the {@link #operands}, or for their count the first one after them. */
   int slotOf(int operand) {
-    return operands().stream().limit(operand).mapToInt(Member::slots).sum();
+    return operands().stream().limit(operand).mapToInt(MemberRef::slots).sum();
   }
 
   boolean canBeOverridden() {

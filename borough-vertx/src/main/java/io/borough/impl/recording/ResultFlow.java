@@ -253,7 +253,7 @@ final class ResultFlow {
     }
 
     private void invoke(List<Value> popped) {
-      Member callee = at.member;
+      MemberRef callee = at.member;
       if (!called && links.get(0).sites().contains(at)) {
         called = true;
         (links.size() == 1 ? Set.of(recordedCall(popped)) : nextLink(popped)).forEach(this::pushFromLink);
@@ -295,7 +295,7 @@ final class ResultFlow {
         return hasPlainResult() ? Value.RESULT : Value.OTHER;
       } else if (code.calls(at, path.service()) && popped.size() > 1) {
         passedOn.add(popped.get(1));
-        requireIndependent(popped.subList(1 + Member.slots(at.member.parameters().get(0)), popped.size()),
+        requireIndependent(popped.subList(1 + MemberRef.slots(at.member.parameters().get(0)), popped.size()),
             "uses the result in a further argument");
       } else { // through a method reference, whose arguments only the recorded call shows
         popped.stream().filter(Value::depends).forEach(passedOn::add);
@@ -312,7 +312,7 @@ final class ResultFlow {
       List<String> given = at.member.parameters();
       int slot = popped.size();
       for (int i = given.size() - 1; i >= 0 && operand > 0; i--) {
-        slot -= Member.slots(given.get(i));
+        slot -= MemberRef.slots(given.get(i));
         operands.set(callee.slotOf(--operand), escaped(popped.get(slot)));
       }
       if (depends(popped.subList(0, slot)) || popped.contains(Value.DERIVED)) { // such as a lambda that has captured it

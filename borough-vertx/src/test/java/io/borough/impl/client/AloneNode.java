@@ -5,7 +5,7 @@ import static io.borough.testing.Ids.nodeId;
 
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
@@ -90,7 +90,7 @@ public final class AloneNode implements AutoCloseable {
 
   /** The partition that a write is for. */
   public static String partition(Inbound<?> inbound) {
-    CommandView command = CommandView.checked(((WriteRequest) inbound.message()).command());
+    EncodedCommand command = EncodedCommand.checked(((WriteRequest) inbound.message()).command());
     return new String(command.bytes(), command.nameAt(), command.nameLength(), StandardCharsets.UTF_8);
   }
 

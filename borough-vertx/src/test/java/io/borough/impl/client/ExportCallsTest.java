@@ -7,7 +7,7 @@ import io.borough.Partition;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.message.ExportItem;
 import io.borough.impl.message.RaftMessages.ClockLagReply;
 import io.borough.impl.message.RaftMessages.ClockLagRequest;
@@ -70,7 +70,7 @@ class ExportCallsTest {
         } else if (!(request.message() instanceof WriteRequest write)) {
           request.reply(new ScanPage(1,
               List.of(new ExportItem.Summary(3_600_000, 0, 0).toItem(), ExportItem.ENTRY.item(KEY, KEY, 1_000)), true));
-        } else if (CommandView.checked(write.command()).mutations() > 0 && !refused.getAndSet(true)) {
+        } else if (EncodedCommand.checked(write.command()).mutations() > 0 && !refused.getAndSet(true)) {
           request.fail(ErrorCode.OVERLOADED.failure("refused on purpose"));
         } else {
           written.add(write.command());

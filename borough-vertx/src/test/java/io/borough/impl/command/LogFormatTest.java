@@ -72,8 +72,8 @@ class LogFormatTest {
     byte[] bytes = hex("01 00 00000001 70 00000000 00000001 04 00000001 6b 00000001 76 0000000000000102");
     assertThat(put.toBytes()).isEqualTo(bytes);
     assertThat(read(bytes)).isEqualTo(put);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(1);
-    assertThat(CommandView.checked(PUT.toBytes()).level()).as("every version reads it").isZero();
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(1);
+    assertThat(EncodedCommand.checked(PUT.toBytes()).level()).as("every version reads it").isZero();
     bytes[bytes.length - 2] = 0;
     bytes[bytes.length - 1] = 0;
     assertThatThrownBy(() -> read(bytes)).as("a time to live of 0").isInstanceOf(WireFormatException.class);
@@ -85,7 +85,7 @@ class LogFormatTest {
     byte[] bytes = hex("01 00 00000001 70 00000000 00000001 0c 00000001 6b 00000001 76 0000000000000102");
     assertThat(lease.toBytes()).isEqualTo(bytes);
     assertThat(read(bytes)).isEqualTo(lease);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(9);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(9);
   }
 
   @Test
@@ -96,15 +96,15 @@ class LogFormatTest {
     further.add(put);
     assertThat(Command.of("p", new Mutation.Drop()).toBytes(further)).isEqualTo(bytes);
     assertThat(Command.of("p", put).withFirst(new Mutation.Drop()).toBytes()).isEqualTo(bytes);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(10);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(10);
 
     byte[] marked = hex("01 00 00000001 70 00000001 00000008 0000000000000102 fffffffffffffff7 00000000");
-    assertThat(new Command("p", 0, List.of(ImportMark.hasRevision(258)), List.of()).toBytes()).isEqualTo(marked);
-    assertThat(CommandView.checked(marked).level()).isEqualTo(10);
+    assertThat(new Command("p", 0, List.of(ImportFlag.hasRevision(258)), List.of()).toBytes()).isEqualTo(marked);
+    assertThat(EncodedCommand.checked(marked).level()).isEqualTo(10);
     byte[] unerased = hex("01 00 00000001 70 00000001 00000000 fffffffffffffff6 00000000");
-    assertThat(new Command("p", 0, List.of(ImportMark.NO_OPEN_ERASURE), List.of()).toBytes()).isEqualTo(unerased);
-    assertThat(CommandView.checked(unerased).level()).isEqualTo(12);
-    assertThat(ImportMark.ID + " " + ImportMark.AT_MS).isEqualTo("borough.import 253402214400000");
+    assertThat(new Command("p", 0, List.of(ImportFlag.NO_OPEN_ERASURE), List.of()).toBytes()).isEqualTo(unerased);
+    assertThat(EncodedCommand.checked(unerased).level()).isEqualTo(12);
+    assertThat(ImportFlag.ID + " " + ImportFlag.AT_MS).isEqualTo("borough.import 253402214400000");
   }
 
   @Test
@@ -122,7 +122,7 @@ class LogFormatTest {
           assertThat(Command.of("p", change).toBytes()).isEqualTo(bytes);
           WireReader wire = new WireReader(hex(encoded));
           assertThat(OutboxChange.read(wire.int8(), wire)).isEqualTo(change);
-          assertThat(CommandView.checked(bytes).level()).isEqualTo(10);
+          assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(10);
         });
   }
 
@@ -134,8 +134,8 @@ class LogFormatTest {
         .forEach((condition, encoded) -> {
           byte[] bytes = hex("01 00 00000001 70 00000001" + encoded + "00000000");
           assertThat(new Command("p", 0, List.of(condition.toCondition()), List.of()).toBytes()).isEqualTo(bytes);
-          assertThat(CommandView.checked(bytes).conditions()).map(OutboxCondition::of).containsExactly(condition);
-          assertThat(CommandView.checked(bytes).level()).isEqualTo(10);
+          assertThat(EncodedCommand.checked(bytes).conditions()).map(OutboxCondition::of).containsExactly(condition);
+          assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(10);
         });
   }
 
@@ -236,7 +236,7 @@ class LogFormatTest {
     for (String version : List.of("02", "03 00 01", "03 00 04", "03 00 05")) {
       LogEntry read = LogEntry.of(hex(version + commands));
       assertThat(read.timeMs()).isEqualTo(1_700_000_000_000L);
-      assertThat(read.commands()).extracting(CommandView::id).containsExactly(null, ID);
+      assertThat(read.commands()).extracting(EncodedCommand::id).containsExactly(null, ID);
       assertThat(read.commands()).extracting(LogFormatTest::decoded).containsExactly(PUT, PUT);
     }
   }
@@ -247,11 +247,11 @@ class LogFormatTest {
     assertThat(LogEntry.of(hex("03 09 01 0000018bcfe56800 ffff")).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
     String unknown = "01 00 00000001 70 00000000 00000002 02 00000001 6b 63 ffff";
     byte[] entry = hex("03 00 01 0000000000000000 00000002" + beside(unknown) + beside(PUT_BYTES));
-    List<CommandView> read = LogEntry.of(entry).commands();
-    assertThat(read).extracting(CommandView::isSupported).containsExactly(false, true);
+    List<EncodedCommand> read = LogEntry.of(entry).commands();
+    assertThat(read).extracting(EncodedCommand::isSupported).containsExactly(false, true);
     assertThatThrownBy(() -> LogEntry.of(hex("02 0000000000000000 00000001" + beside(unknown))))
         .isInstanceOf(WireFormatException.class);
-    assertThatThrownBy(() -> CommandView.checked(hex(unknown))).isInstanceOfSatisfying(RejectedException.class,
+    assertThatThrownBy(() -> EncodedCommand.checked(hex(unknown))).isInstanceOfSatisfying(RejectedException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED));
   }
 
@@ -262,7 +262,7 @@ class LogFormatTest {
     byte[] bytes = hex("01 00 00000001 70 00000001 00000001 69 fffffffffffffffe 00000001 0a 00000001 6a 00000001 72"
         + " 0000000000000102");
     assertThat(turn.toBytes()).isEqualTo(bytes);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(FeatureLevel.TURNS);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(FeatureLevel.TURNS);
   }
 
   @Test
@@ -272,8 +272,8 @@ class LogFormatTest {
         + " 0000000000000003 00000001 72 0000000000000102 0000000000000002");
     assertThat(Command.of("p", new Mutation.StoreReply(id.toBuffer(), Buffer.buffer("r"), 258, 2)).toBytes())
         .isEqualTo(bytes);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(FeatureLevel.MESSAGES);
-    assertThat(CommandView.checked(bytes).answered()).isEqualTo(id);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(FeatureLevel.MESSAGES);
+    assertThat(EncodedCommand.checked(bytes).answered()).isEqualTo(id);
   }
 
   @Test
@@ -282,7 +282,7 @@ class LogFormatTest {
     for (Mutation reply : List.of(new Mutation.StoreReply(Buffer.buffer("named"), id, 1, 1),
         new Mutation.StoreReply(id, id, 1, 4), new Mutation.StoreReply(id, id, 1, -1),
         new Mutation.StoreReply(id, id, 0, 1))) {
-      assertThatThrownBy(() -> CommandView.checked(Command.of("p", reply).toBytes())).isInstanceOfSatisfying(
+      assertThatThrownBy(() -> EncodedCommand.checked(Command.of("p", reply).toBytes())).isInstanceOfSatisfying(
           RejectedException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
     }
   }
@@ -295,7 +295,7 @@ class LogFormatTest {
     byte[] bytes = hex("01 00 00000001 70 00000000 00000002 06 00000001 69 00000001 74 0000000000000102"
         + " 07 00000001 6a 0000000000000103");
     assertThat(timers.toBytes()).isEqualTo(bytes);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(FeatureLevel.TIMERS);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(FeatureLevel.TIMERS);
   }
 
   @Test
@@ -303,7 +303,7 @@ class LogFormatTest {
     byte[] bytes = hex("01 00 00000001 70 00000000 00000002 0b 02 00000001 6b");
     assertThat(new Command.Builder("p").add(new Mutation.Drop()).add(new Mutation.Delete(KEY)).build().toBytes())
         .isEqualTo(bytes);
-    assertThat(CommandView.checked(bytes).level()).isEqualTo(FeatureLevel.TIMERS);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(FeatureLevel.TIMERS);
   }
 
   @Test
@@ -313,13 +313,13 @@ class LogFormatTest {
     byte[] bytes = hex("01 00 00000001 70 00000001 00000015 00000002 0000000000000102 00000001 61 ffffffff"
         + " fffffffffffffffd 00000000");
     assertThat(transaction.toBytes()).isEqualTo(bytes);
-    CommandView read = CommandView.checked(bytes);
+    EncodedCommand read = EncodedCommand.checked(bytes);
     assertThat(read.level()).isEqualTo(FeatureLevel.RANGES);
     assertThat(read.rangeEntries()).isEqualTo(2);
     Command tooMuch = new Command("p", 0,
         List.of(new RangeCondition(Buffer.buffer("a"), null, RangeCondition.MAX_ENTRIES, 1).toCondition(),
             new RangeCondition(Buffer.buffer("b"), null, 1, 1).toCondition()), List.of());
-    assertThatThrownBy(() -> CommandView.checked(tooMuch.toBytes())).isInstanceOf(RejectedException.class);
+    assertThatThrownBy(() -> EncodedCommand.checked(tooMuch.toBytes())).isInstanceOf(RejectedException.class);
   }
 
   /** A program that knows more than the level must refuse as one that knows just the level. */
@@ -327,8 +327,8 @@ class LogFormatTest {
   void whatOnlyLaterLevelsHaveIsRefusedAlthoughThisVersionKnowsIt() {
     String reply = "01 00 00000001 70 00000000 00000001 0a 00000001 6b 00000001 76 0000000000000102";
     String commands = "0000000000000000 00000002" + beside(reply) + beside(PUT_BYTES);
-    assertThat(LogEntry.of(hex("03 00 02" + commands)).commands()).allMatch(CommandView::isSupported);
-    assertThat(LogEntry.of(hex("03 00 01" + commands)).commands()).extracting(CommandView::isSupported)
+    assertThat(LogEntry.of(hex("03 00 02" + commands)).commands()).allMatch(EncodedCommand::isSupported);
+    assertThat(LogEntry.of(hex("03 00 01" + commands)).commands()).extracting(EncodedCommand::isSupported)
         .containsExactly(false, true);
   }
 
@@ -353,8 +353,8 @@ class LogFormatTest {
     String everything = EVERYTHING_BYTES.replaceFirst("01 01 0000000000000102", "01 03 0000000000000102" + ID_BYTES);
     byte[] bytes = hex("01 0000018bcfe56800 00000003" + sized(PUT_BYTES) + sized(withId) + sized(everything));
     assertThat(LogEntry.of(bytes).timeMs()).isEqualTo(1_700_000_000_000L);
-    List<CommandView> read = LogEntry.of(bytes).commands();
-    assertThat(read).extracting(CommandView::id).containsExactly(null, ID, ID);
+    List<EncodedCommand> read = LogEntry.of(bytes).commands();
+    assertThat(read).extracting(EncodedCommand::id).containsExactly(null, ID, ID);
     assertThat(read).extracting(LogFormatTest::decoded).containsExactly(PUT, PUT, EVERYTHING);
   }
 
@@ -362,7 +362,7 @@ class LogFormatTest {
   @Test
   void anIdWithinACommandIsRefusedInRequestsAndNewEntries() {
     byte[] withId = hex(PUT_BYTES.replaceFirst("01 00", "01 02" + ID_BYTES));
-    assertThatThrownBy(() -> CommandView.checked(withId)).isInstanceOf(RejectedException.class)
+    assertThatThrownBy(() -> EncodedCommand.checked(withId)).isInstanceOf(RejectedException.class)
         .hasMessageContaining("beside");
     assertThatThrownBy(() -> LogEntry.of(entry(withId))).isInstanceOf(WireFormatException.class);
   }
@@ -398,7 +398,7 @@ class LogFormatTest {
   }
 
   private static Command read(byte[] bytes) {
-    List<CommandView> commands = LogEntry.of(entry(bytes, bytes)).commands();
+    List<EncodedCommand> commands = LogEntry.of(entry(bytes, bytes)).commands();
     assertThat(commands).hasSize(2);
     assertThat(decoded(commands.get(0))).isEqualTo(decoded(commands.get(1)));
     return decoded(commands.get(1));
@@ -413,10 +413,10 @@ class LogFormatTest {
     return HexFormat.of().toHexDigits(hex(bytes).length) + bytes;
   }
 
-  private static Command decoded(CommandView encoded) {
+  private static Command decoded(EncodedCommand encoded) {
     List<Mutation> mutations = new ArrayList<>();
     Buffer all = Buffer.buffer(encoded.bytes());
-    encoded.forEach(new CommandView.Visitor<RuntimeException>() {
+    encoded.forEach(new EncodedCommand.Visitor<RuntimeException>() {
       @Override
       public void put(int key, int keyLength, int value, int valueLength) {
         mutations.add(new Mutation.Put(

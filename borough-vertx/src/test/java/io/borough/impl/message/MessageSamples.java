@@ -82,7 +82,7 @@ public final class MessageSamples {
       return Principal.received("text-é-" + counter, "{\"n\":" + counter + "}");
     } else if (type == MessageHold.class) {
       return new MessageHold(1L << 40, counter, MessageHold.MAX_MS);
-    } else if (type == GateLease.class) {
+    } else if (type == GatePermit.class) {
       return null; // it is not written
     } else if (type == Ring.class) {
       return Ring.founded("c", "id", (RingNode) value(RingNode.class), new UUID(1, 2), 3, UUID::randomUUID);

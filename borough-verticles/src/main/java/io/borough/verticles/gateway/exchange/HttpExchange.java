@@ -6,7 +6,7 @@ import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.memory.Lease;
+import io.borough.impl.memory.Reservation;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.syntax.BodyDigests;
@@ -63,7 +63,7 @@ public final class HttpExchange {
   private boolean ended;
   private Runnable onEnd;
   private Consumer<BoroughException> onStall; // null unless the route answers a stall itself
-  private Lease readAhead; // null unless reserveReadAhead has reserved something
+  private Reservation readAhead; // null unless reserveReadAhead has reserved something
 
   HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs, Ticker ticker) {
     this.exchanges = exchanges;

@@ -7,7 +7,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.memory.Lease;
+import io.borough.impl.memory.Reservation;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.syntax.RequestHeaders;
 import io.vertx.core.Context;
@@ -145,7 +145,7 @@ public final class BodyReader {
       return Future.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("this JSON would take about " + bytes
           + " bytes as objects, more than the node's heap has for requests: send it as application/octet-stream"));
     }
-    Lease lease = budget.tryLease(bytes);
+    Reservation lease = budget.tryLease(bytes);
     return lease == null ? Future.failedFuture(ByteBudget.exhausted()) : lease.releaseAfter(use);
   }
 

@@ -5,7 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.memory.Lease;
+import io.borough.impl.memory.Reservation;
 import io.borough.verticles.gateway.exchange.HttpErrors;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
@@ -50,7 +50,7 @@ public final class HeldResponses {
       send(exchange, contentType, body.take());
       return;
     }
-    Lease lease = budget.tryLease(sourceBytes + PIECE_BYTES);
+    Reservation lease = budget.tryLease(sourceBytes + PIECE_BYTES);
     if (lease == null) {
       refuse(exchange, ByteBudget.exhausted());
       return;

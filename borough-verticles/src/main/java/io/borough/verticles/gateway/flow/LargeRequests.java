@@ -4,7 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.NettyChannels;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.memory.Lease;
+import io.borough.impl.memory.Reservation;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.netty.channel.ChannelConfig;
 import io.vertx.core.Future;
@@ -68,7 +68,7 @@ final class LargeRequests {
     if (unread.isEmpty() && isNext(exchange) || mayPass(exchange)) {
       return Future.succeededFuture();
     }
-    Lease firstRead = budget.tryLease(ONE_READ_BYTES);
+    Reservation firstRead = budget.tryLease(ONE_READ_BYTES);
     if (firstRead == null) {
       return Future.failedFuture(ByteBudget.exhausted());
     }

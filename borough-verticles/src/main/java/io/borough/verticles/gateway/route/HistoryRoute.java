@@ -7,7 +7,7 @@ import io.borough.impl.message.FeedMessages.RecentWrite;
 import io.borough.impl.message.FeedMessages.RecentWrites;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
-import io.borough.verticles.gateway.syntax.FieldChanges;
+import io.borough.verticles.gateway.syntax.JsonDiff;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -82,7 +82,7 @@ final class HistoryRoute {
     } else if (change.key() != null) {
       json.put("key", base64(change.key())).put("rowKey", RowKeys.textOf(node, partition, change.key()));
       Buffer value = change.value();
-      FieldChanges fields = FieldChanges.between(values.get(change.key().getBytes()), value);
+      JsonDiff fields = JsonDiff.between(values.get(change.key().getBytes()), value);
       if (fields != null) {
         json.put("fieldCount", fields.count())
             .put("fields", new JsonArray(fields.first().stream().limit(SHOWN).map(HistoryRoute::json).toList()));
@@ -93,7 +93,7 @@ final class HistoryRoute {
     return withoutNulls(json);
   }
 
-  private static JsonObject json(FieldChanges.Change field) {
+  private static JsonObject json(JsonDiff.Change field) {
     return withoutNulls(
         JsonObject.of("path", cut(field.path()), "before", cut(field.before()), "after", cut(field.after())));
   }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
-import io.borough.impl.memory.Lease;
+import io.borough.impl.memory.Reservation;
 import io.borough.impl.text.JsonLimits;
 import io.borough.impl.wire.NettyBuffers;
 import io.netty.buffer.ByteBufInputStream;
@@ -138,7 +138,7 @@ public final class JsonArrayReader {
         throw ErrorCode.BATCH_TOO_LARGE.failure(count + " items would take about " + bytes
             + " bytes, more than the node's heap has for requests: send fewer at once");
       }
-      Lease lease = budget.tryLease(bytes);
+      Reservation lease = budget.tryLease(bytes);
       return lease == null ? Future.failedFuture(ByteBudget.exhausted()) : lease.releaseAfter(parsed);
     });
   }

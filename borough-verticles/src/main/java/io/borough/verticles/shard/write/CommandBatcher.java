@@ -4,7 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.CommandBatch;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
@@ -123,8 +123,8 @@ public final class CommandBatcher {
 
   /**
    * Queues a write for the next {@link #flush}, or fails it. A write that is no readable command, or that replicas
-   * could not apply, fails as {@link CommandView#checked} says. A direct write to a partition with an open turn waits
-   * for the turn's end.
+   * could not apply, fails as {@link EncodedCommand#checked} says. A direct write to a partition with an open turn
+   * waits for the turn's end.
    *
    * @return the write's partition; null when the write was refused
    */
@@ -134,7 +134,7 @@ public final class CommandBatcher {
       byte[] command = write.message().command();
       boolean direct = write.message().turn() == 0;
       checkSize(CommandBatch.lengthOf(id, command.length)); // first, because reading the command costs more
-      CommandView checked = CommandView.checked(command);
+      EncodedCommand checked = EncodedCommand.checked(command);
       int bytes = sizeOf(checked, id, command.length);
       checkSize(bytes);
       if (direct) {
@@ -171,7 +171,7 @@ public final class CommandBatcher {
     }
   }
 
-  private int sizeOf(CommandView checked, WriteId id, int length) {
+  private int sizeOf(EncodedCommand checked, WriteId id, int length) {
     if (checked.setsCron()) {
       Feature.SCHEDULES.require(features.level()); // so that the failure names it
     }
@@ -264,7 +264,7 @@ public final class CommandBatcher {
    * batch. In the batch each key follows the partition's name, so many small changes of a partition with a long name
    * are large. Each entry that the replicas read counts too, except the only one of a compare-and-put.
    */
-  private static int bytesOf(CommandView command, int length) {
+  private static int bytesOf(EncodedCommand command, int length) {
     int changes = command.level() == FeatureLevel.BASE ? 1 : 2; // what expires is found by its time too
     long stored = length + (long) changes * command.mutations() * (command.nameLength() + STORED_CHANGE_BYTES);
     long read = (Math.max(1L, command.conditions().size()) - 1 + command.rangeEntries()) * READ_ENTRY_BYTES;

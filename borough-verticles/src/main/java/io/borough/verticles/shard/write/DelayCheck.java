@@ -2,7 +2,7 @@ package io.borough.verticles.shard.write;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -10,7 +10,7 @@ import io.borough.impl.wire.WireFormatException;
 import io.vertx.core.buffer.Buffer;
 
 /** Tells the writes that begin a delay, which needs the right time. Thread: any, with an instance for each write. */
-public final class DelayCheck implements CommandView.Visitor<RuntimeException> {
+public final class DelayCheck implements EncodedCommand.Visitor<RuntimeException> {
   private static final long AT_ONCE = -1;
 
   private final WriteRequest write;
@@ -27,7 +27,7 @@ public final class DelayCheck implements CommandView.Visitor<RuntimeException> {
   public static boolean beginsDelay(WriteRequest write) {
     DelayCheck check = new DelayCheck(write);
     try {
-      CommandView.checked(write.command()).forEach(check);
+      EncodedCommand.checked(write.command()).forEach(check);
     } catch (BoroughException | WireFormatException e) {
       return false;
     }

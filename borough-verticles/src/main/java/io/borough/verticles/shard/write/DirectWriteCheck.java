@@ -2,9 +2,9 @@ package io.borough.verticles.shard.write;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.command.CommandView;
-import io.borough.impl.command.ImportMark;
-import io.borough.impl.command.LeaseKeys;
+import io.borough.impl.command.ClaimKeys;
+import io.borough.impl.command.EncodedCommand;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.topology.FeatureLevel;
@@ -15,7 +15,7 @@ import io.vertx.core.buffer.Buffer;
  * write, a timer that could neither run nor be removed, and a lease of keys that actors cache. Thread: any.
  */
 record DirectWriteCheck(byte[] bytes, int maxTimerBytes, boolean isExactImport)
-    implements CommandView.Visitor<RuntimeException> {
+    implements EncodedCommand.Visitor<RuntimeException> {
   private static final int MAX_TIMER_BYTES = 1 << 20; // more than the largest body and headers, with their lengths
   private static final int FAILURE_BYTES = 8 * 1024; // space in an entry for writing the timer again with its failure
 
@@ -24,10 +24,10 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes, boolean isExactImport)
    *
    * @throws io.borough.error.RejectedException {@code FORBIDDEN} or {@code INVALID_ARGUMENT}
    */
-  static void check(CommandView command, int maxEntryBytes) {
+  static void check(EncodedCommand command, int maxEntryBytes) {
     if (command.level() >= FeatureLevel.TURNS) {
       command.forEach(new DirectWriteCheck(command.bytes(), Math.min(MAX_TIMER_BYTES, maxEntryBytes - FAILURE_BYTES),
-          command.conditions().contains(ImportMark.EXACT)));
+          command.conditions().contains(ImportFlag.EXACT)));
     }
   }
 
@@ -74,7 +74,7 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes, boolean isExactImport)
 
   @Override
   public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) {
-    if (!LeaseKeys.mayBeLeased(Buffer.buffer(keyLength).appendBytes(bytes, key, keyLength))) {
+    if (!ClaimKeys.mayBeLeased(Buffer.buffer(keyLength).appendBytes(bytes, key, keyLength))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write has a lease whose key is not that of a blob's chunks");
     }
   }

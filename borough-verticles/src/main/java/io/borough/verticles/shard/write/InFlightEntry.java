@@ -7,7 +7,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -105,11 +105,12 @@ public final class InFlightEntry {
   private byte[] commandOf(WriteRequest write) {
     byte[] command = write.command();
     if (write.id() != null && isSettled.test(write.id())) {
-      return new Command(CommandView.partitionOf(command, 0, command.length), NO_TERM, List.of(), List.of()).toBytes();
-    } else if (kept == null || kept.contains(CommandView.partitionOf(command, 0, command.length))) {
+      return new Command(EncodedCommand.partitionOf(command, 0, command.length), NO_TERM, List.of(),
+          List.of()).toBytes();
+    } else if (kept == null || kept.contains(EncodedCommand.partitionOf(command, 0, command.length))) {
       return command;
     }
-    CommandView foreign = CommandView.checked(command);
+    EncodedCommand foreign = EncodedCommand.checked(command);
     return new Command(foreign.partition(), foreign.term(), List.of(NEVER_MET), List.of()).toBytes();
   }
 

@@ -3,11 +3,11 @@ package io.borough.verticles.shard.write;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
-import io.borough.impl.message.GateLease;
+import io.borough.impl.message.GatePermit;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * builds on that write before it is applied. This is sound because every write of a Raft term passes
  * here, and a turn's write counts only in the term in which the turn began.
  *
- * <p>A turn may also have begun by one of the {@link GateLeases}. It gets its gate when something needs the partition:
+ * <p>A turn may also have begun by one of the {@link GatePermits}. It gets its gate when something needs the partition:
  * see {@link #gateOf}.
  *
  * <p>Thread: the event loop. Bounds: one open turn for each partition, {@value #MAX_HELD} writes
@@ -48,7 +48,7 @@ final class PartitionGates {
   private final long[] lastWrites = new long[SLOTS]; // the number of the last write to a partition of the slot
   private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
   private final Map<String, Gate> gates = new HashMap<>();
-  private final GateLeases leases;
+  private final GatePermits leases;
   private final WriteShares shares;
   private final Ticker ticker;
   private final int maxHeld = Probes.limit("the writes that wait for a turn", MAX_HELD, 3);
@@ -88,16 +88,16 @@ final class PartitionGates {
 
   /** A turn that begins when the write with the number {@code after} is applied. */
   private record Begin(Inbound<BeginTurn> asked, long after, long directWrite, TurnReadings readings,
-      GateLease lease) {}
+      GatePermit lease) {}
 
   /**
    * Creates the gates of a shard without turns.
    *
    * @param shares counts the writes that are held back
-   * @param slowNetwork answers {@link GateLease#isNetworkSlow}, on any thread
+   * @param slowNetwork answers {@link GatePermit#isNetworkSlow}, on any thread
    */
   PartitionGates(WriteShares shares, BooleanSupplier slowNetwork, Ticker ticker) {
-    this.leases = new GateLeases(slowNetwork, ticker);
+    this.leases = new GatePermits(slowNetwork, ticker);
     this.shares = shares;
     this.ticker = ticker;
   }
@@ -124,7 +124,7 @@ final class PartitionGates {
    * Returns whether a write may be queued now. If not, the write is held back, or it belongs to a turn that is over and
    * has failed.
    */
-  boolean admits(Inbound<WriteRequest> write, CommandView command) {
+  boolean admits(Inbound<WriteRequest> write, EncodedCommand command) {
     long turn = write.message().turn();
     if (turn == 0 && (gates.isEmpty() && leases.isEmpty() || command.mutations() == 0)) {
       return true; // a command that changes nothing, such as a session's registration, waits for no turn
@@ -160,7 +160,7 @@ final class PartitionGates {
     if (gate != null) {
       return gate;
     }
-    GateLeases.Taken taken = leases.withdraw(partition);
+    GatePermits.Taken taken = leases.withdraw(partition);
     if (taken == null || taken.deadlineNanos() - ticker.nanos() <= 0) {
       leases.revoke(partition);
       return null;
@@ -216,7 +216,7 @@ final class PartitionGates {
    *
    * @param direct whether no turn has made it
    */
-  void queued(CommandView command, long number, boolean direct) {
+  void queued(EncodedCommand command, long number, boolean direct) {
     int nameAt = command.nameAt();
     long hash = PartitionHash.of(Arrays.copyOfRange(command.bytes(), nameAt, nameAt + command.nameLength()));
     lastWrites[slot(hash)] = number;
@@ -258,7 +258,7 @@ final class PartitionGates {
     long hash = PartitionHash.of(partition);
     long directWrite = directWrites.of(hash);
     // A lease would let turns begin that a pause refuses, or a shard that takes only reads.
-    GateLease lease = paused || asked.reads() ? null : leases.grant(partition, asked.term(), directWrite, readings);
+    GatePermit lease = paused || asked.reads() ? null : leases.grant(partition, asked.term(), directWrite, readings);
     Gate gate = new Gate(partition, ++turns, asked.term(), asked.takesMessages(), begin.deadlineNanos());
     gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, readings, lease);
     gates.put(partition, gate);

@@ -1,12 +1,12 @@
 package io.borough.verticles.shard.write;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 
 /** Tells the writes that only remove, which a full disk still takes. Thread: any, with an instance for each command. */
-public final class RemovalCheck implements CommandView.Visitor<RuntimeException> {
+public final class RemovalCheck implements EncodedCommand.Visitor<RuntimeException> {
   private boolean stores;
 
   private RemovalCheck() {}
@@ -18,7 +18,7 @@ public final class RemovalCheck implements CommandView.Visitor<RuntimeException>
   public static boolean isRemoval(byte[] command) {
     RemovalCheck check = new RemovalCheck();
     try {
-      CommandView.checked(command).forEach(check);
+      EncodedCommand.checked(command).forEach(check);
     } catch (BoroughException e) {
       return false;
     }

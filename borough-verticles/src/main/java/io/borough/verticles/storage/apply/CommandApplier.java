@@ -3,9 +3,9 @@ package io.borough.verticles.storage.apply;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.GeneratedId;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.RangeCondition;
@@ -39,7 +39,7 @@ import org.rocksdb.RocksDBException;
  * changes. A put without conditions reads nothing, and its bytes are copied from the entry into the batch. Only a put
  * that expires, and a deletion while anything expires, looks for a former expiry of its key. One thread.
  */
-final class CommandApplier implements CommandView.Visitor<RocksDBException> {
+final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
 
   private static final int METADATA_BYTES = 256;
@@ -71,7 +71,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   private final RawWriteBatch batch;
   private long revision;
   private boolean hasChanges;
-  private CommandView current;
+  private EncodedCommand current;
   private byte[] prefix; // of the last command's partition: many commands have the same
   private int nameAt;
   private int nameLength = -1;
@@ -115,14 +115,14 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    * @param taskTotals how many tasks each queue has
    * @param arc the partitions that the shard holds; null when the shard does not know yet
    */
-  static CommandApplier begin(RocksDB db, byte[] entry, List<CommandView> commands, long term, long timeMs,
+  static CommandApplier begin(RocksDB db, byte[] entry, List<EncodedCommand> commands, long term, long timeMs,
       long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ErasureTable erasures,
       ExpiryIndex.All indexes, OutboxRecords outboxRecords, Journal taskRecords, Map<String, TaskTotals> taskTotals,
       Arc arc) throws RocksDBException {
     CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, erasures,
         indexes, outboxRecords, taskRecords, taskTotals, arc,
         entry.length + entry.length / GROWTH_DIVISOR + METADATA_BYTES);
-    for (CommandView command : commands) {
+    for (EncodedCommand command : commands) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
       }
@@ -138,7 +138,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     recorded = record;
   }
 
-  private void watch(CommandView command) throws RocksDBException {
+  private void watch(EncodedCommand command) throws RocksDBException {
     for (Condition condition : command.conditions()) {
       if (condition.revision() == Condition.UNCHANGED) {
         ranges = ranges == null ? new RangeChecks() : ranges;
@@ -147,7 +147,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
         storedReplies = storedReplies == null ? new HashSet<>() : storedReplies;
         continue;
       } else if (OutboxCondition.isOne(condition) || TaskCondition.isOne(condition)
-          || condition.equals(ImportMark.NO_OPEN_ERASURE)) {
+          || condition.equals(ImportFlag.NO_OPEN_ERASURE)) {
         continue;
       }
       usePrefixOf(command);
@@ -164,7 +164,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
   }
 
   private byte[] keyOf(Condition condition) {
-    return ImportMark.isCondition(condition) ? KeyLayout.importMark(prefix) : KeyLayout.key(prefix, condition.key());
+    return ImportFlag.isCondition(condition) ? KeyLayout.importMark(prefix) : KeyLayout.key(prefix, condition.key());
   }
 
   private boolean hasReply(Buffer requestId) throws RocksDBException {
@@ -177,7 +177,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
         || db.get(key, new byte[KeyLayout.EXPIRING_HEADER_BYTES]) != RocksDB.NOT_FOUND;
   }
 
-  private void usePrefixOf(CommandView command) {
+  private void usePrefixOf(EncodedCommand command) {
     byte[] bytes = command.bytes();
     int at = command.nameAt();
     int length = command.nameLength();
@@ -195,7 +195,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
    *
    * @param held whether a backup holds the shard's messages
    */
-  CommandResult add(CommandView command, boolean held) throws RocksDBException {
+  CommandResult add(EncodedCommand command, boolean held) throws RocksDBException {
     CommandResult before = command.id() == null ? null : sessions.answer(command.id());
     if (before != null) {
       Probes.reached("a repeated write gets its first result", before.revision() > 0);
@@ -209,7 +209,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
     return outcome;
   }
 
-  private CommandResult addNew(CommandView command) throws RocksDBException {
+  private CommandResult addNew(EncodedCommand command) throws RocksDBException {
     if (command.isMalformed()) {
       return new CommandResult(CommandResult.Status.MALFORMED, 0);
     }
@@ -237,7 +237,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
           return new CommandResult(CommandResult.Status.REFUSED, 0);
         }
         continue;
-      } else if (condition.equals(ImportMark.NO_OPEN_ERASURE)) {
+      } else if (condition.equals(ImportFlag.NO_OPEN_ERASURE)) {
         if (erasures.isOpen(command.partition())) {
           return new CommandResult(CommandResult.Status.REFUSED, 0);
         }
@@ -252,7 +252,7 @@ final class CommandApplier implements CommandView.Visitor<RocksDBException> {
         continue;
       }
       long now = watched.get(keyOf(condition));
-      if (ImportMark.isCondition(condition) ? now != ImportMark.revisionOf(condition) : !condition.isMetBy(now)) {
+      if (ImportFlag.isCondition(condition) ? now != ImportFlag.revisionOf(condition) : !condition.isMetBy(now)) {
         return new CommandResult(CommandResult.Status.REFUSED, now);
       }
     }

@@ -4,7 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.CommandResult.Status;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.EntryDate;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.MessageHold;
@@ -24,11 +24,11 @@ import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.feed.FeedWindow;
-import io.borough.verticles.storage.format.AppliedDigestChain;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.format.RunningDigest;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RocksSettings;
 import java.nio.ByteBuffer;
@@ -56,7 +56,7 @@ public final class EntryApplier {
   private final SessionTable sessions;
   private final ReplyTable replies;
   private final ErasureTable erasures;
-  private final AppliedDigestChain digests = new AppliedDigestChain();
+  private final RunningDigest digests = new RunningDigest();
   private final ExpiryIndex.All indexes;
   private final OutboxRecords outboxRecords;
   private final Journal taskRecords;
@@ -137,7 +137,7 @@ public final class EntryApplier {
   public static LogEntry decode(ShardId shard, long index, byte[] entry) {
     try {
       LogEntry decoded = LogEntry.of(entry);
-      if (decoded instanceof LogEntry.Malformed || decoded.commands().stream().anyMatch(CommandView::isMalformed)) {
+      if (decoded instanceof LogEntry.Malformed || decoded.commands().stream().anyMatch(EncodedCommand::isMalformed)) {
         LOG.warn("shard {}: entry {} is undamaged, but its leader wrote something into it that no replica can read; "
             + "every replica refuses that and goes on", shard, index);
       }
@@ -272,7 +272,7 @@ public final class EntryApplier {
     replies.begin(index, timeMs);
     erasures.begin(index, dateMs(entry, timeMs));
     indexes.begin();
-    List<CommandView> commands = decoded.commands();
+    List<EncodedCommand> commands = decoded.commands();
     CommandApplier applier = CommandApplier.begin(db, entry, commands, term, timeMs,
         LogEntry.timersMs(timeMs, clockLagMs), applied.revision(), sessions, replies, erasures, indexes,
         outboxRecords, taskRecords, taskTotals, arcs.arc());
@@ -315,7 +315,7 @@ public final class EntryApplier {
       case UNSUPPORTED -> only(Status.UNSUPPORTED);
       case MALFORMED -> only(Status.MALFORMED);
     };
-    long digest = AppliedDigestChain.next(applied.digest(), index, entry, outcomes);
+    long digest = RunningDigest.next(applied.digest(), index, entry, outcomes);
     AppliedState next = new AppliedState(term, index, applier.revision(), timeMs, digest,
         decoded.level() >= FeatureLevel.LEVEL_13 ? EntryDate.of(entry, EntryDate.NONE) : EntryDate.NONE);
     boolean mayDefer = decoded.level() >= FeatureLevel.LEVEL_12 && !(decoded instanceof LogEntry.Trim);
@@ -375,10 +375,10 @@ public final class EntryApplier {
     }
   }
 
-  private List<CommandResult> applyCommands(CommandApplier applier, List<CommandView> commands, long timeMs)
+  private List<CommandResult> applyCommands(CommandApplier applier, List<EncodedCommand> commands, long timeMs)
       throws RocksDBException {
     List<CommandResult> outcomes = new ArrayList<>(commands.size());
-    for (CommandView command : commands) {
+    for (EncodedCommand command : commands) {
       outcomes.add(applier.add(command, timeMs < hold.untilMs()));
     }
     return outcomes;
@@ -389,7 +389,7 @@ public final class EntryApplier {
     if (!hold.admits(step, timeMs)) {
       return only(Status.REFUSED);
     }
-    long digest = AppliedDigestChain.next(applied.digest(), index, entry, APPLIED);
+    long digest = RunningDigest.next(applied.digest(), index, entry, APPLIED);
     heldAt = new MessageHold.Position(term, index, applied.revision(), digest, dateMs(entry, timeMs), changedIndex);
     hold = new MessageHold.State(step.token(), step.step(), timeMs + step.forMs(), index);
     changes.put(KeyLayout.HOLD_KEY, WireWriter.bytesOf(hold));

@@ -1,6 +1,6 @@
 package io.borough.verticles.storage.feed;
 
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.wire.WireReader;
@@ -115,11 +115,11 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
   }
 
   String partitionOf(int write) {
-    return CommandView.partitionOf(entry, writes[WRITE_FIELDS * write + 1], writes[WRITE_FIELDS * write + 2]);
+    return EncodedCommand.partitionOf(entry, writes[WRITE_FIELDS * write + 1], writes[WRITE_FIELDS * write + 2]);
   }
 
-  CommandView commandOf(int write) {
-    return CommandView.applied(entry, writes[WRITE_FIELDS * write + 1], writes[WRITE_FIELDS * write + 2]);
+  EncodedCommand commandOf(int write) {
+    return EncodedCommand.applied(entry, writes[WRITE_FIELDS * write + 1], writes[WRITE_FIELDS * write + 2]);
   }
 
   /** Collects a record while its entry is applied. One thread. */
@@ -137,7 +137,7 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     }
 
     /** Notes a command that takes effect for the first time. */
-    public void applied(CommandView command, long revision) {
+    public void applied(EncodedCommand command, long revision) {
       if (hasChanges(command)) {
         writes[length++] = (int) (revision - afterRevision);
         writes[length++] = command.start();
@@ -148,11 +148,11 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     }
 
     /** Returns whether a feed can have a change from a command. Stores record that, so it is part of their format. */
-    public static boolean hasChanges(CommandView command) {
+    public static boolean hasChanges(EncodedCommand command) {
       return command.changesEntries() && !isOfView(command);
     }
 
-    private static boolean isOfView(CommandView command) {
+    private static boolean isOfView(EncodedCommand command) {
       return command.nameLength() >= VIEW_PREFIX.length && Arrays.equals(command.bytes(), command.nameAt(),
           command.nameAt() + VIEW_PREFIX.length, VIEW_PREFIX, 0, VIEW_PREFIX.length);
     }

@@ -1,7 +1,7 @@
 package io.borough.verticles.storage.feed;
 
 import io.borough.KeyRange;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
@@ -19,7 +19,7 @@ import java.util.HexFormat;
 import java.util.stream.Stream;
 
 /** Decodes records into the page of one poll: the changes of its partitions and keys, in whole writes. One thread. */
-final class PageBuilder implements CommandView.Visitor<RuntimeException> {
+final class PageBuilder implements EncodedCommand.Visitor<RuntimeException> {
   private static final int MAX_PAGE_BYTES = 1 << 20; // whatever a poll asks for
 
   private final FeedPoll poll;
@@ -98,7 +98,7 @@ final class PageBuilder implements CommandView.Visitor<RuntimeException> {
     entry = record.entry();
     timeMs = record.timeMs();
     requestId = null;
-    CommandView command = record.commandOf(write);
+    EncodedCommand command = record.commandOf(write);
     page.begin(record.revisionOf(write), record.timeOfDayMs(), entry, command.nameAt(), command.nameLength());
     command.forEach(this);
     page.end(requestId);

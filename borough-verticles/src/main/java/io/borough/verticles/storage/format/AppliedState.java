@@ -15,13 +15,13 @@ import io.borough.impl.wire.WireWriter;
  * @param index of the last entry, -1 when there was none
  * @param revision the last that a command was given, 0 when there was none
  * @param timeMs the log's clock: the latest time of any entry, 0 when there was none
- * @param digest of everything that was applied, see {@link AppliedDigestChain}
+ * @param digest of everything that was applied, see {@link RunningDigest}
  * @param dateMs the {@link EntryDate} of the last entry with content; none below feature level 13
  */
 public record AppliedState(long term, long index, long revision, long timeMs, long digest, long dateMs)
     implements WireMessage {
   /** The state of a store before its first entry. */
-  public static final AppliedState NOTHING = new AppliedState(-1, -1, 0, 0, AppliedDigestChain.FIRST);
+  public static final AppliedState NOTHING = new AppliedState(-1, -1, 0, 0, RunningDigest.FIRST);
 
   private static final int VERSION = 2; // 1 had neither clock nor digest
   private static final int DATED_VERSION = 3;
@@ -69,7 +69,7 @@ public record AppliedState(long term, long index, long revision, long timeMs, lo
       WireReader wire = new WireReader(stored);
       int version = wire.version(DATED_VERSION);
       AppliedState applied = version == 1
-          ? new AppliedState(wire.int64(), wire.int64(), wire.int64(), 0, AppliedDigestChain.NONE)
+          ? new AppliedState(wire.int64(), wire.int64(), wire.int64(), 0, RunningDigest.NONE)
           : new AppliedState(wire.int64(), wire.int64(), wire.int64(), wire.int64(), wire.int64(),
               version == DATED_VERSION ? wire.int64() : EntryDate.NONE);
       wire.end();

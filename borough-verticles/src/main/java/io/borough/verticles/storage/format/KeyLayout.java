@@ -1,7 +1,7 @@
 package io.borough.verticles.storage.format;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.Arc;
@@ -220,9 +220,9 @@ public final class KeyLayout {
     return KeySpace.TIMER.key(key(prefix, id));
   }
 
-  /** Returns the stored key of a partition's {@link ImportMark}. */
+  /** Returns the stored key of a partition's {@link ImportFlag}. */
   public static byte[] importMark(byte[] prefix) {
-    return timer(prefix, Buffer.buffer(ImportMark.ID));
+    return timer(prefix, Buffer.buffer(ImportFlag.ID));
   }
 
   /** Returns the key before the entries of every partition whose hash is a point or comes after it. */

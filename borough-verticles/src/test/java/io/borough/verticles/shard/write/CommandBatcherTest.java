@@ -8,7 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -60,7 +60,7 @@ class CommandBatcherTest {
 
   private List<Integer> entry(int index) {
     List<Integer> lengths = new ArrayList<>();
-    for (CommandView each : LogEntry.of(proposed.get(index).encode(0)).commands()) {
+    for (EncodedCommand each : LogEntry.of(proposed.get(index).encode(0)).commands()) {
       each.forEach(new ValueLengths(lengths));
     }
     return lengths;
@@ -92,7 +92,7 @@ class CommandBatcherTest {
     proposed.get(0).within(new Arc(0, point - 1, 1, List.of(), List.of()));
 
     assertThat(entry(0)).isEmpty();
-    assertThat(LogEntry.of(proposed.get(0).encode(0)).commands()).map(CommandView::partition).containsExactly("p");
+    assertThat(LogEntry.of(proposed.get(0).encode(0)).commands()).map(EncodedCommand::partition).containsExactly("p");
   }
 
   /** A lone write must not wait for company. */
@@ -262,7 +262,7 @@ class CommandBatcherTest {
   }
 
   /** Collects the lengths of the values that commands put. */
-  private record ValueLengths(List<Integer> lengths) implements CommandView.Visitor<RuntimeException> {
+  private record ValueLengths(List<Integer> lengths) implements EncodedCommand.Visitor<RuntimeException> {
     @Override
     public void put(int key, int keyLength, int value, int valueLength) {
       lengths.add(valueLength);

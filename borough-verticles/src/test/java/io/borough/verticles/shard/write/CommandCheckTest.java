@@ -13,7 +13,7 @@ import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -173,7 +173,7 @@ class CommandCheckTest {
     for (int i = 0; i < Command.MAX_CONDITIONS; i++) {
       batch.expect(Buffer.buffer().appendInt(i), Command.Condition.ABSENT);
     }
-    assertThat(CommandView.checked(batch.build().toBytes()).conditions()).hasSize(Command.MAX_CONDITIONS);
+    assertThat(EncodedCommand.checked(batch.build().toBytes()).conditions()).hasSize(Command.MAX_CONDITIONS);
     assertRefused(ErrorCode.BATCH_TOO_LARGE, batch.expect(KEY, Command.Condition.ABSENT).build().toBytes());
   }
 

@@ -6,7 +6,7 @@ import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.StoredTimer.CronText;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class CronWritesTest {
   private static void check(CronText cron, long everyMs, boolean byCron) {
     Mutation set = new Mutation.SetTimer(Buffer.buffer("t"), StoredTimer.of(null, everyMs).by(cron).toBuffer(), 1,
         byCron);
-    DirectWriteCheck.check(CommandView.checked(Command.of("p", set).toBytes()), 1 << 20);
+    DirectWriteCheck.check(EncodedCommand.checked(Command.of("p", set).toBytes()), 1 << 20);
   }
 
   @Test

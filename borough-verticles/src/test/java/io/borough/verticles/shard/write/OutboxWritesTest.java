@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.MessageType;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -38,7 +38,7 @@ class OutboxWritesTest {
     assertThat(ALL).<Class<?>>map(OutboxChange::getClass).contains(OutboxChange.class.getPermittedSubclasses());
     for (OutboxChange change : ALL) {
       BoroughException refusal = catchThrowableOfType(BoroughException.class,
-          () -> DirectWriteCheck.check(CommandView.checked(command(change)), 1 << 20));
+          () -> DirectWriteCheck.check(EncodedCommand.checked(command(change)), 1 << 20));
       assertThat(refusal == null ? null : refusal.code()).as("%s", change)
           .isEqualTo(change == RETRY || change == DROP ? null : ErrorCode.FORBIDDEN);
     }

@@ -13,7 +13,7 @@ import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
-import io.borough.impl.message.GateLease;
+import io.borough.impl.message.GatePermit;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -263,7 +263,7 @@ class PartitionGatesTest {
   }
 
   /** Returns the lease of a partition whose first turn is applied. */
-  private GateLease leaseOf(String partition) {
+  private GatePermit leaseOf(String partition) {
     TurnBegun first = (TurnBegun) begin(partition, 5_000).future().result();
     assertThat(first.lease().tryBegin(5_000, false)).as("a turn beside the open one").isNull();
     write(partition, first.turn(), 0);
@@ -274,7 +274,7 @@ class PartitionGatesTest {
   /** The holder does nothing here, like one whose thread another actor blocks. */
   @Test
   void aDirectWriteRevokesAnUnusedLeaseWithoutWaiting() {
-    GateLease lease = leaseOf("p");
+    GatePermit lease = leaseOf("p");
     assertThat(commit.isIdle()).isTrue();
     write("p", 0, 0);
     assertThat(proposed).hasSize(1);
@@ -283,7 +283,7 @@ class PartitionGatesTest {
 
   @Test
   void aDirectWriteWaitsForOneTurnOfALease() {
-    GateLease lease = leaseOf("p");
+    GatePermit lease = leaseOf("p");
     long turn = lease.tryBegin(60_000, false).turn();
     Promise<WireMessage> direct = write("p", 0, 0);
     assertThat(proposed).isEmpty();
@@ -296,8 +296,8 @@ class PartitionGatesTest {
   /** A backup would otherwise hold the messages while a message's turn is open. */
   @Test
   void aPauseOfMessagesFindsTheTurnsOfLeasesAndLetsNoneBegin() {
-    GateLease unused = leaseOf("p");
-    GateLease used = leaseOf("q");
+    GatePermit unused = leaseOf("p");
+    GatePermit used = leaseOf("q");
     long turn = used.tryBegin(60_000, true).turn();
     commit.pauseMessages(60_000);
     assertThat(commit.hasMessageTurns()).isTrue();
@@ -309,7 +309,7 @@ class PartitionGatesTest {
   /** A direct write may have passed the turn. */
   @Test
   void theTurnOfAReleasedLeaseWritesNothing() {
-    GateLease lease = leaseOf("p");
+    GatePermit lease = leaseOf("p");
     long turn = lease.tryBegin(60_000, false).turn();
     lease.release();
     assertThat(lease.isHeld()).isFalse();
@@ -319,8 +319,8 @@ class PartitionGatesTest {
   /** The actors of a redeployed pattern have other runners than those before them. */
   @Test
   void aFormerHolderLeavesTheLeaseOfTheNextOneAlone() {
-    GateLease former = leaseOf("p");
-    GateLease next = leaseOf("p");
+    GatePermit former = leaseOf("p");
+    GatePermit next = leaseOf("p");
     assertThat(former.tryBegin(60_000, false)).isNull();
     former.release();
     assertThat(next.tryBegin(60_000, false)).isNotNull();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.TaskChange;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
@@ -21,13 +21,13 @@ class TaskWritesTest {
   @Test
   void onlyACancellationIsADirectWriteAndARemoval() {
     byte[] cancel = Command.of("p", new TaskChange.Cancel("k")).toBytes();
-    DirectWriteCheck.check(CommandView.checked(cancel), ENTRY_BYTES);
+    DirectWriteCheck.check(EncodedCommand.checked(cancel), ENTRY_BYTES);
     assertThat(RemovalCheck.isRemoval(cancel)).isTrue();
     for (TaskChange change : List.of(new TaskChange.Start("k", "n", Buffer.buffer()),
         new TaskChange.StoreOutcome("k", 1, Buffer.buffer()), new TaskChange.NoteFailure("k", 1, false, 1, "", 1))) {
       byte[] command = Command.of("p", change).toBytes();
       assertThat(catchThrowableOfType(BoroughException.class,
-          () -> DirectWriteCheck.check(CommandView.checked(command), ENTRY_BYTES)).code())
+          () -> DirectWriteCheck.check(EncodedCommand.checked(command), ENTRY_BYTES)).code())
           .isEqualTo(ErrorCode.FORBIDDEN);
       assertThat(RemovalCheck.isRemoval(command)).isFalse();
     }

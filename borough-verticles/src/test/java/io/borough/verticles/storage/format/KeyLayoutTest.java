@@ -94,7 +94,7 @@ class KeyLayoutTest {
     assertThat(HEX.formatHex(new AppliedState(1, 2, 3, 4, 5, 6).toBytes())).isEqualTo(dated);
     assertThat(AppliedState.read(HEX.parseHex(dated))).isEqualTo(new AppliedState(1, 2, 3, 4, 5, 6));
     assertThat(AppliedState.read(HEX.parseHex("01 " + first)))
-        .isEqualTo(new AppliedState(1, 2, 3, 0, AppliedDigestChain.NONE));
+        .isEqualTo(new AppliedState(1, 2, 3, 0, RunningDigest.NONE));
     assertThat(AppliedState.read(new AppliedState(-1, -1, 0, 0, 1).toBytes())).isEqualTo(AppliedState.NOTHING);
   }
 

@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Replays the shards of many partitions one after another, so that each file of a route is read once. It follows both
- * halves of a split. Its reader must heed erasures. One thread; blocks, and fails as {@link Replay} does.
+ * halves of a split. Its reader must heed erasures. One thread; blocks, and fails as {@link PartitionReplay} does.
  */
 public final class ReplayOfMany {
   private final BackupTarget target;
@@ -92,7 +92,7 @@ public final class ReplayOfMany {
           replay.store().snapshot(snapshot);
           past = StoreSeed.make(start.shard(), newFolder(), snapshot, false);
         }
-        replay.advance(Replay.END, entry -> replay.store()
+        replay.advance(PartitionReplay.END, entry -> replay.store()
             .apply(entry.term(), entry.index(), entry.commands(), reader::isChosen)
             .stream().filter(write -> write.command() != null)
             .forEach(write -> reader.add(write.command().partition(), write)));

@@ -193,7 +193,7 @@ public final class Restore {
     };
     long term;
     try (ShardReplay replay = new ShardReplay(target, start, group.folder(), seedsChild, progress, environment)) {
-      replay.advance(Replay.END);
+      replay.advance(PartitionReplay.END);
       StoreSeed store = replay.store();
       store.fit(replay.arc()); // before the erasures, whose rewrite then drops the other half's bytes too
       long revision = store.revision();

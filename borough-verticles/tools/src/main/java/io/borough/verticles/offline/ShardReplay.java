@@ -14,7 +14,7 @@ import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.backup.store.MomentId;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.StoreSeed;
-import io.borough.verticles.storage.format.AppliedDigestChain;
+import io.borough.verticles.storage.format.RunningDigest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -245,8 +245,8 @@ final class ShardReplay implements AutoCloseable {
   }
 
   private boolean digestsDiffer() {
-    return store.digest() != cut.digest() && store.digest() != AppliedDigestChain.NONE
-        && cut.digest() != AppliedDigestChain.NONE;
+    return store.digest() != cut.digest() && store.digest() != RunningDigest.NONE
+        && cut.digest() != RunningDigest.NONE;
   }
 
   private BoroughException gapBefore(long index) {

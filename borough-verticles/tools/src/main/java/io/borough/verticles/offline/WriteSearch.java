@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * one shard of a backup after the other, each with the shards that splits have made of it. It leaves out an erasure and
  * all writes before it.
  *
- * <p>One thread; blocks, and fails as a {@link Replay} does.
+ * <p>One thread; blocks, and fails as a {@link PartitionReplay} does.
  */
 public final class WriteSearch {
   private static final int MAX_NAMES = 16_384; // about 3 MiB of heap, and 20 MiB with the longest names

@@ -85,7 +85,8 @@ class RecordedErasuresTest {
     assertThat(restoredPartitions()).containsExactly("q");
     assertThat(await(ledger.holders(successor)).apply(new CompleteErasure("", 0, 0, 3_000, 3_500, 0)))
         .containsExactly(log.id().toString());
-    try (Replay replay = Replay.open(log.target(), log.id(), "p", Replay.END, folder, bytes -> { })) {
+    try (PartitionReplay replay =
+        PartitionReplay.open(log.target(), log.id(), "p", PartitionReplay.END, folder, bytes -> { })) {
       assertThatThrownBy(() -> replay.export(line -> { })).hasMessageContaining("was erased at");
     }
   }

@@ -98,8 +98,8 @@ class SplitReplayTest {
         .flatMap(found -> found.problems().stream()).toList();
   }
 
-  private Replay open(long timeMs) throws IOException {
-    return Replay.open(log.target(), log.id(), UPPER_NAME, timeMs, folder, bytes -> { });
+  private PartitionReplay open(long timeMs) throws IOException {
+    return PartitionReplay.open(log.target(), log.id(), UPPER_NAME, timeMs, folder, bytes -> { });
   }
 
   @Test
@@ -112,10 +112,10 @@ class SplitReplayTest {
     put(4_000, UPPER_NAME, "b");
     log.moment(5_000);
 
-    try (Replay replay = open(2_200)) {
+    try (PartitionReplay replay = open(2_200)) {
       assertThat(replay.export(line -> { }).entries()).isOne();
       List<Long> times = new ArrayList<>();
-      replay.advance(Replay.END, write -> times.add(write.timeMs()));
+      replay.advance(PartitionReplay.END, write -> times.add(write.timeMs()));
       assertThat(times).containsExactly(4_000L);
     }
     assertThat(restore(chain().toMoment(2_500))).containsExactly((long) NAMES.size());
@@ -153,10 +153,10 @@ class SplitReplayTest {
         "--from=" + folder.resolve("target"), "--since=1970-01-01T00:00:" + since).out().lines())
         .hasSameSizeAs(NAMES).allMatch(line -> line.endsWith("\"writes\":" + writes + "}")));
     for (String name : NAMES) {
-      try (Replay replay = Replay.open(log.target(), log.id(), name, 2_000, folder, bytes -> { })) {
+      try (PartitionReplay replay = PartitionReplay.open(log.target(), log.id(), name, 2_000, folder, bytes -> { })) {
         assertThat(replay.export(line -> { }).entries()).isOne();
         List<Long> times = new ArrayList<>();
-        replay.advance(Replay.END, write -> times.add(write.timeMs()));
+        replay.advance(PartitionReplay.END, write -> times.add(write.timeMs()));
         assertThat(times).containsExactly(2_100L, 3_100L, 4_100L);
         assertThat(replay.export(line -> { }).entries()).isEqualTo(4);
       }
@@ -205,7 +205,7 @@ class SplitReplayTest {
 
     assertThat(new ChainVerifier(log.target(), line -> { }).verify(log.id(), true).problems()).singleElement()
         .asString().contains("does not continue shard 2");
-    assertThatThrownBy(() -> open(Replay.END)).hasMessageContainingAll("the log of shard 2", "has a gap");
+    assertThatThrownBy(() -> open(PartitionReplay.END)).hasMessageContainingAll("the log of shard 2", "has a gap");
     assertThatThrownBy(() -> restore(chain().toNewest())).hasMessageContainingAll("the log of shard 2", "has a gap");
   }
 
@@ -216,7 +216,7 @@ class SplitReplayTest {
     log.splits().replaceAll(split -> new Moment.Split(split.parent(), split.index() + 1, split.child(), MIDDLE));
     log.moment(3_000);
 
-    assertThatThrownBy(() -> open(Replay.END)).hasMessageContaining("lacks the split that makes shard 2");
+    assertThatThrownBy(() -> open(PartitionReplay.END)).hasMessageContaining("lacks the split that makes shard 2");
     assertThatThrownBy(() -> restore(chain().toNewest())).hasMessageContaining("lacks the split that makes shard 2");
   }
 
@@ -227,7 +227,7 @@ class SplitReplayTest {
     log.backup(2_000, 0, MIDDLE);
 
     assertThat(problems()).isEmpty();
-    try (Replay replay = open(Replay.END)) {
+    try (PartitionReplay replay = open(PartitionReplay.END)) {
       assertThat(replay.export(line -> { }).entries()).isOne();
     }
     assertThat(restore(chain().toNewest())).containsExactly(LOWER_NAMES, NAMES.size() - LOWER_NAMES);
@@ -251,7 +251,7 @@ class SplitReplayTest {
 
   private void assertRefused(String cause) throws IOException {
     assertThat(problems()).isNotEmpty().allMatch(problem -> problem.contains(cause));
-    assertThatThrownBy(() -> open(Replay.END)).hasMessageContaining(cause);
+    assertThatThrownBy(() -> open(PartitionReplay.END)).hasMessageContaining(cause);
     assertThatThrownBy(() -> restore(chain().toNewest())).hasMessageContaining(cause);
   }
 }

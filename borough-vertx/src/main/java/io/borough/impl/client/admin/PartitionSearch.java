@@ -47,7 +47,7 @@ public final class PartitionSearch {
    */
   public record Found(List<String> names, String cursor, double searched) {}
 
-  /** Reads a page from one shard, as {@link PartitionNames#page} does. */
+  /** Reads a page from one shard, as {@link NameStream#page} does. */
   interface Pages {
     Future<Page<String, String>> read(Position<String> from, int limit, long searchMs);
   }
@@ -105,7 +105,7 @@ public final class PartitionSearch {
   public static Future<Found> run(ClientState state, String prefix, String cursor, int limit, long searchMs,
       Deadline deadline) {
     return new PartitionSearch(
-        (from, most, pageMs) -> PartitionNames.page(state, prefix, from, most, pageMs, deadline.remainingMs()),
+        (from, most, pageMs) -> NameStream.page(state, prefix, from, most, pageMs, deadline.remainingMs()),
         positionOf(cursor), limit, Deadline.after(state.ticker(), searchMs)).run();
   }
 

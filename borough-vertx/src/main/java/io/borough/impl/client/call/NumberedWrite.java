@@ -9,7 +9,7 @@ import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
@@ -78,7 +78,7 @@ public final class NumberedWrite {
           ErrorCode code = Failures.of(answer.cause()).code();
           if (code == ErrorCode.INVALID_ARGUMENT && node.parts().routes().featureLevel() == FeatureLevel.BASE) {
             // A leader that knows no feature levels takes a newer kind of change for a malformed one.
-            Feature.requireForWrite(CommandView.checked(command).level(), FeatureLevel.BASE);
+            Feature.requireForWrite(EncodedCommand.checked(command).level(), FeatureLevel.BASE);
           }
           if (code != ErrorCode.SESSION_EXPIRED || session >= MAX_SESSIONS) {
             return Future.failedFuture(answer.cause());

@@ -5,7 +5,7 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.client.scan.ScanPages;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.TaskMessages.ListedTask;
 import io.borough.impl.message.TaskMessages.TasksPage;
@@ -86,7 +86,7 @@ public final class ImportDifference {
     }
     endDeletes();
     if (!wanted.equals(now) || now instanceof ExportLine.End
-        || now instanceof ExportLine.Timer timer && timer.id().equals(ImportMark.ID)) { // a mark may replace it
+        || now instanceof ExportLine.Timer timer && timer.id().equals(ImportFlag.ID)) { // a mark may replace it
       writes.add(wanted, wantedNumber);
     }
     wanted = null;

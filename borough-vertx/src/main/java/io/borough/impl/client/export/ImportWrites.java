@@ -14,7 +14,7 @@ import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.command.EncodedMutations;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.message.ExportItem;
 import io.borough.impl.topology.Feature;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * Turns the lines of one import into commands. It collects up to {@code maxBatchBytes}: if the export ends by then, one
- * command replaces the partition. Otherwise the commands follow each other under an {@link ImportMark}.
+ * command replaces the partition. Otherwise the commands follow each other under an {@link ImportFlag}.
  *
  * <p>Thread: the importer's context. One command is open at a time, and no line is added meanwhile.
  */
@@ -110,7 +110,7 @@ final class ImportWrites {
   /** Takes a mutation that removes something which the export lacks, and the bytes of its keys. */
   void remove(Mutation removal, int bytes) {
     Waiting next = new Waiting(removal, bytes, 0);
-    if (removal instanceof Mutation.RemoveTimer timer && timer.id().toString().equals(ImportMark.ID)) {
+    if (removal instanceof Mutation.RemoveTimer timer && timer.id().toString().equals(ImportFlag.ID)) {
       timerWithMarksId = next;
     } else {
       waiting.add(next);
@@ -144,7 +144,7 @@ final class ImportWrites {
       boolean byCron = timer.cron() != null && permit == null; // which would continue the present timer
       Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
       Waiting next = new Waiting(set, set.id().length() + counted.length(), number);
-      if (timer.id().equals(ImportMark.ID)) {
+      if (timer.id().equals(ImportFlag.ID)) {
         timerWithMarksId = next;
       } else {
         waiting.add(next);
@@ -183,14 +183,14 @@ final class ImportWrites {
   Future<Void> writeBatch() {
     several = true;
     if (markRevision != 0) {
-      return write(List.of(ImportMark.hasRevision(markRevision)), List.of()).mapEmpty();
+      return write(List.of(ImportFlag.hasRevision(markRevision)), List.of()).mapEmpty();
     } else if (!wasEmpty && unchanged == null) {
       return Future.failedFuture(notEmpty());
     }
     Mutation mark =
-        new Mutation.SetTimer(Buffer.buffer(ImportMark.ID), StoredTimer.of(null, 0).toBuffer(), ImportMark.AT_MS);
+        new Mutation.SetTimer(Buffer.buffer(ImportFlag.ID), StoredTimer.of(null, 0).toBuffer(), ImportFlag.AT_MS);
     Future<Long> first = unchanged != null ? writeFirst(List.of(mark))
-        : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportMark.hasRevision(0)),
+        : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportFlag.hasRevision(0)),
             List.of(mark));
     return first.map(revision -> {
       markRevision = revision;
@@ -201,14 +201,14 @@ final class ImportWrites {
   /** Writes the last batch, when the whole export was read and checked. */
   Future<Void> writeLast() {
     return (markRevision == 0 ? writeFirst(List.of())
-        : write(List.of(ImportMark.hasRevision(markRevision)),
-            List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportMark.ID), 0)))).mapEmpty();
+        : write(List.of(ImportFlag.hasRevision(markRevision)),
+            List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportFlag.ID), 0)))).mapEmpty();
   }
 
   /** Writes the first command of an import that replaces the partition. */
   private Future<Long> writeFirst(List<Mutation> marks) {
     List<Command.Condition> conditions = unchanged == null ? List.of()
-        : isRewindOfEmpty() ? List.of(unchanged, ImportMark.NO_OPEN_ERASURE) : List.of(unchanged);
+        : isRewindOfEmpty() ? List.of(unchanged, ImportFlag.NO_OPEN_ERASURE) : List.of(unchanged);
     List<Mutation> first =
         permit != null ? marks : Stream.concat(Stream.of(new Mutation.Drop()), marks.stream()).toList();
     return guard == null ? write(conditions, first) : guard.checkRest().compose(same -> write(conditions, first));
@@ -221,7 +221,7 @@ final class ImportWrites {
 
   private Future<Long> write(List<Command.Condition> conditions, List<Mutation> first) {
     Command command = new Command(partition.name(), 0, conditions, first)
-        .with(permit == null ? null : ImportMark.EXACT);
+        .with(permit == null ? null : ImportFlag.EXACT);
     return send(command, partition.deadlineAfter(partition.timeoutMs()), 1).transform(written -> {
       if (written.failed()) {
         inDoubt = several && written.cause() instanceof UnknownOutcomeException;

@@ -16,7 +16,7 @@ import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.RangeCondition;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -183,7 +183,7 @@ public final class BatchClient implements WriteBatch {
 
   private void expect(Condition condition, boolean isBatch) {
     count(condition.key().length(), isBatch);
-    refuse(conditions < Command.MAX_CONDITIONS ? null : CommandView.tooManyConditions());
+    refuse(conditions < Command.MAX_CONDITIONS ? null : EncodedCommand.tooManyConditions());
     if (bad == null) {
       conditions++;
       command.expect(condition.key(), condition.revision());

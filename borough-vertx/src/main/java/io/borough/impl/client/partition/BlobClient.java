@@ -37,14 +37,14 @@ import java.util.function.LongPredicate;
  *
  * <p>The key's value is a {@link BlobHead}. The chunks are the values of the keys that follow it: the key, a zero byte,
  * the blob's id and the chunk's number (4 bytes).
- * Until the head is written, the chunks have an {@link UploadLease}, so that they go when their writer has died. An id
+ * Until the head is written, the chunks have an {@link UploadClaim}, so that they go when their writer has died. An id
  * begins with the time at which it was made, so that chunks without a lease are found and removed too: by the next
  * change of the same blob, a day later.
  *
  * <p>A blob with a time to live has a head that expires, and a lease with the same time under the key, a zero byte and
  * the first 15 bytes of the id. Entries of one time expire in the order of their keys, so the head goes first. The key
  * differs from that of the upload's lease, which a late renewal could shorten, and readers seek past it. {@code
- * LeaseKeys} relies on the form of both keys.
+ * ClaimKeys} relies on the form of both keys.
  *
  * <p>Thread: the one that uses the stream, and the caller's context after its end.
  */
@@ -56,7 +56,7 @@ final class BlobClient {
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
   private final Partition partition;
-  private final Function<Buffer, UploadLease> leases; // by the prefix of the chunks
+  private final Function<Buffer, UploadClaim> leases; // by the prefix of the chunks
   private final Context context; // the caller's
   private final SizeLimits limits;
   private final Buffer key;
@@ -64,7 +64,7 @@ final class BlobClient {
   private final Environment environment;
   private LongPredicate condition = revision -> true;
 
-  BlobClient(Partition partition, Function<Buffer, UploadLease> leases, Context context, SizeLimits limits,
+  BlobClient(Partition partition, Function<Buffer, UploadClaim> leases, Context context, SizeLimits limits,
       Buffer key, NodeClock clock, Environment environment) {
     this.partition = partition;
     this.leases = leases;
@@ -157,7 +157,7 @@ final class BlobClient {
   private final class Writer {
     private final long beganMs = clock.wallMs();
     private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(environment.random().nextLong());
-    private final UploadLease lease = leases.apply(chunksOf(id));
+    private final UploadClaim lease = leases.apply(chunksOf(id));
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
     private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
     private final List<Buffer> waiting = new ArrayList<>(); // the chunks of the next batch; the last may not be full

@@ -207,8 +207,8 @@ public final class PartitionClient implements Partition {
   }
 
   /** Returns a lease, not acquired yet, on the keys that begin with a prefix. */
-  UploadLease lease(Buffer prefix) {
-    return new UploadLease(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs());
+  UploadClaim lease(Buffer prefix) {
+    return new UploadClaim(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs());
   }
 
   @Override

@@ -13,7 +13,7 @@ import io.borough.impl.async.OpenOperations;
 import io.borough.impl.client.call.PartitionCalls;
 import io.borough.impl.client.scan.ScanList;
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.topology.Feature;
 import io.vertx.core.Future;
@@ -74,7 +74,7 @@ final class TransactionClient implements Transaction {
       Long before = read.put(key, revision);
       changed |= before != null && before != revision;
       readBytes += before == null ? key.length() : 0;
-      BoroughException tooMuch = read.size() > Command.MAX_CONDITIONS ? CommandView.tooManyConditions()
+      BoroughException tooMuch = read.size() > Command.MAX_CONDITIONS ? EncodedCommand.tooManyConditions()
           : partition.limits().ofBatch(readBytes);
       return tooMuch != null ? partition.failed(tooMuch)
           : Future.succeededFuture(entry == null ? null : entry.value());

@@ -37,7 +37,7 @@ public final class BusCarrier implements Carrier {
   private final Vertx vertx;
   private final OwnMessages bus;
   private final String prefix;
-  private final ClusterManagerView membership;
+  private final ClusterManagerMembers membership;
   private final BusSenders speakers;
   private Receiver receiver; // this and all below are set by open
   private Context context;
@@ -51,7 +51,7 @@ public final class BusCarrier implements Carrier {
     this.vertx = vertx;
     this.bus = OwnMessages.of(vertx);
     this.prefix = "borough." + clusterName + ".";
-    this.membership = new ClusterManagerView(vertx);
+    this.membership = new ClusterManagerMembers(vertx);
     this.speakers = new BusSenders(membership::nodes);
   }
 

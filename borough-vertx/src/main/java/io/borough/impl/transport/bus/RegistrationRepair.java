@@ -22,13 +22,13 @@ public final class RegistrationRepair {
   private static final EscapingLog LOG = new EscapingLog(RegistrationRepair.class);
 
   private final Context context;
-  private final ClusterManagerView membership;
+  private final ClusterManagerMembers membership;
   private final String address;
   private List<RegistrationInfo> registrations = List.of(); // the entries found last
   private boolean checking;
   private boolean closed;
 
-  public RegistrationRepair(Context context, ClusterManagerView membership, String address) {
+  public RegistrationRepair(Context context, ClusterManagerMembers membership, String address) {
     this.context = context;
     this.membership = membership;
     this.address = address;

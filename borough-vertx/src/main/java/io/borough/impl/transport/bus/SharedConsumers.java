@@ -29,7 +29,7 @@ public final class SharedConsumers implements Shareable {
   private static final long QUIET_MS = 250;
 
   private final Vertx vertx;
-  private final ClusterManagerView cluster;
+  private final ClusterManagerMembers cluster;
   private final StickySelector selector; // null on a bus that is not clustered
   private final Map<String, Address> addresses = new ConcurrentHashMap<>(); // the selector reads it on any thread
   private final List<Predicate<String>> alsoSticky = new CopyOnWriteArrayList<>();
@@ -49,7 +49,7 @@ public final class SharedConsumers implements Shareable {
 
   private SharedConsumers(Vertx vertx) {
     this.vertx = vertx;
-    this.cluster = new ClusterManagerView(vertx);
+    this.cluster = new ClusterManagerMembers(vertx);
     this.selector =
         cluster.isAlone() ? null : StickySelector.install(vertx.eventBus(), cluster.ownNodeId(), this::isSticky);
   }

@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 final class UnannouncedNodes {
   private final Context context;
-  private final ClusterManagerView membership;
+  private final ClusterManagerMembers membership;
   private final String address;
   private final String formerAddress;
 
@@ -28,7 +28,7 @@ final class UnannouncedNodes {
    * @param address the address of which each node has one consumer
    * @param formerAddress the address of which each node of this version and of older versions has one consumer
    */
-  UnannouncedNodes(Context context, ClusterManagerView membership, String address, String formerAddress) {
+  UnannouncedNodes(Context context, ClusterManagerMembers membership, String address, String formerAddress) {
     this.context = context;
     this.membership = membership;
     this.address = address;

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 class PartitionNamesContractTest extends FailingPullStreamContract<String> {
   @Override
   protected ReadStream<String> stream(int count, BoroughException failure) {
-    return new PartitionNames(vertx.getOrCreateContext(), (from, limit) -> {
+    return new NameStream(vertx.getOrCreateContext(), (from, limit) -> {
       int first = (int) from.point();
       if (first == count) {
         return failure == null ? Future.succeededFuture(new Page<>(List.of(), null, ShardWalk.LAST_HASH))

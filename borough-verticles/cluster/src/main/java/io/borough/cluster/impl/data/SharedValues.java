@@ -2,9 +2,9 @@ package io.borough.cluster.impl.data;
 
 import io.borough.Borough;
 import io.borough.Partition;
-import io.borough.cluster.impl.Contexts;
+import io.borough.cluster.impl.CallWarnings;
+import io.borough.cluster.impl.ContextInternals;
 import io.borough.cluster.impl.PartitionNames;
-import io.borough.cluster.impl.RefusalLog;
 import io.borough.cluster.impl.value.AllowedClasses;
 import io.borough.cluster.impl.value.EntryFormat;
 import io.borough.cluster.impl.value.EntryFormat.Key;
@@ -38,7 +38,7 @@ public final class SharedValues {
   private final Context context;
   private final RecentKeys recentKeys = new RecentKeys();
   private final Set<Class<?>> keyClasses = ConcurrentHashMap.newKeySet(); // the checked ones of the allowed classes
-  private final RefusalLog refusals = new RefusalLog();
+  private final CallWarnings refusals = new CallWarnings();
   private final Map<String, CounterWriter> writers = new HashMap<>(); // of the busy counters; belongs to the context
   private volatile boolean closed;
 
@@ -49,7 +49,7 @@ public final class SharedValues {
     this.names = names;
     this.format = new EntryFormat(allowed);
     this.ids = ids;
-    this.context = Contexts.detached(vertx);
+    this.context = ContextInternals.detached(vertx);
   }
 
   /** Returns the map of a name. */
@@ -69,7 +69,7 @@ public final class SharedValues {
       return Future.succeededFuture();
     }
     closed = true;
-    Promise<Void> ended = Contexts.callersPromise(vertx);
+    Promise<Void> ended = ContextInternals.callersPromise(vertx);
     context.runOnContext(ignored -> Future.join(writers.values().stream().map(CounterWriter::stop).toList())
         .onComplete(all -> ended.complete()));
     return ended.future();
@@ -77,7 +77,7 @@ public final class SharedValues {
 
   /** Runs a call of the API: its result, also what it throws, completes a future of the caller's context. */
   <T> Future<T> call(Supplier<Future<T>> work) {
-    Promise<T> result = Contexts.callersPromise(vertx);
+    Promise<T> result = ContextInternals.callersPromise(vertx);
     try {
       (closed ? SharedValues.<T>refuseAsClosed() : work.get()).onComplete(result);
     } catch (RuntimeException e) {

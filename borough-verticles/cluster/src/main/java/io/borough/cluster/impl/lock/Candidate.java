@@ -2,8 +2,8 @@ package io.borough.cluster.impl.lock;
 
 import io.borough.Borough;
 import io.borough.cluster.FencedLock;
+import io.borough.cluster.impl.CallWarnings;
 import io.borough.cluster.impl.Deployed;
-import io.borough.cluster.impl.RefusalLog;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -44,7 +44,7 @@ final class Candidate extends VerticleBase {
   private final long stopMs;
   private final long lostMs;
   private final Consumer<Candidate> onRetired;
-  private final RefusalLog log = new RefusalLog();
+  private final CallWarnings log = new CallWarnings();
   private Future<Void> round = Future.succeededFuture();
   private Promise<Void> ending = Promise.promise(); // completes when the present round is to end
   private long pauseMs = FIRST_PAUSE_MS;

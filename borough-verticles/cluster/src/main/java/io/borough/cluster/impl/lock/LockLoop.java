@@ -1,7 +1,7 @@
 package io.borough.cluster.impl.lock;
 
 import io.borough.cluster.impl.ClockAndIds;
-import io.borough.cluster.impl.Contexts;
+import io.borough.cluster.impl.ContextInternals;
 import io.borough.error.ErrorCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -19,7 +19,7 @@ final class LockLoop {
 
   LockLoop(Vertx vertx, ClockAndIds given) {
     this.vertx = vertx;
-    this.context = Contexts.detached(vertx);
+    this.context = ContextInternals.detached(vertx);
     this.given = given;
   }
 

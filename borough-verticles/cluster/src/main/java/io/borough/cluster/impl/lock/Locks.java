@@ -1,9 +1,9 @@
 package io.borough.cluster.impl.lock;
 
 import io.borough.Borough;
+import io.borough.cluster.impl.CallWarnings;
 import io.borough.cluster.impl.ClockAndIds;
 import io.borough.cluster.impl.PartitionNames;
-import io.borough.cluster.impl.RefusalLog;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -33,7 +33,7 @@ public final class Locks {
   private final PartitionNames names;
   private final Duration lease;
   private final Map<String, LockQueue> queues = new HashMap<>(); // by partition
-  private final RefusalLog log = new RefusalLog();
+  private final CallWarnings log = new CallWarnings();
   private boolean closed;
 
   /** Creates the locks of a namespace; does no I/O. */

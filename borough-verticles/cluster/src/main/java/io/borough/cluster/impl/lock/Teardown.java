@@ -1,6 +1,6 @@
 package io.borough.cluster.impl.lock;
 
-import io.borough.cluster.impl.Contexts;
+import io.borough.cluster.impl.ContextInternals;
 import io.borough.cluster.impl.Deployed;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,7 +48,7 @@ final class Teardown {
    */
   Teardown(Vertx vertx, Deployed root, Future<?> started, BiConsumer<String, Throwable> report) {
     this.vertx = vertx;
-    this.loop = Contexts.detached(vertx);
+    this.loop = ContextInternals.detached(vertx);
     this.started = started;
     this.report = report;
     parents.put(root, null);

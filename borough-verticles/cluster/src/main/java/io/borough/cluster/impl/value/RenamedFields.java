@@ -1,6 +1,6 @@
 package io.borough.cluster.impl.value;
 
-import io.borough.cluster.impl.RefusalLog;
+import io.borough.cluster.impl.CallWarnings;
 import java.io.InvalidObjectException;
 import java.io.ObjectStreamClass;
 import java.io.ObjectStreamField;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * looks the same, so the finding is a warning unless the options ask for a refusal. Thread: any.
  */
 final class RenamedFields {
-  private final RefusalLog log = new RefusalLog();
+  private final CallWarnings log = new CallWarnings();
   private final boolean refuses;
 
   RenamedFields(boolean refuses) {

@@ -12,7 +12,7 @@ import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.Ack;
-import io.borough.impl.message.GateLease;
+import io.borough.impl.message.GatePermit;
 import io.borough.impl.message.RaftMessages.BeginTurn;
 import io.borough.impl.message.RaftMessages.EndTurn;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -66,7 +66,7 @@ public final class BatcherWalk {
   private final Deque<Write> queue = new ArrayDeque<>();
   private final List<Flight> flights = new ArrayList<>();
   private final Map<String, Gate> gates = new TreeMap<>();
-  private final Map<String, GateLease> leases = new HashMap<>(); // the last that each partition has got
+  private final Map<String, GatePermit> leases = new HashMap<>(); // the last that each partition has got
   private final Map<String, Long> offers = new HashMap<>(); // 0 for a lease without one
   private final Map<String, Gate> leased = new TreeMap<>(); // turns of which the batcher does not know yet
   private final Map<String, Long> lastWrites = new HashMap<>();
@@ -218,7 +218,7 @@ public final class BatcherWalk {
   private boolean beginByLease(String partition) {
     Gate gate = new Gate();
     BeginTurn asked = new BeginTurn(SHARD, partition, 1, false, oneOf(50, 300), random.nextBoolean());
-    GateLease lease = leases.get(partition);
+    GatePermit lease = leases.get(partition);
     gate.begun = lease == null ? null : lease.tryBegin(asked.openMs(), asked.takesMessages());
     long offer = lease == null ? 0 : offers.getOrDefault(partition, 0L);
     assertThat(gate.begun).as("the turn of a lease")

@@ -25,7 +25,7 @@ class MutationTest {
 
   @Test
   void withoutTheReceiversMarkAMessageTakesEffectTwice() throws Exception {
-    replace("handler/turn/MessageTurn.java", "return formerMark >= message.number();", "return false;");
+    replace("actor/MessageTurn.java", "return formerMark >= message.number();", "return false;");
     assertThat(failure("Transfers")).containsPattern("the effects of Payment.*(CREDITED, CREDITED|UNDONE, UNDONE)");
   }
 
@@ -37,7 +37,7 @@ class MutationTest {
 
   @Test
   void withoutTheLookUpOfStoredRepliesARequestTakesEffectTwice() throws Exception {
-    replace("handler/turn/ActorTurns.java", "request.mayBeKnown() ? chain.storedReply", "false ? chain.storedReply");
+    replace("actor/ActorTurns.java", "request.mayBeKnown() ? chain.storedReply", "false ? chain.storedReply");
     assertThat(failure("Transfers")).containsPattern("the effects of Payment.*SENT, SENT");
   }
 
@@ -63,7 +63,7 @@ class MutationTest {
 
   @Test
   void withoutTheOrderOfCommitsSubscribersGetMessagesOutOfOrder() throws Exception {
-    replace("handler/turn/CommitOrder.java", "fill(place, () -> reported.complete(applied))",
+    replace("actor/CommitOrder.java", "fill(place, () -> reported.complete(applied))",
         "{ places.remove(place); reported.complete(applied); report(); }");
     assertThat(failure("Subscriptions")).containsPattern("calls the commit handler of turn|a follower's next message");
   }

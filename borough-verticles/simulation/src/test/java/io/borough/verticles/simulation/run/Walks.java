@@ -1,7 +1,7 @@
 package io.borough.verticles.simulation.run;
 
 import io.borough.impl.probe.Probes;
-import io.borough.verticles.handler.turn.TurnWalks;
+import io.borough.verticles.actor.TurnWalks;
 import io.borough.verticles.shard.outbox.QueuesWalk;
 import io.borough.verticles.shard.time.DriversWalk;
 import io.borough.verticles.shard.write.BatcherWalk;

@@ -18,7 +18,7 @@ import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.PartitionReplay;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
@@ -189,7 +189,7 @@ public final class ExportCommands {
         return false;
       }
       BackupChoice choice = new BackupChoice(from, backup, cluster);
-      try (BackupTarget target = choice.open(); Replay replay = replay(target, choice.in(target))) {
+      try (BackupTarget target = choice.open(); PartitionReplay replay = replay(target, choice.in(target))) {
         String time = TimeFlag.text(replay.timeMs());
         export(replay::exportTo, JsonObject.of("time", time, "backup", replay.backup().id().toString()));
         console().err().println("this is the state at " + time);
@@ -209,7 +209,7 @@ public final class ExportCommands {
       }
     }
 
-    private Replay replay(BackupTarget target, BackupId id) throws CommandException {
+    private PartitionReplay replay(BackupTarget target, BackupId id) throws CommandException {
       LongConsumer progress = new ProgressLines(console()).adding("reading the partition's shard");
       try {
         if (atMs == null) {
@@ -218,8 +218,9 @@ public final class ExportCommands {
               backup == null).ifPresent(warning -> console().warn("borough export", warning));
         }
         return atMs == null && backup != null
-            ? Replay.of(target, target.manifest(id), partitionName(), scratch.folder(), progress)
-            : Replay.open(target, id, partitionName(), atMs == null ? Replay.END : atMs, scratch.folder(), progress);
+            ? PartitionReplay.of(target, target.manifest(id), partitionName(), scratch.folder(), progress)
+            : PartitionReplay.open(target, id, partitionName(), atMs == null ? PartitionReplay.END : atMs,
+                scratch.folder(), progress);
       } catch (IOException e) {
         throw scratch.unusable(e);
       }

@@ -18,7 +18,7 @@ import io.borough.verticles.cli.shell.ProgressLines;
 import io.borough.verticles.cli.shell.TextTable;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.io.SystemErrors;
-import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.PartitionReplay;
 import io.borough.verticles.offline.WriteSearch;
 import io.borough.verticles.offline.history.Event;
 import io.borough.verticles.offline.history.FormerValues;
@@ -58,7 +58,7 @@ public final class HistoryCommand extends PartitionCommand {
 
   @Option(names = "--until", paramLabel = "TIME", converter = TimeFlag.class,
       description = "Only writes up to this time.")
-  private long untilMs = Replay.END;
+  private long untilMs = PartitionReplay.END;
 
   @Option(names = "--backup", paramLabel = "ID",
       description = "As --of-cluster, by any backup of that cluster.")
@@ -162,7 +162,7 @@ public final class HistoryCommand extends PartitionCommand {
   }
 
   /** Refuses a name with a star unless the replay has met a partition of that name. */
-  static void requireNoPattern(String name, Replay replay) throws CommandException {
+  static void requireNoPattern(String name, PartitionReplay replay) throws CommandException {
     if (name.contains("*") && !replay.knowsPartition()) {
       throw new CommandException(ExitCodes.FAILED, "this command takes no pattern, and no partition has the name "
           + name + "; 'borough partitions --prefix' lists names");
@@ -172,7 +172,7 @@ public final class HistoryCommand extends PartitionCommand {
   /** Lists a partition's writes. Returns false, and prints nothing, if no partition has this name with a star. */
   private boolean listWrites(BackupTarget target, BackupId any, long startMs, long erasedAt)
       throws IOException, CommandException {
-    try (Replay replay = open(target, any, startMs); OutputStream out = stdout()) {
+    try (PartitionReplay replay = open(target, any, startMs); OutputStream out = stdout()) {
       if (replay.isErasedLater() || replay.revision() < erasedAt) {
         console().warn(NAME, "the partition was erased, and its writes from before the erasure are left out");
       }
@@ -239,15 +239,15 @@ public final class HistoryCommand extends PartitionCommand {
     String gap = untilMs > route.timeMs() ? chain.gapAfter(route) : null;
     if (gap != null) {
       throw new CommandException(ExitCodes.FAILED, gap + ". Give that time as --until, or a --since after the gap");
-    } else if (untilMs != Replay.END && !chain.hasMomentFrom(untilMs)) {
+    } else if (untilMs != PartitionReplay.END && !chain.hasMomentFrom(untilMs)) {
       console().warn(NAME, "the log ends at " + TimeFlag.text(route.timeMs()) + ", so later writes are left out");
     }
   }
 
-  private Replay open(BackupTarget target, BackupId any, long startMs) throws CommandException {
+  private PartitionReplay open(BackupTarget target, BackupId any, long startMs) throws CommandException {
     boolean isQuiet = partitionName().contains("*") && !console().errTerminal(); // as the search that may follow
     try {
-      return Replay.open(target, any, partitionName(), startMs, scratch.folder(),
+      return PartitionReplay.open(target, any, partitionName(), startMs, scratch.folder(),
           isQuiet ? bytes -> { } : new ProgressLines(console()).adding("reading the partition's shard"));
     } catch (IOException e) {
       throw scratch.unusable(e);

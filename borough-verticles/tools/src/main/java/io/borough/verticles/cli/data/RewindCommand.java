@@ -15,7 +15,7 @@ import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.PartitionReplay;
 import io.borough.verticles.offline.ScratchFolder;
 import io.borough.verticles.offline.history.RewindPlan;
 import io.borough.verticles.offline.history.TaskLines;
@@ -124,7 +124,7 @@ public final class RewindCommand extends PartitionCommand {
     cluster = new ServingCluster(node, console());
     BackupChoice choice = new BackupChoice(from, backup, null);
     try (BackupTarget target = choice.open(); ScratchFolder folder = scratchFolder();
-        Replay replay = open(target, cluster.backupIn(target, choice))) {
+        PartitionReplay replay = open(target, cluster.backupIn(target, choice))) {
       rewind(target, replay, folder.path());
     } catch (BoroughException e) {
       throw CommandException.of(e);
@@ -156,14 +156,15 @@ public final class RewindCommand extends PartitionCommand {
     }
   }
 
-  private Replay open(BackupTarget target, BackupId id) throws IOException {
+  private PartitionReplay open(BackupTarget target, BackupId id) throws IOException {
     cluster.makeMoment(NAME);
     LongConsumer progress = new ProgressLines(console()).adding("reading the partition's shard");
-    return backup != null ? Replay.of(target, target.manifest(id), partitionName(), scratch.folder(), progress)
-        : Replay.open(target, id, partitionName(), atMs != null ? atMs : beforeMs - 1, scratch.folder(), progress);
+    return backup != null ? PartitionReplay.of(target, target.manifest(id), partitionName(), scratch.folder(), progress)
+        : PartitionReplay.open(target, id, partitionName(), atMs != null ? atMs : beforeMs - 1, scratch.folder(),
+            progress);
   }
 
-  private void rewind(BackupTarget target, Replay replay, Path folder) throws IOException, CommandException {
+  private void rewind(BackupTarget target, PartitionReplay replay, Path folder) throws IOException, CommandException {
     Path past = folder.resolve("past");
     Path selected = folder.resolve("selected");
     Path present = folder.resolve("present");
@@ -215,11 +216,11 @@ public final class RewindCommand extends PartitionCommand {
     return !keepTasks && notExact == null && gateway.importsTasks();
   }
 
-  private void readLog(BackupTarget target, Replay replay, Consumer<AppliedWrite> writes) {
+  private void readLog(BackupTarget target, PartitionReplay replay, Consumer<AppliedWrite> writes) {
     try {
       Chain chain = target.log().chain(replay.backup().id());
       Chain.Route route = replay.extend(chain);
-      replay.advance(Replay.END, writes);
+      replay.advance(PartitionReplay.END, writes);
       String gap = chain.gapAfter(route);
       unread = gap != null ? gap : cluster.whyBehind(chain);
     } catch (BoroughException e) { // the past state is intact, so --force may still use it
@@ -227,7 +228,8 @@ public final class RewindCommand extends PartitionCommand {
     }
   }
 
-  private void readNewLog(BackupTarget target, Replay replay, Consumer<AppliedWrite> writes) throws IOException {
+  private void readNewLog(BackupTarget target, PartitionReplay replay,
+      Consumer<AppliedWrite> writes) throws IOException {
     if (unread == null) {
       cluster.makeMoment(NAME);
       readLog(target, replay, writes);
@@ -285,7 +287,7 @@ public final class RewindCommand extends PartitionCommand {
   }
 
   /** The import's own check misses a write that leaves the export as it was, or that comes between its batches. */
-  private void reportUnplannedWrites(BackupTarget target, Replay replay) throws IOException, CommandException {
+  private void reportUnplannedWrites(BackupTarget target, PartitionReplay replay) throws IOException, CommandException {
     String since = TimeFlag.text(replay.timeMs() - 1);
     UnplannedWrites late = new UnplannedWrites();
     readNewLog(target, replay, late);

@@ -1,11 +1,11 @@
 package io.borough.verticles.offline.history;
 
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 
 /** Visits only what a command does to entries. A put that expires is visited as any put. */
-interface EntryVisitor extends CommandView.Visitor<RuntimeException> {
+interface EntryVisitor extends EncodedCommand.Visitor<RuntimeException> {
   @Override
   default void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) {
     put(key, keyLength, value, valueLength);

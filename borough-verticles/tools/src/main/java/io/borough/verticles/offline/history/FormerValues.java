@@ -1,7 +1,7 @@
 package io.borough.verticles.offline.history;
 
 import io.borough.KeyRange;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
@@ -27,10 +27,10 @@ public final class FormerValues {
   }
 
   /** Forgets the last entry, and reads what the commands of the next one may replace. */
-  public void readAhead(List<CommandView> commands) {
+  public void readAhead(List<EncodedCommand> commands) {
     values.clear();
     bytes = 0;
-    for (CommandView command : commands) {
+    for (EncodedCommand command : commands) {
       if (command.isSupported() && !command.isMalformed() && command.partition().equals(partition)) {
         command.forEach(new Reader(command.bytes()));
       }

@@ -5,9 +5,9 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.client.export.ExportLine;
 import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.export.ImportDifference;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.options.BoroughOptions;
-import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.PartitionReplay;
 import io.borough.verticles.offline.history.Event.Kind;
 import io.borough.verticles.storage.AppliedWrite;
 import io.vertx.core.buffer.Buffer;
@@ -48,7 +48,7 @@ public final class RewindPlan {
   }
 
   /** Writes the past state to a file. */
-  public void save(Replay replay, Path past) throws IOException {
+  public void save(PartitionReplay replay, Path past) throws IOException {
     save(replay::export, past);
   }
 
@@ -117,7 +117,7 @@ public final class RewindPlan {
   }
 
   static boolean isImportMark(ExportLine.Timer timer) {
-    return timer.id().equals(ImportMark.ID) && timer.dueMs() == ImportMark.AT_MS;
+    return timer.id().equals(ImportFlag.ID) && timer.dueMs() == ImportFlag.AT_MS;
   }
 
   private static void requireNoImport(ExportLine.Timer timer) {

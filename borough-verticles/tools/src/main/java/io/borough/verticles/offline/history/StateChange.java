@@ -1,6 +1,6 @@
 package io.borough.verticles.offline.history;
 
-import io.borough.verticles.gateway.syntax.FieldChanges;
+import io.borough.verticles.gateway.syntax.JsonDiff;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,20 +13,20 @@ import java.util.List;
  * @param after null for a deletion
  * @param fields null unless both values are JSON
  */
-record StateChange(boolean isKnown, Buffer before, Buffer after, FieldChanges fields) {
+record StateChange(boolean isKnown, Buffer before, Buffer after, JsonDiff fields) {
   static StateChange of(boolean isKnown, Buffer before, Buffer after) {
-    return new StateChange(isKnown, before, after, FieldChanges.between(before, after));
+    return new StateChange(isKnown, before, after, JsonDiff.between(before, after));
   }
 
   /** Returns what follows the key on each line: the whole values, or else each field that has changed. */
   List<String> texts(boolean whole) {
-    FieldChanges shown = whole ? null : before == null ? fieldsOfFirstValue() : fields;
+    JsonDiff shown = whole ? null : before == null ? fieldsOfFirstValue() : fields;
     String unknown = isKnown ? "" : " (the former value was not read)";
     if (shown == null || shown.count() == 0) {
       return List.of(text(before, after, whole) + unknown);
     }
     List<String> texts = new ArrayList<>();
-    for (FieldChanges.Change field : shown.first()) {
+    for (JsonDiff.Change field : shown.first()) {
       texts.add((field.path().isEmpty() ? "" : " " + ShownBytes.value(Buffer.buffer(field.path())))
           + (field.after() == null ? " removed" : "") + text(bytesOf(field.before()), bytesOf(field.after()), false)
           + unknown);
@@ -38,9 +38,9 @@ record StateChange(boolean isKnown, Buffer before, Buffer after, FieldChanges fi
   }
 
   /** Returns the fields of a new object that one line would cut, or null. */
-  private FieldChanges fieldsOfFirstValue() {
+  private JsonDiff fieldsOfFirstValue() {
     return after != null && ShownBytes.isCut(after) && after.getByte(0) == '{'
-        ? FieldChanges.between(Buffer.buffer("{}"), after) : null;
+        ? JsonDiff.between(Buffer.buffer("{}"), after) : null;
   }
 
   private static Buffer bytesOf(String json) {

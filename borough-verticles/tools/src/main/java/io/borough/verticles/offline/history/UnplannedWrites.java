@@ -1,7 +1,7 @@
 package io.borough.verticles.offline.history;
 
 import io.borough.impl.command.Command.Condition;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.verticles.offline.history.Event.Kind;
 import io.borough.verticles.storage.AppliedWrite;
 import java.util.EnumSet;
@@ -19,8 +19,8 @@ public final class UnplannedWrites implements Consumer<AppliedWrite> {
     WriteEvents.of(write, event -> kinds.add(event.kind()));
     if (write.command() == null) {
       return; // an expiry loses nothing
-    } else if (write.command().conditions().stream().anyMatch(condition -> ImportMark.isCondition(condition)
-        || condition.equals(ImportMark.EXACT)
+    } else if (write.command().conditions().stream().anyMatch(condition -> ImportFlag.isCondition(condition)
+        || condition.equals(ImportFlag.EXACT)
         || condition.revision() == Condition.UNCHANGED && kinds.contains(Kind.DROP))) { // only imports have these
       late = others;
     } else if (!kinds.isEmpty()) {

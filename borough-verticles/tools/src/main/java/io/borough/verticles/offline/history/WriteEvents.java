@@ -6,7 +6,7 @@ import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.Command.Condition;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
@@ -16,7 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
 
 /** Tells what a write has done. Stored replies and the leader's notes on deliveries and attempts are left out. */
-public final class WriteEvents implements CommandView.Visitor<RuntimeException> {
+public final class WriteEvents implements EncodedCommand.Visitor<RuntimeException> {
   private final AppliedWrite write;
   private final FormerValues former; // null when they are not shown
   private final Consumer<Event> events;

@@ -1,7 +1,7 @@
 package io.borough.verticles.offline.history;
 
 import io.borough.impl.command.Command.Condition;
-import io.borough.impl.command.ImportMark;
+import io.borough.impl.command.ImportFlag;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.offline.ReplayOfMany;
 import io.borough.verticles.offline.history.Event.Kind;
@@ -40,16 +40,16 @@ public final class WritesSincePlan implements ReplayOfMany.Reader {
       Set<Kind> kinds = EnumSet.noneOf(Kind.class);
       Set<Kind> ofMark = EnumSet.noneOf(Kind.class);
       WriteEvents.of(write,
-          event -> (ImportMark.ID.equals(event.toJson().getValue("id")) ? ofMark : kinds).add(event.kind()));
+          event -> (ImportFlag.ID.equals(event.toJson().getValue("id")) ? ofMark : kinds).add(event.kind()));
       List<Condition> conditions = write.command().conditions();
       if (kinds.isEmpty() && ofMark.isEmpty()) {
         return;
-      } else if (!conditions.contains(ImportMark.EXACT)) {
+      } else if (!conditions.contains(ImportFlag.EXACT)) {
         hasOthers = true;
         othersFollowErasure = isErased && !kinds.contains(Kind.ERASE);
         importFollowsErasure &= !kinds.contains(Kind.ERASE);
         isErased |= kinds.contains(Kind.ERASE);
-      } else if (conditions.stream().anyMatch(ImportMark::isCondition) ? ofMark.contains(Kind.CANCEL_TIMER)
+      } else if (conditions.stream().anyMatch(ImportFlag::isCondition) ? ofMark.contains(Kind.CANCEL_TIMER)
           : !ofMark.contains(Kind.SET_TIMER)) { // the last write of its import
         imports++;
         importFollowsErasure = isErased;

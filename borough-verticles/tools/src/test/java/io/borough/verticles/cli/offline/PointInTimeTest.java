@@ -31,7 +31,7 @@ import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.PatientCalls;
 import io.borough.verticles.kit.RandomMarkers;
-import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.PartitionReplay;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -146,8 +146,8 @@ class PointInTimeTest {
     Map<String, String> model = new HashMap<>();
     Map<Long, Map<String, String>> states = new TreeMap<>(); // after the last write of each millisecond
     try (BackupTarget backups = new BackupTarget(BackupStores.open("--from", target.toString()));
-        Replay replay = Replay.of(backups, backups.manifest(first), "model", folder, bytes -> { })) {
-      replay.advance(Replay.END, write -> {
+        PartitionReplay replay = PartitionReplay.of(backups, backups.manifest(first), "model", folder, bytes -> { })) {
+      replay.advance(PartitionReplay.END, write -> {
         effects.remove(write.revision()).accept(model);
         states.put(write.timeMs(), Map.copyOf(model));
       });

@@ -10,7 +10,7 @@ import io.borough.impl.client.export.ExportWriter;
 import io.borough.impl.client.request.StoredMessage;
 import io.borough.impl.client.request.TaskRules;
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandView;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.TaskChange;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.AppliedWrite;
@@ -59,7 +59,7 @@ class RewindPlanTest {
     byte[] command = new Command("p", 0, List.of(), List.of(new TaskChange.Start("a", "Payments.refund", input),
         new TaskChange.Start("b", "payments", input))).toBytes();
     List<Event> events = new ArrayList<>();
-    AppliedWrite write = new AppliedWrite(1, 1, 1, 1, CommandView.checked(command), List.of());
+    AppliedWrite write = new AppliedWrite(1, 1, 1, 1, EncodedCommand.checked(command), List.of());
     WriteEvents.of(write, new FormerValues("p", key -> null), events::add);
 
     assertThat(events).map(Event::toString)

@@ -14,7 +14,7 @@ import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.Moment;
-import io.borough.verticles.offline.Replay;
+import io.borough.verticles.offline.PartitionReplay;
 import io.borough.verticles.offline.Restore;
 import io.borough.verticles.shard.replica.Replica;
 import io.borough.verticles.simulation.Scenario;
@@ -116,14 +116,16 @@ class SimulatedBackupTimesTest {
 
     try (BackupTarget target = new BackupTarget(BackupStores.open("--from", to))) {
       List<Long> dates = new ArrayList<>();
-      try (Replay history = Replay.of(target, target.manifest(id), PARTITION, cluster.folder(), bytes -> { })) {
+      try (PartitionReplay history =
+          PartitionReplay.of(target, target.manifest(id), PARTITION, cluster.folder(), bytes -> { })) {
         assertThat(history.timeMs()).isBetween(target.manifest(id).timeMs(), backedUpMs);
-        history.advance(Replay.END, write -> dates.add(write.timeMs()));
+        history.advance(PartitionReplay.END, write -> dates.add(write.timeMs()));
       }
       assertThat(dates).zipSatisfy(writes,
           (dateMs, write) -> assertThat(dateMs).isBetween(write.sentMs(), write.acknowledgedMs()));
       long askedMs = writes.get(writes.size() - 2).acknowledgedMs();
-      try (Replay past = Replay.open(target, id, PARTITION, askedMs, cluster.folder(), bytes -> { })) {
+      try (PartitionReplay past =
+          PartitionReplay.open(target, id, PARTITION, askedMs, cluster.folder(), bytes -> { })) {
         assertThat(past.timeMs()).isEqualTo(askedMs);
         assertThat(past.export(line -> { }).entries()).isEqualTo(writes.size() - 1);
       }
@@ -145,7 +147,8 @@ class SimulatedBackupTimesTest {
     call(node -> node.admin().backupLog());
 
     try (BackupTarget target = new BackupTarget(BackupStores.open("--from", to));
-        Replay past = Replay.open(target, id, PARTITION, seenMs - 1, cluster.folder(), bytes -> { })) {
+        PartitionReplay past =
+            PartitionReplay.open(target, id, PARTITION, seenMs - 1, cluster.folder(), bytes -> { })) {
       assertThat(past.export(line -> { }).entries()).isZero();
     }
   }

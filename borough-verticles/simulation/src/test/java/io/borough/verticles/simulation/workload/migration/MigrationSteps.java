@@ -21,9 +21,9 @@ import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.SweepOptions;
 import io.borough.options.TaskOptions;
-import io.borough.verticles.handler.turn.version.StepRows;
-import io.borough.verticles.handler.turn.version.StepSizes;
-import io.borough.verticles.handler.turn.view.ReadView;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.version.StepRows;
+import io.borough.verticles.actor.version.StepSizes;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.simulation.loop.Choices;
 import io.borough.verticles.simulation.workload.Restored;
@@ -97,7 +97,7 @@ public final class MigrationSteps implements Workload {
   /** Has a table of so many rows take several steps, as the test kit does, unless the run's steps are that small. */
   static void useFewRows(Migration step, int rows) {
     if (new StepSizes().of("").rows() >= rows) {
-      ((StepRows) ((ReadView) step.turn()).origin()).useFewRows();
+      ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows();
     }
   }
 

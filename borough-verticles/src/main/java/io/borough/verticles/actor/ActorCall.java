@@ -1,0 +1,535 @@
+package io.borough.verticles.actor;
+
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.borough.impl.async.Strands;
+import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.intercept.PayloadCopies;
+import io.borough.impl.intercept.ServedCall;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.HandlerMessages.HandlerReply;
+import io.borough.impl.message.HandlerMessages.HandlerRequest;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.HandlerMessages.StreamDigest;
+import io.borough.impl.stream.InboundStream;
+import io.borough.impl.stream.OutboundStream;
+import io.borough.impl.stream.StreamHasher;
+import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.actor.data.PartitionData;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.data.SendRules;
+import io.borough.verticles.actor.data.TurnData;
+import io.borough.verticles.actor.deadlock.DeadlockDetector;
+import io.borough.verticles.actor.queue.RequestQueue;
+import io.borough.verticles.actor.queue.TakenRequests;
+import io.borough.verticles.actor.queue.TurnRequest;
+import io.borough.verticles.actor.reply.Refusals;
+import io.borough.verticles.actor.reply.RequestFingerprint;
+import io.borough.verticles.actor.reply.SessionReplies;
+import io.borough.verticles.actor.reply.StoredReply;
+import io.borough.verticles.actor.reply.StreamComparison;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * One request while its partition's actor answers it: calls the actor within the request's deadline, and ends the
+ * request once, with its streams.
+ *
+ * <p>Thread: the runner's context.
+ */
+final class ActorCall {
+  private static final Logger LOG = EscapingLogger.of(ActorCall.class);
+
+  private final TurnContext shared;
+  private final Context context;
+  private final TurnRequest request;
+  private final RequestQueue queue; // of the partition
+  private final PayloadStreams streams;
+  private final TurnObserver observer;
+  private final List<StreamHasher> hashers = new ArrayList<>(0); // at most one for each stream of the request
+  private Context own; // of the last turn or read, and of its streams; null before the first
+  private boolean received; // own was made for the request's streams, and the actor is yet to be called on it
+  private ReadableData replying; // whose scans the reply may read; null for a turn without a caller
+  private PayloadParts replyParts; // without streams; null until the actor has replied
+  private long turnBegunNanos;
+  private boolean inTurn;
+  private boolean waitsForVersion;
+  private boolean besideTurn; // a second actor answers the request
+
+  private enum Purpose { TURN, READ, OTHER }
+
+  ActorCall(TurnContext shared, TurnRequest request, RequestQueue queue) {
+    this.queue = queue;
+    this.shared = shared;
+    this.context = shared.context();
+    this.request = request;
+    this.observer = new TurnObserver(shared);
+    this.streams = shared.streams().apply(request.inbound().from());
+  }
+
+  TurnRequest request() {
+    return request;
+  }
+
+  SessionReplies sessionReplies() {
+    return shared.sessionReplies();
+  }
+
+  SendRules rules() {
+    return shared.rules();
+  }
+
+  TurnObserver observer() {
+    return observer;
+  }
+
+  TriggerFailures triggerFailures() {
+    return shared.metrics().triggerFailures();
+  }
+
+  void setWaitsForVersion() {
+    waitsForVersion = true;
+  }
+
+  /** Finds whether only another version of the actors takes a call. Completes on the runner's context. */
+  Future<Boolean> isForOtherCode(Payload payload) {
+    return CallerContext.later(context, rules().isForOtherCode().apply(request.message().partition(), payload));
+  }
+
+  /** Returns whether the partition or the call needs another version, so that a failure is no fault of the request. */
+  boolean waitsForVersion() {
+    return waitsForVersion;
+  }
+
+  /** Returns what the caller has sent, with streams that belong to the context of the turn or read that follows. */
+  Payload receive(Activation actor) {
+    HandlerRequest message = request.message();
+    own = newContext(actor);
+    received = true;
+    Payload payload = Contexts.call(own, () -> streams.receive(message, request.inbound()));
+    streams.failOnUnhandledItem(payload, cause -> {
+      if (replying != null) {
+        replying.failUnlessEnded(cause);
+      }
+    });
+    for (String name : payload.streamNames()) {
+      if (message.named() && message.digestOf(name) == null) {
+        StreamHasher hasher = new StreamHasher(name);
+        ((InboundStream) payload.stream(name)).hashInto(hasher);
+        hashers.add(hasher);
+      }
+    }
+    return payload;
+  }
+
+  /** Tracers and interceptors expect a call to begin without locals. */
+  private Context newContext(Activation actor) {
+    return ServedCall.isObserved(context, shared.interceptors()) ? Contexts.duplicate(actor.context())
+        : actor.newContext();
+  }
+
+  /** Returns a context for what outlives the actor's call. It has the call's locals, but not a service's turn. */
+  private Context afterCall() {
+    if (Contexts.localOfType(own, ReadableData.class) != null) {
+      own = Contexts.copy(own);
+      Contexts.locals(own).values().removeIf(ReadableData.class::isInstance);
+    }
+    return own;
+  }
+
+  /** Returns what the turn has read of the streams of a named request that came without their digests. */
+  List<StreamDigest> streamsRead() {
+    return hashers.isEmpty() ? List.of() : hashers.stream().map(StreamHasher::finish).toList();
+  }
+
+  /** Completes when the interceptors let the request have its stored reply. */
+  Future<Void> admitReplay() {
+    Context lane = Contexts.duplicate(Strands.beside(context));
+    Supplier<Future<Void>> interceptors = observer.beginReplay(lane, request.message());
+    return interceptors == null ? Future.succeededFuture() : run(lane, interceptors, Purpose.OTHER).recover(cause ->
+        Future.failedFuture(cause instanceof BoroughException known && known.code() == ErrorCode.TURN_FAILED
+            ? ErrorCode.INTERNAL.failure("a request with this id has taken effect, and an interceptor failed", cause)
+            : cause));
+  }
+
+  /** Sends a stored reply, if the request's streams are those of its request. Other turns do not wait for them. */
+  void replay(StoredReply.Replay known) {
+    Future<Boolean> same = known.streams().isEmpty() ? Future.succeededFuture(true)
+        : Future.succeededFuture().compose(now -> compareStreams(known.streams()));
+    same.onComplete(found -> {
+      if (found.failed()) {
+        fail(ErrorCode.CONNECTION_LOST.failure("a request with this id has taken effect, and the streams of this one"
+            + " could not be compared with its own: " + Failures.messageOf(found.cause())));
+      } else if (found.result()) {
+        shared.metrics().replayed();
+        reply(known.reply());
+      } else {
+        fail(RequestFingerprint.reused(request.message()));
+      }
+    });
+  }
+
+  private Future<Boolean> compareStreams(List<StreamDigest> digests) {
+    Payload payload = streams.receive(request.message(), request.inbound());
+    List<Future<Boolean>> each = digests.stream()
+        .map(digest -> StreamComparison.run(payload.stream(digest.name()), digest, Contexts.promise(context))).toList();
+    Future<Boolean> same = Future.all(each).map(all -> each.stream().allMatch(Future::result));
+    return request.inbound().ticker().environment().timeout(same, Math.max(1, request.longestMs()));
+  }
+
+  /** Releases the streams of a request that the actor is not called for. */
+  void refuse() {
+    streams.refuse(request.message().payload());
+  }
+
+  /**
+   * Calls the actor. It has the time of {@link #callMs}. The future completes on the runner's context, whichever
+   * thread completes the actor's, and fails with what the caller may be told.
+   *
+   * @param lane the actor's context, of which the call gets a duplicate
+   */
+  <T> Future<T> run(Context lane, Supplier<Future<T>> call) {
+    return run(Contexts.duplicate(lane), call, Purpose.OTHER);
+  }
+
+  private <T> Future<T> run(Context lane, Supplier<Future<T>> call, Purpose purpose) {
+    boolean turn = purpose == Purpose.TURN;
+    if (shared.requests().isStopped()) {
+      return Future.failedFuture(TakenRequests.undeployed());
+    }
+    long untilNanos = turn ? shared.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(callMs()) : 0;
+    Promise<T> ended = Contexts.promise(context);
+    boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
+    if (Activation.mayAwait(context)) {
+      CallerContext.runLater(lane, () -> call(lane, call, ended, turn, untilNanos));
+      shared.deadlines().addLater(context, ended, callMs());
+      ended.future().onFailure(cause -> interruptIfAbandoned(lane, cause, purpose));
+    } else {
+      if (mayBlock) {
+        setDeadline(ended);
+      }
+      call(lane, call, ended, turn, untilNanos);
+    }
+    Future<T> result = ended.future();
+    if (!mayBlock && !result.isComplete()) {
+      setDeadline(ended);
+    }
+    return result.succeeded() ? result : result.recover(cause -> Future.failedFuture(failure(cause)));
+  }
+
+  /**
+   * Interrupts an actor that still blocks, in a later task: by then its view has ended. A read whose time has passed
+   * interrupts nothing, because the actor may block for another read that has more time.
+   */
+  private void interruptIfAbandoned(Context lane, Throwable cause, Purpose purpose) {
+    if (shared.requests().isStopped() || cause instanceof CallDeadlines.Passed && purpose != Purpose.READ) {
+      CallerContext.runLater(context, () -> Strands.interrupt(lane));
+    }
+  }
+
+  /** Thread: the actor's context. */
+  private <T> void call(Context lane, Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
+    if (Activation.mayAwait(context) && ended.future().isComplete()) {
+      return; // the call has failed while its task waited
+    }
+    try {
+      Future<T> done = Contexts.call(lane, call);
+      if (done == null) {
+        ended.tryFail("the actor returned a null future");
+      } else {
+        // Within the actor's task, so that the view ends and the reply is encoded before the actor goes on.
+        done.onComplete(outcome -> Strands.runOnMain(context, () -> {
+          if (outcome.failed()) {
+            ended.tryFail(BoroughException.unwrap(outcome.cause()));
+            return;
+          }
+          // a turn that blocks its context holds up the timer too
+          if (turn && shared.ticker().nanos() - untilNanos > 0) {
+            ended.tryFail(new CallDeadlines.Passed());
+          }
+          if (!ended.tryComplete(outcome.result()) && outcome.result() instanceof Payload late) {
+            CallerContext.run(context, () -> streams.discard(late));
+          }
+        }));
+      }
+    } catch (Throwable thrown) { // user code; the caller must see any failure
+      Strands.runOnMain(context, () -> ended.tryFail(BoroughException.unwrap(thrown)));
+    }
+  }
+
+  /** Returns the pattern under which the actor is deployed. */
+  String pattern() {
+    return shared.pattern();
+  }
+
+  /** Activates an actor, as {@link #run} calls one. */
+  Future<Void> runActivation(Context lane, ReadableData state, Supplier<Future<Void>> call) {
+    Context ofActivation = Contexts.duplicate(lane);
+    state.runOn(ofActivation);
+    return observer.activate(ofActivation, request.message(), () -> run(ofActivation, call, Purpose.OTHER));
+  }
+
+  private <T> Future<T> runObserved(Activation actor, ReadableData view, Supplier<Future<T>> call, Purpose purpose) {
+    own = received ? own : newContext(actor);
+    received = false;
+    view.runOn(own);
+    view.discardBy(this::discardUnused);
+    replying = request.trigger() == null ? view : null;
+    Supplier<Future<T>> code = replying == null ? call : () -> view.keepScansFor(call.get());
+    return run(own, observer.begin(actor, view, code, this::discardUnused), purpose);
+  }
+
+  private void discardUnused(Object result) {
+    if (result instanceof Payload reply) {
+      CallerContext.run(context, () -> streams.discard(reply));
+    }
+  }
+
+  /** Calls the actor for a turn through the interceptors, as {@link #run} does, and counts it. */
+  <T> Future<T> runTurn(Activation actor, TurnData view, Supplier<Future<T>> call) {
+    TurnMetrics metrics = shared.metrics();
+    TurnMetrics.Open turn = metrics.begun(request.message().partition(), queue);
+    inTurn = true;
+    turnBegunNanos = shared.ticker().nanos();
+    return runObserved(actor, view, call, Purpose.TURN).transform(done -> {
+      inTurn = false;
+      metrics.ended(turn);
+      if (done.failed()) {
+        if (!(done.cause() instanceof HandlerException)) {
+          metrics.failed();
+        }
+        return Future.failedFuture(done.cause());
+      }
+      T result = done.result();
+      if (!view.hasMessagesOrTasks()) {
+        return Future.succeededFuture(result);
+      }
+      view.end();
+      return actor.messageOrder().prepare(view, shared, request.workMs()).onFailure(cause -> discardUnused(result))
+          .map(result);
+    });
+  }
+
+  /** Returns whether the actor is in this request's turn, and has been for a time. */
+  boolean isInTurnFor(long ms) {
+    return inTurn && shared.ticker().nanos() - turnBegunNanos >= TimeUnit.MILLISECONDS.toNanos(ms);
+  }
+
+  /** Notes that a second actor answers the request, before {@link #read}. */
+  void runBesideTurn() {
+    besideTurn = true;
+  }
+
+  /** Calls an actor for a read of the applied state, as {@link #run} does, and counts it. */
+  Future<Payload> read(Activation reader, PartitionData views) {
+    ReadableData view;
+    try {
+      view = views.ofRead(reader.leader(), request, receive(reader));
+    } catch (Throwable e) { // the payload cannot be decoded
+      refuse();
+      return Future.failedFuture(e);
+    }
+    if (besideTurn) {
+      view.runBesideTurn(request.message());
+    }
+    shared.metrics().read(request.message().partition());
+    return runObserved(reader, view, () -> reader.call(view, actor -> actor.read(view)), Purpose.READ)
+        .onComplete(ended -> {
+          view.end();
+          if (ended.failed() && Strands.isStuck(reader.context())) { // no later read would reach it either
+            reader.end(ActorEnd.FAILED);
+          }
+        }).map(this::encodeAtOnce);
+  }
+
+  /**
+   * Encodes a reply before the actor is called again: a later turn may change a field that is the reply's body.
+   *
+   * @return the reply's streams without its body, which would wait in memory beside its encoding
+   * @throws BoroughException when it cannot be encoded; {@code OVERLOADED} when the budget has no capacity for it
+   */
+  private Payload encodeAtOnce(Payload reply) {
+    Payload payload = reply == null ? Payload.of(null) : reply;
+    PayloadParts parts;
+    int bytes;
+    try {
+      parts = streams.encode(payload);
+      bytes = parts.heldBytes();
+      shared.replies().replied(bytes);
+      if (!shared.replies().mayHold(bytes)) {
+        throw ByteBudget.exhausted();
+      }
+    } catch (RuntimeException | Error e) { // also by the code of the reply's body
+      streams.discard(payload);
+      throw e;
+    }
+    replyParts = payload.rawBody() instanceof Buffer field // the only body that is its own encoding
+        ? new PayloadParts(parts.kind(), parts.typeName(), field.copy(), parts.headers(), List.of()) : parts;
+    hold(bytes);
+    if (payload.streamNames().isEmpty()) {
+      return Payload.received(null, payload.headers(), Map.of());
+    }
+    return PayloadCopies.of(payload, null, payload.headers());
+  }
+
+  /** Counts a reply in the node's budget while it waits for the log or for a confirmation. */
+  void hold(int bytes) {
+    if (bytes >= ByteBudget.COUNTED_BYTES && !shared.requests().isStopped()) {
+      shared.replies().hold(request, bytes);
+    }
+  }
+
+  /** Returns how long the actor has for a call that begins now. */
+  long callMs() {
+    return Math.min(request.callMs(), shared.options().getTurnTimeoutMs());
+  }
+
+  private void setDeadline(Promise<?> ended) {
+    shared.deadlines().add(context.owner(), ended, callMs());
+  }
+
+  private BoroughException failure(Throwable cause) {
+    if (Refusals.isAnswer(cause)) {
+      hold(HandlerRefusal.of((HandlerException) cause).heldBytes());
+      return (HandlerException) cause; // the actor's reply, not a failure
+    } else if (shared.requests().isStopped()) {
+      return TakenRequests.undeployed();
+    } else if (cause instanceof CallDeadlines.Passed) {
+      return ErrorCode.TURN_FAILED.failure("the actor had not finished within its time; nothing was written");
+    }
+    if (DeadlockDetector.isWithdrawal(cause) || ReadableData.isMoved(cause)) {
+      // no bug of the actor's: it may be repeated
+      LOG.debug("a turn of partition {} failed: {}", request.message().partition(), cause.getMessage());
+      return (BoroughException) cause;
+    }
+    boolean isOverload = cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED;
+    LOG.atLevel(isOverload ? Level.DEBUG : Level.WARN).setCause(cause)
+        .log("a turn of partition {} failed; nothing was written", request.message().partition());
+    return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
+  }
+
+  /**
+   * Encodes the actor's reply, whose streams belong to the actor.
+   *
+   * @param ended called when one of these streams has ended
+   * @throws BoroughException when it cannot be sent
+   */
+  PayloadParts encoded(Payload reply, Activation writer, Runnable ended) {
+    Payload payload = replyParts == null ? encodeAtOnce(reply) : reply;
+    PayloadParts parts;
+    try {
+      parts = Contexts.call(payload.streamNames().isEmpty() ? own : afterCall(),
+          () -> streams.send(payload, replyParts));
+    } catch (BoroughException e) {
+      streams.discard(payload);
+      throw e;
+    }
+    writer.add(streams.sent(), ended);
+    return StoredReply.withoutOwnHeaders(parts);
+  }
+
+  boolean hasStreams(AsyncResult<Payload> reply) {
+    return reply.succeeded() && reply.result() != null && !reply.result().streamNames().isEmpty();
+  }
+
+  /** Releases the streams of a reply that is not sent. */
+  void discard(AsyncResult<Payload> reply) {
+    if (hasStreams(reply)) {
+      streams.discard(reply.result());
+    }
+  }
+
+  void reply(WireMessage reply) {
+    observer.end(null);
+    request.inbound().reply(reply);
+    closeScansAfter(streams.sent());
+    streams.abandonAfterSent();
+    shared.requests().answered(request);
+  }
+
+  /**
+   * Ends the turn of a trigger that has an outcome.
+   *
+   * @param batchIsAnswered whether it was the last open turn of its batch
+   */
+  void ended(boolean batchIsAnswered) {
+    observer.end(null);
+    if (batchIsAnswered) {
+      shared.requests().answered(request);
+    }
+  }
+
+  /** Returns whether the runner takes further turns. */
+  boolean mayGoOn() {
+    return !shared.requests().isStopped();
+  }
+
+  /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
+  void committed(TurnData view, long revision, Runnable reply) {
+    Context ofHandlers = view.hasCommitHandlers() ? afterCall() : own;
+    if (Activation.mayAwait(context)) {
+      CallerContext.runLater(ofHandlers, () -> callCommitHandlers(view, revision));
+      if (CallerContext.runLater(context, reply::run)) {
+        return;
+      }
+    } else {
+      Contexts.dispatch(ofHandlers, view, turn -> callCommitHandlers(turn, revision));
+    }
+    reply.run();
+  }
+
+  private void callCommitHandlers(TurnData view, long revision) {
+    view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause));
+  }
+
+  /** Ends a read with the actor's reply or failure. */
+  void end(AsyncResult<Payload> reply, Activation reader, Runnable streamEnded) {
+    BoroughException failure;
+    try {
+      if (reply.succeeded()) {
+        reply(new HandlerReply(encoded(reply.result(), reader, streamEnded)));
+        return;
+      }
+      failure = Failures.of(reply.cause());
+    } catch (BoroughException e) { // the reply cannot be sent
+      failure = e;
+    }
+    fail(failure);
+  }
+
+  /** Notes that the reply of a read is not used, because the read runs again. */
+  void superseded() {
+    closeScansAfter(List.of());
+    observer.endUncounted(ErrorCode.UNAVAILABLE.failure("the partition has changed during the read, which runs again"));
+  }
+
+  private void closeScansAfter(List<OutboundStream> sent) {
+    if (replying != null) {
+      replying.closeScansAfter(sent);
+    }
+  }
+
+  void fail(BoroughException failure) {
+    closeScansAfter(List.of());
+    observer.end(failure);
+    streams.abandon();
+    shared.requests().fail(request, failure);
+  }
+}

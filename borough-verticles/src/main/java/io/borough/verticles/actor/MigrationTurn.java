@@ -1,0 +1,223 @@
+package io.borough.verticles.actor;
+
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Strands;
+import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.schema.OldForms;
+import io.borough.verticles.actor.data.PartitionData;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.data.TurnData;
+import io.borough.verticles.actor.deadlock.DeadlockDetector;
+import io.borough.verticles.actor.version.MigrationCheck;
+import io.borough.verticles.actor.version.StepOpening;
+import io.borough.verticles.actor.version.StepRehearsal;
+import io.borough.verticles.actor.version.StepRows;
+import io.borough.verticles.actor.version.VersionTroubles;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One step of a migration, which runs in the place of a request. Its write has the actor's writes and the partition's
+ * next {@link StoredVersion}, and ends the chain. The next step reads that entry again, so each takes effect once. A
+ * step that leaves rows passes a {@link StepOpening} first, or on request a {@link StepRehearsal}.
+ *
+ * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
+ */
+final class MigrationTurn implements StepRehearsal.Actors {
+  private final TurnContext shared;
+  private final ActorCall call;
+  private final TurnChain chain;
+  private final PartitionData views;
+  private final StoredVersion from;
+  private final Map<String, String> begun; // the progress before the step
+  private final String partition;
+  private final VersionTroubles troubles;
+  private OldForms forms;
+  private StepRows rows;
+  private TurnData view;
+  private BoroughException smaller; // null unless the step or its check has turned out too large
+  private Predicate<Mutation> omitted = write -> false;
+  private StoredVersion.Origin origin; // what the check of the state leaves for the next step, or null
+  private StoredVersion next; // null before the actor has succeeded
+  private Throwable refusal; // null unless the step has failed before its write
+
+  MigrationTurn(TurnContext shared, ActorCall call, TurnChain chain, PartitionData views, StoredVersion from) {
+    this.shared = shared;
+    this.call = call;
+    this.chain = chain;
+    this.views = views;
+    this.from = from;
+    this.begun = from.isMigrating() ? from.progress() : Map.of();
+    this.partition = call.request().message().partition();
+    this.troubles = shared.metrics().versions();
+  }
+
+  /** Makes an actor and calls it. */
+  Future<Void> run() {
+    return chain.requireNoImport(call.request()) // the entries that are still to come would not be migrated
+        .compose(whole -> shared.rules().oldForms().of(partition, from.originVersion(), shared.context()))
+        .compose(known -> {
+          forms = known;
+          return attempt();
+        }).andThen(done -> refusal = done.cause());
+  }
+
+  /** Runs the step, and again with fewer rows if it was too large. Without time for that, the caller tries again. */
+  private Future<Void> attempt() {
+    smaller = null;
+    rows = new StepRows(troubles.sizes().of(partition));
+    view = rows.serve(views.dated(views.ofTrigger(chain.leader(), Payload.of(null), rows, chain.pending())));
+    Map<String, String> progress = new HashMap<>(begun);
+    Future<Void> checked = withActor(own -> {
+      AtomicBoolean failed = new AtomicBoolean();
+      return call.runTurn(own, view, () -> migrateChecked(own, progress).andThen(done -> failed.set(done.failed())))
+          .recover(cause -> Future.failedFuture((view.isTooLarge() || isSlow(cause, failed.get())) && shrink() != null
+              ? smaller : cause));
+    }).transform(done -> {
+      view.end();
+      BoroughException failure = smaller != null ? smaller : view.abortOrFailureOf(done);
+      return failure != null ? Future.failedFuture(failure) : check(done.result(), progress);
+    });
+    return checked.recover(cause -> cause == smaller && chain.isKeptFor(call.request())
+        ? attempt() : Future.failedFuture(cause));
+  }
+
+  private static boolean isSlow(Throwable cause, boolean actorFailed) {
+    return !actorFailed && Failures.of(cause).code() == ErrorCode.TURN_FAILED;
+  }
+
+  private Future<Void> check(boolean ended, Map<String, String> progress) {
+    if (!ended && !view.hasWrites() && progress.equals(begun)) {
+      throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
+    }
+    if (!shared.options().isRehearseMigrations()) {
+      rows.requireNoEarlyClear(view);
+      String doubt = rows.isStrict() ? null : rows.doubtOf(view);
+      if (doubt != null) {
+        troubles.doubt(describe() + " " + doubt);
+      }
+    }
+    return repeatedWork(progress).map(repeated -> {
+      omitted = repeated;
+      next = new StoredVersion(from.version() + (ended ? 1 : 0), ended ? null : progress, origin);
+      return null;
+    });
+  }
+
+  /** Returns the messages and tasks that the step leaves to the next one. Fails if a rehearsal refuses the step. */
+  private Future<Predicate<Mutation>> repeatedWork(Map<String, String> progress) {
+    if (!rows.hasMore()) {
+      return Future.succeededFuture(write -> false);
+    } else if (shared.options().isRehearseMigrations()) {
+      return new StepRehearsal(this, view, rows, begun, progress).check();
+    }
+    return new StepOpening(this, view, rows, progress).repeated().compose(repeated -> !rows.isStrict()
+        ? Future.succeededFuture(repeated)
+        : new StepRehearsal(this, view, rows, begun, progress).checkOmitting(repeated).map(repeated));
+  }
+
+  private <T> Future<T> withActor(Function<Activation, Future<T>> run) {
+    Context lane = Strands.beside(shared.context());
+    return call.run(lane, () -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
+      Activation own = new Activation(lane, shared.metrics(), partition, actor, chain.leader(), chain.directWrite(), 0);
+      return run.apply(own).andThen(done -> own.end(done.succeeded() ? ActorEnd.IDLE : ActorEnd.FAILED));
+    });
+  }
+
+  private Future<Boolean> migrateChecked(Activation own, Map<String, String> progress) {
+    Map<Buffer, Buffer> lastKeys = troubles.checked().of(partition, chain.leader(), forms);
+    MigrationCheck state =
+        new MigrationCheck(forms, view, from, lastKeys, Deadline.after(shared.ticker(), call.callMs() / 2));
+    view.reportDecodingTo(state);
+    return migrate(own, view, progress).compose(ended ->
+        state.afterStep(progress.keySet(), ended && from.version() + 1 == shared.options().getVersion()).map(left -> {
+          origin = left;
+          if (state.hasLeftRows()) {
+            troubles.checked().keep(partition, chain.leader(), forms, lastKeys);
+            smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with the check of its rows");
+          }
+          return ended;
+        }));
+  }
+
+  private Future<Boolean> migrate(Activation own, TurnData turn, Map<String, String> progress) {
+    return Future.succeededFuture().compose(now -> own.migrate(turn, from.version(), progress));
+  }
+
+  @Override
+  public Future<AsyncResult<Boolean>> migrate(TurnData turn, StepRows given, Map<String, String> progress) {
+    if (!chain.isKeptFor(call.request())) { // the step's write would come too late
+      return Future.failedFuture(ErrorCode.TURN_FAILED.failure("no time is left for a rehearsal"));
+    }
+    return withActor(own -> call.run(own.context(), () -> given.unlessBrokenOff(migrate(own, turn, progress))
+        .recover(cause -> Future.failedFuture(cause instanceof BoroughException ? cause
+            : ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause)))
+        .transform(Future::succeededFuture)));
+  }
+
+  @Override
+  public BoroughException shrink() {
+    if (troubles.sizes().shrink(partition, rows.mostRows())) {
+      smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with fewer rows, because a step of "
+          + rows.mostRows() + " took too long or wrote too much");
+    }
+    return smaller;
+  }
+
+  /** Proposes the write that ends the step and its chain. */
+  Future<WriteReply> write() {
+    Command all = view.command(1);
+    List<Mutation> kept = all.mutations().stream().filter(omitted.negate()).toList();
+    return chain.writeUnasked(call, view, new Command(partition, 0, all.conditions(), kept)
+        .withLast(List.of(new Mutation.Put(StoredVersion.KEY, next.toBuffer()))), 0);
+  }
+
+  /** Ends the step, whose write is applied with this revision. */
+  void end(long revision) {
+    troubles.stepped(partition, !next.isMigrating());
+    if (next.isMigrating() && call.request().isLate()) {
+      troubles.unfinished(chain.leader().shard(), partition,
+          describe() + " has not ended within the deadline of a call, and the next call goes on with it");
+    }
+    call.committed(view, revision, () -> { });
+  }
+
+  /** Notes the failure of the step, and returns that of the request, which has had no effect. */
+  BoroughException fail(BoroughException cause) {
+    if (cause instanceof UnknownOutcomeException) {
+      return ErrorCode.UNAVAILABLE.failure(describe() + " was interrupted: " + cause.getMessage());
+    } else if (!TriggeredTurn.isOfTurn(cause) || DeadlockDetector.isWithdrawal(cause)) {
+      // A refusal is passed on only when this node still leads. Other failures end with its leadership.
+      if (cause == refusal && !ReadableData.isMoved(cause) || cause.code() == ErrorCode.OVERLOADED) {
+        troubles.unfinished(chain.leader().shard(), partition,
+            cause == smaller ? cause.getMessage() : describe() + " waits: " + cause.getMessage());
+      }
+      return cause;
+    }
+    BoroughException failure =
+        ErrorCode.ACTIVATION_FAILED.failure(describe() + " has failed: " + cause.getMessage(), cause);
+    shared.failedActivations().add(partition, chain.leader(), chain.directWrite(), failure.getMessage());
+    troubles.failed(chain.leader().shard(), partition, failure);
+    return failure;
+  }
+
+  private String describe() {
+    return "the migration of partition " + partition + " from version " + from.version();
+  }
+}

@@ -1,0 +1,388 @@
+package io.borough.verticles.actor;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.UnavailableException;
+import io.borough.impl.async.Deadline;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.client.request.RequestIds;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.Command.Condition;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.Command.Mutation.StoreReply;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxChange.SetMark;
+import io.borough.impl.command.OutboxCondition.MarkIs;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
+import io.borough.impl.message.GatePermit;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.OutboxMessages.Marks;
+import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.message.RaftMessages.BeginTurn;
+import io.borough.impl.message.RaftMessages.EndTurn;
+import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
+import io.borough.impl.message.RaftMessages.WriteReply;
+import io.borough.impl.message.RaftMessages.WriteRequest;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadRequest;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.StoredReplyRequest;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
+import io.borough.impl.message.TaskMessages.FindTask;
+import io.borough.impl.message.TaskMessages.FoundTask;
+import io.borough.impl.probe.Probes;
+import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.actor.data.LocalReplicas;
+import io.borough.verticles.actor.data.TurnData;
+import io.borough.verticles.actor.queue.MessageBatch;
+import io.borough.verticles.actor.queue.TurnRequest;
+import io.borough.verticles.actor.reply.StoredReply;
+import io.borough.verticles.logging.EscapingLogger;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Turns of one partition that follow each other while the partition is kept from direct writes. Each sees the writes of
+ * those before, which are on their way to the log.
+ *
+ * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before, the mark of
+ * its message, or else its link ({@link SessionReplies}). If that is missing, the write changes nothing, nor does any
+ * that builds on it. A reply that only reads is sent when all former writes are applied and this node was found to lead
+ * in the same term.
+ *
+ * <p>Thread: the context of the partition's actor.
+ */
+final class TurnChain {
+  private static final Logger LOG = EscapingLogger.of(TurnChain.class);
+  private static final int MAX_TURNS = 256; // for which a direct write waits, and whose writes are on their way
+  private static final int EXTEND_EVERY = 32; // writes
+  private static final long MAX_BYTES = 4 << 20;
+  private static final long MAX_NANOS = 250_000_000;
+  private static final long OUTCOME_MS = 60_000; // how long commit handlers wait for a write of unknown outcome
+
+  private final LocalReplicas replicas;
+  private final CommitOrder order;
+  private final String partition;
+  private final boolean takesMessages;
+  private final LeaderHint leader;
+  private final long turn; // its number at the Raft group
+  private final TurnBegun start;
+  private final Ticker ticker;
+  private final long begunNanos;
+  private final Overlay pending = new Overlay();
+  private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
+  private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
+  private final Set<String> changedTasks = new HashSet<>(); // likewise the keys of tasks
+  private final Map<String, Long> marks = new HashMap<>(); // as they are after the chain's writes, by sender
+  private final int maxTurns = Probes.limit("the turns of a chain", MAX_TURNS, 4);
+  private int writes;
+  private int maxWrites = maxTurns;
+  private Deadline kept; // until which the Raft group keeps the partition for the next turn
+  private Condition link; // holds when the last write is applied
+  private Future<WriteReply> lastWrite = Future.succeededFuture();
+  private long otherBytes; // of the replies, timers, messages and tasks that are written
+
+  private record Written(StoreReply reply, Future<WriteReply> applied) {}
+
+  private TurnChain(LocalReplicas replicas, CommitOrder order, BeginTurn begin, LeaderHint leader, TurnBegun begun,
+      Ticker ticker) {
+    this.replicas = replicas;
+    this.order = order;
+    this.partition = begin.partition();
+    this.takesMessages = begin.takesMessages();
+    this.leader = leader;
+    this.ticker = ticker;
+    this.begunNanos = ticker.nanos();
+    this.turn = begun.turn();
+    this.start = begun;
+    this.kept = Deadline.after(ticker, begin.openMs());
+  }
+
+  /**
+   * Begins a chain when every former write to the partition is applied, and those of turns are reported.
+   *
+   * @param lease is tried before the shard is asked; null unless the writes of its turns are applied
+   */
+  static Future<TurnChain> begin(LocalReplicas replicas, CommitOrder order, TurnRequest request, GatePermit lease) {
+    LeaderHint leader = request.leader();
+    String partition = request.message().partition();
+    BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs(),
+        request.trigger() instanceof MessageBatch.Item);
+    TurnBegun leased = lease == null ? null : lease.tryBegin(begin.openMs(), begin.takesMessages());
+    return (leased != null ? Future.succeededFuture(leased) : TurnChain.<TurnBegun>ask(replicas, request, begin))
+        .map(begun -> new TurnChain(replicas, order, begin, leader, begun, request.inbound().ticker()))
+        .compose(chain -> order.formerWrites().map(chain));
+  }
+
+  private static <R extends WireMessage> Future<R> ask(LocalReplicas replicas, TurnRequest request, WireMessage asked) {
+    return replicas.request(asked, Math.max(1, request.inbound().remainingMs()));
+  }
+
+  TurnBegun start() {
+    return start;
+  }
+
+  /** Returns whether a backup waits for this chain before it holds the shard's messages. */
+  boolean takesMessages() {
+    return takesMessages;
+  }
+
+  LeaderHint leader() {
+    return leader;
+  }
+
+  /** Returns the number of the last direct write to the partition: what an actor has read before is out of date. */
+  long directWrite() {
+    return start.directWrite();
+  }
+
+  /** Returns the writes of the chain's turns. */
+  Overlay pending() {
+    return pending;
+  }
+
+  /** Returns whether the next write must end the chain, so that direct writes get their time. */
+  boolean isFull() {
+    return writes >= maxWrites - 1 || ticker.nanos() - begunNanos > MAX_NANOS
+        || pending.bytes() + otherBytes >= Probes.limit("the bytes of a chain", MAX_BYTES, 512);
+  }
+
+  /** Returns whether the partition is kept from direct writes for as long as a request's turn may take. */
+  boolean isKeptFor(TurnRequest request) {
+    return kept.remainingMs() >= request.workMs();
+  }
+
+  /** Returns when this node leads, and has applied what was committed before. */
+  Future<Void> confirm(TurnRequest request) {
+    return ask(replicas, request, ReadRequest.confirmLeadership(leader.shard(), partition)).mapEmpty();
+  }
+
+  /** Returns the reply that the store or a turn of the chain has for a request, or null. */
+  Future<StoredReply.Replay> storedReply(TurnRequest request) {
+    Buffer id = request.message().requestId();
+    String other = request.message().named() ? RequestIds.otherSpelling(id.toString()) : null;
+    return storedReply(request, id).compose(found -> found != null || other == null ? Future.succeededFuture(found)
+        : storedReply(request, Buffer.buffer(other)));
+  }
+
+  private Future<StoredReply.Replay> storedReply(TurnRequest request, Buffer id) {
+    Written waiting = replies.get(id);
+    if (waiting != null) { // its write is on its way
+      Probes.reached("a repeated request finds its reply in the open chain");
+      return waiting.applied()
+          .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
+          .map(applied -> StoredReply.replay(request.message(), waiting.reply().reply(), applied.revision()));
+    }
+    return TurnChain.<ReadReply>ask(replicas, request, new StoredReplyRequest(leader.shard(), partition, id))
+        .map(reply -> {
+          ReadResult found = reply.found().get(0);
+          return found.value() == null ? null
+              : StoredReply.replay(request.message(), found.value(), found.revision());
+        });
+  }
+
+  /**
+   * Proposes a turn's writes.
+   *
+   * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
+   */
+  Future<WriteReply> write(ActorCall call, TurnData view, StoreReply reply, long nextMs) {
+    TurnRequest request = call.request();
+    StoreReply placed = call.sessionReplies().placed(reply, request.message(), request.inbound().remainingMs());
+    Command changes = view.command(1).withLast(List.of(placed));
+    if (placed.isInSession()) {
+      writeUnasked(call, view, changes, nextMs);
+    } else {
+      propose(call, view, changes, repliedTo(reply.requestId()), nextMs);
+    }
+    otherBytes += reply.reply().length();
+    replies.put(reply.requestId(), new Written(reply, lastWrite));
+    return lastWrite;
+  }
+
+  /**
+   * Proposes the changes of a turn that needs a link for the next one, as {@link #write} does.
+   *
+   * @param view null when no actor was called
+   */
+  Future<WriteReply> writeUnasked(ActorCall call, TurnData view, Command changes, long nextMs) {
+    if (nextMs == 0) {
+      return propose(call, view, changes, null, nextMs);
+    }
+    return call.sessionReplies().linked(call.request().workMs(),
+        next -> propose(call, view, changes.withLast(List.of(next)), repliedTo(next.requestId()), nextMs));
+  }
+
+  /**
+   * Proposes the changes of a message's turn, as {@link #write} does, if the mark is as {@link #markOf} had it.
+   *
+   * @param view null when the changes are not those of an actor
+   */
+  Future<WriteReply> writeMarked(ActorCall call, TurnData view, Command changes, SetMark mark, long nextMs) {
+    Condition unchanged = new MarkIs(mark.sender(), marks.put(mark.sender(), mark.number())).toCondition();
+    return propose(call, view, changes.with(unchanged).withLast(List.of(mark)),
+        new MarkIs(mark.sender(), mark.number()).toCondition(), nextMs);
+  }
+
+  /**
+   * Proposes a write that changes nothing, and is applied if the chain's former writes are. It does not pass their link
+   * on, which may be released before the next write is proposed.
+   */
+  Future<WriteReply> writeNothing(ActorCall call, long nextMs) {
+    Command nothing = new Command.Builder(partition).build();
+    return unapplied() == null ? propose(call, null, nothing, null, nextMs) : writeUnasked(call, null, nothing, nextMs);
+  }
+
+  private static Condition repliedTo(Buffer requestId) {
+    return new Condition(requestId, Condition.REPLIED);
+  }
+
+  /** Returns the condition of the next write, or null when all writes are applied. */
+  private Condition unapplied() {
+    return lastWrite.succeeded() ? null : link;
+  }
+
+  /**
+   * Proposes a write, which counts in the chain's Raft term alone.
+   *
+   * @param proof what holds right after this write only if the chain's changes so far are applied
+   */
+  private Future<WriteReply> propose(ActorCall call, TurnData view, Command changes, Condition proof, long nextMs) {
+    Command command = (view == null ? changes : view.withVersion(changes)).with(unapplied()).withTerm(leader.term());
+    link = proof;
+    byte[] bytes = command.toBytes();
+    writes++;
+    for (Mutation change : command.mutations()) {
+      if (change instanceof Mutation.SetTimer set) {
+        changedTimers.add(set.id());
+        otherBytes += set.timer().length();
+      } else if (change instanceof Mutation.RemoveTimer remove) {
+        changedTimers.add(remove.id());
+      } else if (change instanceof OutboxChange.Send send) {
+        otherBytes += send.message().length();
+      } else if (change instanceof TaskChange task) {
+        changedTasks.add(task.key());
+        otherBytes += task.roughBytes();
+      }
+    }
+    if (view != null && nextMs != 0) { // otherwise no turn reads them
+      view.addTo(pending);
+    }
+    lastWrite = order.add(
+        replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs), call.request().workMs()),
+        view == null || !view.hasCommitHandlers() ? null
+            : () -> awaitOutcome(bytes).map(applied -> () -> call.committed(view, applied.revision(), () -> { })));
+    kept = Deadline.after(ticker, nextMs);
+    if (writes % Probes.limit("the writes that extend a chain", EXTEND_EVERY, 1) == 0 && nextMs != 0) {
+      extendAfter(lastWrite, writes);
+    }
+    return lastWrite;
+  }
+
+  /**
+   * Ends the chain if a direct write waits when a write is applied, and otherwise counts its turns from that one on. A
+   * new chain must wait for the log. It is cheaper all the same when many keys are pending, as each scan copies them.
+   */
+  private void extendAfter(Future<WriteReply> write, int number) {
+    if (pending.written().size() < maxTurns && !pending.hasCleared()) {
+      write.compose(applied -> replicas.findHeld(new HeldWriteRequest(leader.shard(), partition, null, null)))
+          .onSuccess(found -> maxWrites = found.held() ? 0 : number + maxTurns);
+    }
+  }
+
+  /** Completes when this node's replica applies a write whose outcome was unknown. Fails if it does not in time. */
+  private Future<WriteReply> awaitOutcome(byte[] command) {
+    return replicas.request(TurnOutcomeRequest.of(leader.shard(), turn, command), OUTCOME_MS);
+  }
+
+  /** Returns whether the store has a timer as it is: no write that is on its way changes it. */
+  boolean isStored(DueTimer timer) {
+    return lastWrite.succeeded() || !changedTimers.contains(timer.id());
+  }
+
+  /**
+   * Returns what {@link StoredTimerRequest} says of timers, up to the first that is not {@link #isStored}.
+   *
+   * @param timers the first of which is stored
+   */
+  Future<List<ReadResult>> storedTimers(List<DueTimer> timers, TurnRequest request) {
+    List<DueTimer> stored = timers.stream().takeWhile(this::isStored).toList();
+    return TurnChain.<ReadReply>ask(replicas, request, new StoredTimerRequest(leader.shard(), partition, stored))
+        .map(ReadReply::found);
+  }
+
+  /** Fails with {@code UNAVAILABLE} while the partition has only a part of an import, as each read of timers does. */
+  Future<Void> requireNoImport(TurnRequest request) {
+    return storedTimers(List.of(), request).mapEmpty();
+  }
+
+  /** Returns whether no write that is on its way changes the task with this key. */
+  boolean isTaskStored(String key) {
+    return lastWrite.succeeded() || !changedTasks.contains(key);
+  }
+
+  /** Reads a task of which {@link #isTaskStored} holds. */
+  Future<FoundTask> storedTask(String key, TurnRequest request) {
+    return ask(replicas, request, new FindTask(leader.shard(), partition, key));
+  }
+
+  /**
+   * Returns the number of a sender's last message that the partition has taken, or 0.
+   *
+   * @param coming returns the senders whose marks are read together with this one, which is among them
+   */
+  Future<Long> markOf(String sender, Supplier<List<String>> coming, TurnRequest request) {
+    if (marks.containsKey(sender)) {
+      return Future.succeededFuture(marks.get(sender));
+    }
+    List<String> senders = coming.get().stream().filter(each -> !marks.containsKey(each)).toList();
+    return TurnChain.<Marks>ask(replicas, request, new MarksRequest(leader.shard(), partition, senders)).map(read -> {
+      for (int i = 0; i < senders.size(); i++) {
+        marks.put(senders.get(i), read.numbers().get(i));
+      }
+      return marks.get(sender);
+    });
+  }
+
+  /** Ends the chain without another write. Completes when all that its turns have read is known to be current. */
+  Future<Void> end(TurnRequest request) {
+    return lastWrite
+        .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
+        .compose(written -> confirm(request))
+        .compose(current -> ask(replicas, request, new EndTurn(leader.shard(), partition, turn)))
+        .onFailure(cause -> abandon())
+        .mapEmpty();
+  }
+
+  /** Ends the chain without waiting; does nothing when it has ended. */
+  void abandon() {
+    try {
+      replicas.send(new EndTurn(leader.shard(), partition, turn));
+    } catch (UnavailableException e) { // the node was stopped, and its turns ended with it
+      LOG.debug("partition {}: {}", partition, e.getMessage());
+    }
+  }
+
+  static BoroughException over(String partition) {
+    return ErrorCode.UNAVAILABLE.failure("a former turn of partition " + partition
+        + " was not applied, so that this one has written nothing");
+  }
+
+  /** Returns what the failure of a turn's write means for its caller. */
+  static BoroughException failureOf(String partition, Throwable cause) {
+    BoroughException failure = Failures.of(cause);
+    return failure.code() == ErrorCode.REVISION_MISMATCH ? over(partition) : failure;
+  }
+}

@@ -1,0 +1,118 @@
+package io.borough.verticles.actor.data;
+
+import io.borough.Payload;
+import io.borough.impl.client.HandlerHost;
+import io.borough.impl.client.partition.Overlay;
+import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.RaftMessages.TurnBegun;
+import io.borough.verticles.actor.queue.TurnRequest;
+import io.vertx.core.Future;
+
+/**
+ * Makes the views by which actors read and write one partition, with the shard's time and revision.
+ *
+ * <p>Thread: the runner's context.
+ */
+public final class PartitionData {
+  private final HandlerHost host;
+  private final SendRules rules;
+  private final String name;
+  private final VersionStamp stamp; // null when the actors have no version
+  private final TurnCalls.Outlet outlet;
+  private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
+  private LocalPartition partition; // null until a view needs it, which may refuse the name
+  private long begunMs; // the shard's time, as the last chain found it
+  private long begunNanos;
+  private long clockLagMs;
+  private long revision; // of the shard; every write to the partition up to it is applied
+
+  public PartitionData(HandlerHost host, String name, TurnCalls.Outlet outlet, SendRules rules, int version) {
+    this.stamp = version == 0 ? null : new VersionStamp(version);
+    this.host = host;
+    this.rules = rules;
+    this.name = name;
+    this.outlet = outlet;
+  }
+
+  /** Takes the time and the revision at which a chain of turns has begun. */
+  public void begun(TurnBegun start) {
+    begunMs = start.nowMs();
+    begunNanos = host.clock().nanos();
+    clockLagMs = start.nowMs() - start.logMs();
+    revision = start.revision();
+    chainWrites = Future.succeededFuture();
+  }
+
+  /** Takes a time that the shard has reached. The chain's own is behind by its rounding and its way to this thread. */
+  public void reached(long shardMs) {
+    begunMs += Math.max(0, shardMs - nowMs());
+  }
+
+  private long nowMs() {
+    return begunMs + (host.clock().nanos() - begunNanos) / 1_000_000;
+  }
+
+  /** Takes a turn's write, which the next turns of the chain see before it is applied. */
+  public void proposed(Future<?> write) {
+    chainWrites = write;
+  }
+
+  /** Takes the revision of a turn's write. */
+  public void applied(long written) {
+    revision = Math.max(revision, written);
+  }
+
+  /** Frees what an idle actor does not need. No chain of turns is open. */
+  public void rest() {
+    chainWrites = Future.succeededFuture();
+    partition = null;
+  }
+
+  /** Takes whether the partition has its version, before an actor is activated. */
+  public void setVersionStored(boolean stored) {
+    if (stamp != null) {
+      stamp.setStored(stored);
+    }
+  }
+
+  public ReadableData ofActivation(LeaderHint leader, TurnRequest request, Overlay pending) {
+    return dated(new ReadableData(partition(), leader, null, null, request.message(), pending));
+  }
+
+  /** Returns a view of the applied state. */
+  public ReadableData ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
+    ReadableData view = dated(
+        new ReadableData(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
+    view.connect(outlet, Future.succeededFuture());
+    return view;
+  }
+
+  /** Returns a view with the pending writes of former turns. */
+  public TurnData ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
+    return dated(new TurnData(partition(), leader, payload, request.inbound(), request.message(), pending));
+  }
+
+  /** Returns the view of a turn without a caller, which is to be {@link #dated} when its actor is called. */
+  public TurnData ofTrigger(LeaderHint leader, Payload payload, TurnOrigin origin, Overlay pending) {
+    return new TurnData(partition(), leader, payload, origin, pending);
+  }
+
+  /** Returns the cluster's id if its work has causes, and null below feature level 12. */
+  public String clusterWithCauses() {
+    return partition().calls().clusterWithCauses();
+  }
+
+  public <V extends ReadableData> V dated(V view) {
+    view.begin(nowMs(), clockLagMs, revision);
+    view.connect(outlet, chainWrites);
+    return view;
+  }
+
+  private LocalPartition partition() {
+    if (partition == null) {
+      partition = new LocalPartition(host.cluster().callsOf(name), host.cluster(), host.callers(), host.turnWrites(),
+          rules, stamp);
+    }
+    return partition;
+  }
+}

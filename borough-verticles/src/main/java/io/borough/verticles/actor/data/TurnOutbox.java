@@ -1,0 +1,148 @@
+package io.borough.verticles.actor.data;
+
+import io.borough.Payload;
+import io.borough.Principal;
+import io.borough.ServiceActor;
+import io.borough.error.ErrorCode;
+import io.borough.impl.client.request.PayloadStreams;
+import io.borough.impl.client.request.SizeLimits;
+import io.borough.impl.client.request.StoredMessage;
+import io.borough.impl.client.request.StoredQuestion;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.client.request.TaskCallbacks;
+import io.borough.impl.command.Cause;
+import io.borough.impl.command.Command;
+import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxCondition;
+import io.borough.impl.message.HandlerMessages.PayloadHeader;
+import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.spi.TypedTasks.Callback;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.stream.LongStream;
+
+/** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
+final class TurnOutbox {
+  private final List<Message> messages = new ArrayList<>(1);
+  private final Principal principal; // null for nobody
+
+  TurnOutbox(Principal principal) {
+    this.principal = principal;
+  }
+
+  /** The messages that only their order tells apart. */
+  private record Series(Cause cause, String receiver, String method) {}
+
+  /** One message, encoded when it was sent. */
+  static final class Message {
+    private final String receiver;
+    private final long delayMs;
+    private final PayloadParts payload;
+    private final int principalBytes;
+    private PayloadParts onRefusal;
+    private Cause named; // null for the turn's own cause
+    private StoredQuestion question; // null unless the turn asks for an answer
+
+    private Message(String receiver, long delayMs, PayloadParts payload, Principal principal) {
+      this.receiver = receiver;
+      this.delayMs = delayMs;
+      this.payload = payload;
+      this.principalBytes = principal == null ? 0 : Buffer.buffer(principal.name()).length();
+    }
+
+    void causedBy(Cause cause) {
+      named = cause;
+    }
+
+    int bytes() {
+      return receiver.length() + payload.heldBytes() + principalBytes;
+    }
+
+    /**
+     * Returns the message's cause. It follows from the message's place among those to the same receiver and method, so
+     * that other messages of the turn do not change it.
+     *
+     * @param counts of the turn's earlier messages, by cause, receiver and method; this one is added
+     */
+    private Cause causeIn(Cause turn, Map<Series, Integer> counts) {
+      String method = payload.headers().stream().filter(header -> header.name().equalsIgnoreCase(ServiceActor.METHOD))
+          .map(PayloadHeader::value).findFirst().orElse("");
+      Cause cause = named != null ? named : turn;
+      int place = counts.merge(new Series(cause, receiver, method), 1, Integer::sum);
+      return cause.then("message", receiver, method, Integer.toString(place));
+    }
+
+    /** Throws when a node of the cluster would misread one of the payloads. */
+    void requireReadable(IntSupplier featureLevel) {
+      PayloadStreams.requireReadable(payload, featureLevel);
+      if (onRefusal != null) {
+        PayloadStreams.requireReadable(onRefusal, featureLevel);
+      }
+    }
+
+    /** Makes the message a question without callbacks. */
+    void ask() {
+      question = new StoredQuestion(null, 0, TaskCallbacks.NONE);
+    }
+
+    /** Adds a callback to the question, and returns its bytes. */
+    int onAnswer(boolean ofSuccess, Callback callback) {
+      question = new StoredQuestion(null, 0, question.callbacks().with(ofSuccess, callback));
+      return callback.method().length() + callback.bound().length();
+    }
+
+    /** Sets what a refusal runs, and returns its bytes. */
+    int onRefusal(Payload undo) {
+      if (onRefusal != null) {
+        throw ErrorCode.INVALID_ARGUMENT.failure("the message to " + receiver + " has its onRefusal already");
+      }
+      onRefusal = StoredMessage.encode(undo);
+      return onRefusal.heldBytes();
+    }
+  }
+
+  Message add(Duration delay, String receiver, Payload payload) {
+    if (messages.size() >= OutboxChange.MAX_MESSAGES) {
+      throw ErrorCode.BATCH_TOO_LARGE.failure("a turn sends at most " + OutboxChange.MAX_MESSAGES + " messages");
+    } else if (delay == null || delay.isNegative()) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the message's delay is " + delay + ", and not 0 or more");
+    }
+    Message message = new Message(checked(receiver), delay.isZero() ? 0 : -StoredTimer.after(delay),
+        StoredMessage.encode(payload), principal);
+    messages.add(message);
+    return message;
+  }
+
+  /** Returns the delays of the messages, in milliseconds. */
+  LongStream delaysMs() {
+    return messages.stream().mapToLong(each -> each.delayMs);
+  }
+
+  private static String checked(String receiver) {
+    try {
+      return SizeLimits.name(receiver);
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.NAME_INVALID.failure("the receiver of a message: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns a command with the messages behind its mutations.
+   *
+   * @param capacity how many messages the partition's outbox may have afterwards
+   * @param salt see {@link StoredMessage}
+   * @param turn the turn's cause, or null
+   */
+  Command addTo(Command command, long capacity, long salt, Cause turn) {
+    Map<Series, Integer> counts = new HashMap<>();
+    List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
+        new StoredMessage(each.payload, each.onRefusal, null, salt, principal,
+            turn == null ? null : each.causeIn(turn, counts), each.question).toBuffer(), each.delayMs)).toList();
+    return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
+  }
+}

@@ -1,0 +1,52 @@
+package io.borough.verticles.actor.data;
+
+import io.borough.KeyRange;
+import io.borough.impl.client.request.StoredVersion;
+import io.borough.impl.command.Command.Mutation;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/**
+ * Decides which turns of a versioned actor also store the version. A partition that has entries must have it, or new
+ * data would be migrated as old data. A turn that clears all keys leaves the partition empty.
+ *
+ * <p>Each activation tells whether the version is stored, and a write that is not applied ends the activation. Thread:
+ * the runner's context.
+ */
+final class VersionStamp {
+  private final int version;
+  private boolean stored;
+
+  VersionStamp(int version) {
+    this.version = version;
+  }
+
+  void setStored(boolean found) {
+    stored = found;
+  }
+
+  /** Returns whether the actor may read a partition of a version, which is null when none is stored. */
+  boolean mayRead(StoredVersion found) {
+    return found == null || found.neededVersion() <= version;
+  }
+
+  /** Notes a turn's mutations, and returns the value to store after them, or null. */
+  Buffer after(List<Mutation> mutations) {
+    boolean needed = stored;
+    for (Mutation mutation : mutations) {
+      if (mutation instanceof Mutation.Put || mutation instanceof Mutation.PutExpiring) {
+        needed = true;
+      } else if (mutation instanceof Mutation.Delete delete) {
+        stored &= !delete.key().equals(StoredVersion.KEY);
+      } else if (mutation instanceof Mutation.Clear clear) {
+        stored &= !KeyRange.all().gte(clear.from()).lt(clear.to()).contains(StoredVersion.KEY);
+        needed &= clear.from().length() > 0 || clear.to() != null;
+      }
+    }
+    if (stored || !needed) {
+      return null;
+    }
+    stored = true;
+    return new StoredVersion(version, null).toBuffer();
+  }
+}

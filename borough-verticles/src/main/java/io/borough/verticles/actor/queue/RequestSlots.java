@@ -1,0 +1,150 @@
+package io.borough.verticles.actor.queue;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.probe.Probes;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The slots for one runner's requests, which its partitions share. One partition may use nearly all of them while no
+ * other needs any. When none is free, a request takes the slot of the last request in a longer queue: so slow
+ * partitions cannot keep the others out.
+ *
+ * <p>The due timers of a partition share one slot. Timers leave half of the slots to callers: after an outage many are
+ * due, and they come again by themselves.
+ *
+ * <p>Thread: the runner's context, except where a method says otherwise.
+ */
+public final class RequestSlots {
+  private static final int MAX_LONG_QUEUES = 64; // so that the longest is found quickly
+
+  private final int slots;
+  private final int longQueue; // the requests from which on a queue is long
+  private final AtomicInteger taken = new AtomicInteger();
+  private final AtomicInteger timers = new AtomicInteger(); // the slots among these that timers have
+  private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
+  private final Set<Queue> crowded = new LinkedHashSet<>(); // whose queue is long, or has been
+  private final Set<Queue> busy = new LinkedHashSet<>(); // that have a queue, or have had one
+
+  /** The queue of one partition. */
+  public interface Queue {
+    /** Returns how many requests are queued. */
+    int waiting();
+
+    /** Fails the queued requests whose deadline has passed. */
+    void failExpired();
+
+    /** Fails the last request of the queue, which is not empty. */
+    void failLast(BoroughException failure);
+  }
+
+  public RequestSlots(int slots) {
+    this.slots = slots;
+    this.longQueue = Math.max(2, slots / MAX_LONG_QUEUES);
+  }
+
+  public static BoroughException exhausted() {
+    return ErrorCode.OVERLOADED.failure("the actors have reached maxRequestsInFlight");
+  }
+
+  /** Returns how many reads one actor may be called for at once. Further ones wait, and so can lose their slots. */
+  public int maxReads() {
+    return Math.max(1, slots / 4);
+  }
+
+  /** Takes a free slot, or returns false. Any thread. */
+  public boolean tryTake(TurnRequest request) {
+    return !exceedsTimers(request) && tryCount(taken, slots) && took(request);
+  }
+
+  private boolean exceedsTimers(TurnRequest request) {
+    return request.trigger() != null && timers.get() >= Math.max(1, slots / 2);
+  }
+
+  private boolean took(TurnRequest request) {
+    if (request.trigger() != null) {
+      timers.incrementAndGet();
+    }
+    return true;
+  }
+
+  /** Returns whether a request without a slot may go to the context, and there {@link #contend}. Any thread. */
+  public boolean mayContend() {
+    return tryCount(contenders, slots);
+  }
+
+  private static boolean tryCount(AtomicInteger count, int max) {
+    if (count.incrementAndGet() > max) {
+      count.decrementAndGet();
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Takes a slot that has become free, or one of a longer queue; or returns false.
+   *
+   * @param own the request's partition; null when it has no requests
+   */
+  public boolean contend(TurnRequest request, Queue own) {
+    contenders.decrementAndGet();
+    List.copyOf(crowded).forEach(Queue::failExpired);
+    if (tryTake(request)) {
+      return true;
+    }
+    Queue longest = exceedsTimers(request) ? null : longest();
+    if (longest == null || own != null && own.waiting() + 1 >= longest.waiting()) {
+      return false;
+    }
+    Probes.reached("a request takes the slot of one in a longer queue");
+    taken.incrementAndGet(); // first, so that no other thread takes the slot
+    longest.failLast(exhausted());
+    return took(request);
+  }
+
+  /** Returns the partition with the longest queue, or null. Of short queues only some are compared. */
+  private Queue longest() {
+    crowded.removeIf(each -> each.waiting() < longQueue);
+    Queue longest = null;
+    int compared = 0;
+    for (Iterator<Queue> all = (crowded.isEmpty() ? busy : crowded).iterator();
+        all.hasNext() && compared <= MAX_LONG_QUEUES;) {
+      Queue each = all.next();
+      if (each.waiting() == 0) {
+        all.remove();
+      } else {
+        compared++;
+        longest = longest == null || each.waiting() > longest.waiting() ? each : longest;
+      }
+    }
+    return longest;
+  }
+
+  /** Frees the slot of a request that has its reply or its failure. Any thread. */
+  void release(TurnRequest request) {
+    taken.decrementAndGet();
+    if (request.trigger() != null) {
+      timers.decrementAndGet();
+    }
+  }
+
+  /** Notes that a request was added to a partition's queue. */
+  public void queued(Queue partition) {
+    if (partition.waiting() > 0) {
+      busy.add(partition);
+    }
+    if (partition.waiting() >= longQueue) {
+      crowded.add(partition);
+    }
+  }
+
+  /** Forgets a partition that has no requests any more. */
+  public void forget(Queue partition) {
+    busy.remove(partition);
+    crowded.remove(partition);
+  }
+}

@@ -1,0 +1,190 @@
+package io.borough.verticles.actor.version;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.UnavailableException;
+import io.borough.error.UnknownOutcomeException;
+import io.borough.impl.command.Command.Mutation;
+import io.borough.impl.command.TaskChange;
+import io.borough.impl.probe.Probes;
+import io.borough.verticles.actor.data.TurnData;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Finds whether the end of a step would change the result of its migration, before the step is written. No rule about
+ * writes can tell that: a sum in a local variable is lost between steps, and one that is added to a value is not.
+ *
+ * <p>So the migration runs twice more, without effect: for a last step behind this one, and for the rows of both as one
+ * step. The two steps must leave what the one leaves. If they do not, all runs are repeated, and what differs
+ * between repetitions is random, and does not count.
+ *
+ * <p>These runs are told of an end that the table does not have, and a right migration may differ by its steps. So only
+ * the test kit's strict mode and {@code ActorOptions.setRehearseMigrations} ask for a rehearsal.
+ *
+ * <p>Thread: the runner's context.
+ */
+public final class StepRehearsal {
+  private static final int REPETITIONS = 5; // the toss of one coin passes for a fault in one of 2,000 steps
+  private static final String REMEDY = ". Each step runs all of migrateState on a new actor: keep sums and counters in"
+      + " values, and write outside of an action only when forEachRow has completed with true";
+
+  private final Actors actors;
+  private final Map<String, String> begun;
+  private final Run step;
+
+  /** Runs a migration on a new actor. */
+  public interface Actors {
+    /** Completes with what the actor has returned. Fails when there is too little time for the run. */
+    Future<AsyncResult<Boolean>> migrate(TurnData turn, StepRows rows, Map<String, String> progress);
+
+    /** Returns the failure that repeats the step with fewer rows, or null when it cannot have fewer. */
+    BoroughException shrink();
+  }
+
+  /** A run that has ended; one that has failed has no writes. */
+  private record Run(TurnData view, StepRows rows, Map<String, String> progress, List<Mutation> writes, boolean ended,
+      BoroughException failure) {}
+
+  /**
+   * Takes a step that has succeeded, and has left rows.
+   *
+   * @param begun the migration's progress before the step
+   * @param reached its progress after the step
+   */
+  public StepRehearsal(Actors actors, TurnData view, StepRows rows, Map<String, String> begun,
+      Map<String, String> reached) {
+    this.actors = actors;
+    this.begun = begun;
+    this.step = new Run(view, rows, reached, view.command(1).mutations(), false, null);
+  }
+
+  /**
+   * Runs the rehearsals. Fails with {@code TURN_FAILED} when the step must not be written.
+   *
+   * @return which messages and tasks the step is to leave out, because the next step has them again
+   */
+  public Future<Predicate<Mutation>> check() {
+    return lastAfter(step).compose(last -> asOne(step, last).compose(both -> judge(last, both)));
+  }
+
+  /**
+   * Runs the rehearsals for a test, whose step must write what it would write in production.
+   *
+   * @param omitted what the step leaves out without a rehearsal
+   */
+  public Future<Void> checkOmitting(Predicate<Mutation> omitted) {
+    return check().map(needless -> {
+      step.writes.stream().filter(needless.and(omitted.negate())).findFirst().ifPresent(write -> {
+        throw ErrorCode.TURN_FAILED.failure("each step would repeat " + StepEffects.subjectOf(write) + REMEDY);
+      });
+      return null;
+    });
+  }
+
+  private Future<Run> asOne(Run first, Run last) {
+    return run(step.view, false, first.rows.with(last.rows), begun);
+  }
+
+  private Future<Run> lastAfter(Run first) {
+    return run(first.view, true, first.rows.last(first.writes), first.progress);
+  }
+
+  private Future<Run> run(TurnData model, boolean follows, StepRows rows, Map<String, String> from) {
+    TurnData view = rows.serve(model.rehearsal(rows, follows));
+    Map<String, String> progress = new HashMap<>(from);
+    return actors.migrate(view, rows, progress).transform(done -> {
+      view.end();
+      BoroughException failure = view.abortOrFailureOf(done.succeeded() ? done.result() : done);
+      BoroughException smaller = done.failed() || view.isTooLarge() ? actors.shrink() : null;
+      if (smaller != null) {
+        throw smaller;
+      } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
+        throw failure; // says nothing about the migration
+      }
+      return Future.succeededFuture(failure != null ? new Run(view, rows, progress, List.of(), false, failure)
+          : new Run(view, rows, progress, view.command(1).mutations(), done.result().result(), null));
+    });
+  }
+
+  private Future<Predicate<Mutation>> judge(Run last, Run both) {
+    List<Mutation> ahead = step.rows.writesAhead(step.writes);
+    boolean comparable = both.ended && !both.rows.hasCalledOthers() && !last.rows.hasCalledOthers();
+    for (Mutation write : ahead) {
+      Buffer key = StepEffects.keyOf(write);
+      if (!comparable || !last.ended || key == null || !last.rows.hasPassed(key)) {
+        throw writtenAhead(write);
+      }
+    }
+    if (comparable && last.failure != null) {
+      throw ErrorCode.TURN_FAILED.failure("one step would succeed, and a later step would fail: "
+          + last.failure.getMessage() + REMEDY, last.failure);
+    } else if (!comparable || !last.ended) { // the migration has steps of its own, or needs what a rehearsal lacks
+      return Future.succeededFuture(write -> false);
+    }
+    StepEffects once = new StepEffects(both.writes, List.of());
+    StepEffects next = new StepEffects(last.writes, List.of());
+    Predicate<Mutation> needless = write -> ahead.isEmpty() && !StepEffects.subjectOf(write).isEmpty()
+        && next.agreesOn(StepEffects.subjectOf(write), once);
+    // A write may seem needless by chance, as one with a random key does. Only a task that begins again is sure to be.
+    Predicate<Mutation> restarted = needless.and(write -> write instanceof TaskChange && next.has(write));
+    StepEffects twice = effectsOf(step, restarted, last);
+    return differences(twice, once).compose(found -> {
+      if (!found.isEmpty() && !ahead.isEmpty()) {
+        throw writtenAhead(ahead.get(0));
+      }
+      return withoutRandom(found, twice, once, restarted, REPETITIONS);
+    }).compose(found -> found.isEmpty() ? Future.succeededFuture(restarted)
+        : differences(effectsOf(step, needless, last), once).map(left -> {
+          requireNone(found, left);
+          Probes.reached("a step of a migration leaves a repeated message to the last step");
+          return needless;
+        }));
+  }
+
+  /** Repeats the runs, and returns the differences in which each run has agreed with its repetitions. */
+  private Future<Map<String, String>> withoutRandom(Map<String, String> found, StepEffects twice, StepEffects once,
+      Predicate<Mutation> omitted, int repetitions) {
+    if (found.isEmpty() || repetitions == 0) {
+      return Future.succeededFuture(found);
+    }
+    return run(step.view, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
+        differences(twice, effectsOf(first, omitted, last)).compose(random -> {
+          found.keySet().removeAll(random.keySet());
+          return found.isEmpty() ? Future.succeededFuture(random)
+              : asOne(first, last).compose(both -> differences(once, new StepEffects(both.writes, List.of())));
+        }))).compose(random -> {
+          found.keySet().removeAll(random.keySet());
+          return withoutRandom(found, twice, once, omitted, repetitions - 1);
+        });
+  }
+
+  /** Fails if a difference that is not random is left when the step omits its needless messages and tasks. */
+  private static void requireNone(Map<String, String> found, Map<String, String> left) {
+    found.keySet().retainAll(left.keySet());
+    if (!found.isEmpty()) {
+      throw ErrorCode.TURN_FAILED.failure("its result in several steps would differ from that in one, in "
+          + String.join(" and ", found.keySet().stream().map(left::get).toList()) + REMEDY);
+    }
+  }
+
+  private static StepEffects effectsOf(Run first, Predicate<Mutation> omitted, Run last) {
+    return new StepEffects(first.writes.stream().filter(omitted.negate()).toList(), last.writes);
+  }
+
+  private Future<Map<String, String>> differences(StepEffects one, StepEffects other) {
+    return one.differencesTo(other, step.view::readUncached);
+  }
+
+  private static BoroughException writtenAhead(Mutation write) {
+    String change = write instanceof Mutation.Clear clear ? "clears from " + StepEffects.describe(clear.from())
+        : "writes " + StepEffects.describe(StepEffects.keyOf(write));
+    return ErrorCode.TURN_FAILED.failure("it " + change + " ahead of a forEachRow that has not ended, so a later step"
+        + " would meet other rows than one step does. Write there only when that walk has completed with true");
+  }
+}

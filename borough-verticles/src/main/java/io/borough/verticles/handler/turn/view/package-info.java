@@ -1,6 +1,0 @@
-/**
- * What the application's code sees of a call: its caller, and the partition that a turn reads and writes.
- *
- * <p>Thread: the context of the actor or the handler. Start reading at {@code ReadView} and {@code TurnView}.
- */
-package io.borough.verticles.handler.turn.view;
