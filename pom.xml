@@ -110,7 +110,7 @@
     <!-- A test's JVM lives for minutes: the second compiler, and a collector that works beside the tests, would cost more
          processor time than they bring. With room from the start there are few full collections: beside the other JVMs
          one of them can take seconds, in which the nodes of a test lose their leaders. -->
-    <tests.jvmFlags>${tests.compiler} -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m ${tests.pages}</tests.jvmFlags>
+    <tests.jvmFlags>${tests.compiler} -Dborough.strictInvariants=true -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m ${tests.pages}</tests.jvmFlags>
     <!-- Huge pages save processor time, above all in a virtual machine. Only Linux knows the flag. -->
     <tests.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.pages>
     <!-- With the first compiler alone the JVM reserves only 48 MiB for code, which the second tier fills. -->

@@ -86,7 +86,7 @@
     <profile>
       <id>coverage</id>
       <properties>
-        <tests.jvmFlags>${tests.compiler} -XX:+UseSerialGC -Xms1g @{coverage.agent}</tests.jvmFlags>
+        <tests.jvmFlags>${tests.compiler} -Dborough.strictInvariants=true -XX:+UseSerialGC -Xms1g @{coverage.agent}</tests.jvmFlags>
       </properties>
       <build>
         <plugins>

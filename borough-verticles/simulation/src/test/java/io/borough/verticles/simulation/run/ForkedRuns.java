@@ -29,7 +29,7 @@ public final class ForkedRuns {
   public static List<String> of(List<Path> overlays, List<String> flags, List<Long> seeds)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-ea", "-Xmx2g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        "-ea", "-Dborough.strictInvariants=true", "-Xmx2g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     Stream.of(System.getProperty("borough.jvmFlags", "").split("\\s+")).filter(flag -> !flag.isEmpty())
         .forEach(command::add);
     command.addAll(flags);
