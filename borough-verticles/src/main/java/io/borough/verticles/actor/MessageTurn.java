@@ -58,9 +58,6 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   /** Likewise, a refusal may fill it further than the turn of a message. */
   private static final int OUTBOXES_WITH_REFUSALS = 3;
 
-  /** Begins the stored text of a failure that is no fault of the message. Other nodes read it. */
-  private static final String WAITS = "the message waits for ";
-
   private static final Logger LOG = EscapingLogger.of(MessageTurn.class);
   private static final LogLimiter DEAD_LETTER_LINES = new LogLimiter(10, Duration.ofMinutes(1));
 
@@ -164,7 +161,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
         return Future.succeededFuture();
       }
       call.setWaitsForVersion();
-      String text = WAITS + (found.succeeded() ? "another version of the application"
+      String text = DeliveryFailure.waitingFor(found.succeeded() ? "another version of the application"
           : "the cluster's schemas (" + Failures.of(found.cause()).code() + ")") + ": " + why.getMessage();
       return Future.failedFuture(ErrorCode.TURN_FAILED.failure(text, ErrorCode.NO_HANDLER.failure(text)));
     });
@@ -290,12 +287,11 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
       return;
     }
     DeliveryFailure last = message.failure();
-    boolean first = last == null || last.text().startsWith(WAITS) && !call.waitsForVersion(); // a wait is no attempt
+    boolean first = last == null || last.isWait() && !call.waitsForVersion(); // a wait is no attempt
     int failures = first ? 1 : last.failures() + 1;
     call.triggerFailures().failed(trigger(), failures, failure, calledActor);
     String why = Failures.messageOf(failure);
-    String text =
-        StoredTimer.shortened(call.waitsForVersion() && !why.startsWith(WAITS) ? WAITS + "its receiver: " + why : why);
+    String text = StoredTimer.shortened(call.waitsForVersion() ? DeliveryFailure.asWait(why) : why);
     HandlerRefusal refusal = failure instanceof HandlerException ofActivation ? HandlerRefusal.of(ofActivation)
         : failures < options.getMaxMessageAttempts() || call.waitsForVersion() ? null
         : new HandlerRefusal(500, DeadLetter.TOO_MANY_FAILURES, text, null);

@@ -24,6 +24,24 @@ public sealed interface OutboxMessages extends RecordMessage {
    * @param refusal when not null, the receiver's actor is not called again: the next delivery stores this refusal
    */
   record DeliveryFailure(long number, int failures, String text, @Nullable HandlerRefusal refusal) {
+    /** Begins the text of a wait. It is part of the format, because released nodes store it and decide by it. */
+    private static final String WAIT = "the message waits for ";
+
+    /** Returns the beginning of the text of a {@linkplain #isWait wait}. */
+    public static String waitingFor(String awaited) {
+      return WAIT + awaited;
+    }
+
+    /** Returns a failure's text as that of a wait: for the receiver, unless the text names what is awaited. */
+    public static String asWait(String text) {
+      return text.startsWith(WAIT) ? text : waitingFor("its receiver: " + text);
+    }
+
+    /** Returns whether the message only waits for code that can take it, which uses up none of its attempts. */
+    public boolean isWait() {
+      return text.startsWith(WAIT);
+    }
+
     public Buffer toBuffer() {
       WireWriter wire = new WireWriter();
       RecordCodec.of(DeliveryFailure.class).write(wire, this);

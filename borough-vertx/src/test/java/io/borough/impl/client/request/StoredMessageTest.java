@@ -87,4 +87,13 @@ class StoredMessageTest {
     assertThat(failure.toBuffer()).isEqualTo(bytes);
     assertThat(DeliveryFailure.of(bytes)).isEqualTo(failure);
   }
+
+  /** A node of another release would count the waits as attempts, and give the message up. */
+  @Test
+  void aWaitIsStoredWithTheseWords() {
+    assertThat(DeliveryFailure.asWait("x")).isEqualTo("the message waits for its receiver: x");
+    assertThat(DeliveryFailure.asWait(DeliveryFailure.waitingFor("x"))).isEqualTo("the message waits for x");
+    assertThat(new DeliveryFailure(1, 1, "the message waits for x", null).isWait()).isTrue();
+    assertThat(new DeliveryFailure(1, 1, "x: the message waits for y", null).isWait()).isFalse();
+  }
 }
