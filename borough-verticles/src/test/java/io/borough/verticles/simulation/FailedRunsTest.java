@@ -1,12 +1,15 @@
 package io.borough.verticles.simulation;
 
+import static io.borough.impl.invariant.Invariants.broken;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.borough.testing.BrokenInvariants;
 import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.statemachine.ShardStore;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,15 @@ class FailedRunsTest {
           EscapingLogger.of(FailedRunsTest.class).error("{} is broken", cluster.node(0).nodeId()));
     })).hasMessageContainingAll("-Dtest=FailedRunsTest ", "-Dborough.seed=" + Seeds.forTest() + " ")
         .hasMessageFindingMatch("\\d\\.\\d{6} n1 +ERROR FailedRunsTest: n1 is broken");
+  }
+
+  @Test
+  void theFirstBrokenInvariantIsReportedInPlaceOfItsConsequences() {
+    BrokenInvariants.during(() -> assertThatThrownBy(() -> Simulation.run(cluster -> {
+      Future.succeededFuture().map(any -> broken("the cause")).otherwise(swallowed -> broken("a consequence"));
+      throw new IllegalStateException("another consequence");
+    })).hasMessageContaining("-Dborough.seed=" + Seeds.forTest() + " ")
+        .cause().hasMessageContaining("the cause (FailedRunsTest.java:"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.borough.testing.Seeds;
 import io.borough.verticles.kit.Waits;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.loop.InvariantWatch;
 import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.simulation.loop.World;
 import io.vertx.core.Context;
@@ -33,6 +34,7 @@ public final class Scenario implements Waits, BeforeEachCallback, AfterEachCallb
   private World world;
   private SimulatedCluster cluster;
   private NodeLogs logs;
+  private InvariantWatch watch;
   private String test;
   private String traceName;
 
@@ -82,6 +84,7 @@ public final class Scenario implements Waits, BeforeEachCallback, AfterEachCallb
     world = new World(Seeds.forTest());
     cluster = new SimulatedCluster(world);
     logs = new NodeLogs(world);
+    watch = new InvariantWatch(world);
   }
 
   @Override
@@ -89,7 +92,8 @@ public final class Scenario implements Waits, BeforeEachCallback, AfterEachCallb
     NodeLogs taken = logs;
     World ending = world;
     SimulatedCluster nodes = cluster;
-    try (taken; ending; nodes) {
+    InvariantWatch watching = watch;
+    try (watching; taken; ending; nodes) {
       if (context.getExecutionException().isEmpty()) {
         world.runFor(Duration.ZERO); // throws what the test's last step has caused
       }

@@ -3,6 +3,7 @@ package io.borough.verticles.simulation;
 import io.borough.testing.Seeds;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.borough.verticles.simulation.loop.InvariantWatch;
 import io.borough.verticles.simulation.loop.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,20 +39,28 @@ public final class Simulation {
     World world = new World(seed);
     SimulatedCluster cluster = new SimulatedCluster(world);
     NodeLogs logs = new NodeLogs(world);
-    try (logs; world; cluster) {
+    InvariantWatch watch = new InvariantWatch(world);
+    try (watch; logs; world; cluster) {
       script.accept(cluster);
       world.runFor(Duration.ZERO); // throws what the script's last step has caused
     } catch (RuntimeException | AssertionError failure) {
       throw report(test, test, cluster, failure);
     }
+    world.brokenInvariant().ifPresent(whileClosing -> {
+      throw report(test, test, cluster, whileClosing);
+    });
     if (Seeds.isRepetition()) {
       writeTrace(test, cluster);
     }
     return world.trace().digest();
   }
 
-  /** Writes the trace of a failed run under a name, and returns an error with the command that repeats the test. */
-  static AssertionError report(String test, String name, SimulatedCluster cluster, Throwable failure) {
+  /**
+   * Writes the trace of a failed run under a name, and returns an error with the command that repeats the test. The
+   * error's cause is the first broken invariant if there is one, since the script may have thrown only a consequence.
+   */
+  static AssertionError report(String test, String name, SimulatedCluster cluster, Throwable thrown) {
+    Throwable failure = cluster.world().brokenInvariant().map(Throwable.class::cast).orElse(thrown);
     List<String> lines = traceOf(cluster);
     Path file = writeTrace(name, cluster);
     return new AssertionError(String.join("\n", failure.toString(), "",

@@ -10,14 +10,14 @@ import static io.borough.impl.invariant.Invariants.broken;
  * <p>Thread: any.
  */
 public final class OwnerThread {
-  private volatile Thread owner;
+  private volatile Object owner; // a thread, or an event loop of the simulation
 
   /** Reports a call by another thread than the owner, as {@link Invariants#broken} does. */
   public boolean isCurrent() {
-    Thread current = Thread.currentThread();
+    Object current = Invariants.observer().currentThread();
     if (owner == null) {
       owner = current;
     }
-    return owner == current || broken(current.getName() + " uses what belongs to " + owner.getName());
+    return owner == current || current == null || broken(current + " uses what belongs to " + owner);
   }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.borough.Borough;
 import io.borough.cluster.BoroughClusterManager;
 import io.borough.cluster.SharedDataOptions;
+import io.borough.impl.invariant.Invariants;
 import io.borough.verticles.kit.LocalCluster;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -48,6 +49,7 @@ public final class Managers implements TestRule {
         if (!description.isTest()) {
           cluster.close();
         }
+        Invariants.throwIfBroken(); // JUnit 4 runs no extension of Jupiter
       }
     }.apply(base, description);
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.task;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.TaskChange;
@@ -97,9 +99,11 @@ final class OutcomeTurns {
 
   /** Stores the outcomes that have waited too long. */
   void poll() {
-    assert stored == backlogs.values().stream().mapToInt(each -> each.stored).sum() : "outcomes are miscounted";
+    assert stored == backlogs.values().stream().mapToInt(each -> each.stored).sum()
+        || broken("the stored outcomes are miscounted as " + stored);
     assert backlogs.values().stream().allMatch(each -> each.open == openTurns
-        || each.open > 0 && each.open < openTurns && each.waiting.isEmpty()) : "a partition lacks an open turn";
+        || each.open > 0 && each.open < openTurns && each.waiting.isEmpty())
+        || broken("an outcome waits although its partition may open another turn");
     long now = led.nanos();
     unstored.stream().takeWhile(each -> now - each.addedNanos > patienceNanos).toList().forEach(this::store);
     proceed();

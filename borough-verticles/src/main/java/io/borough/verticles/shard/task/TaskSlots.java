@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.task;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.message.TaskMessages.SlotReport;
 import io.borough.impl.topology.BusId;
@@ -159,7 +161,7 @@ final class TaskSlots {
 
   void release() {
     running--;
-    assert running >= 0 : "a slot was released twice";
+    assert running >= 0 || broken("a slot was released twice");
     offer();
   }
 

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.write;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
@@ -487,7 +489,7 @@ public final class CommandBatcher {
   public boolean isIdle() {
     boolean idle = queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
     assert !idle || shares.isEmpty() && (queuedBytes | riders | gates.held() | gates.heldBytes()) == 0
-        : "an idle batcher counts waiting writes";
+        || broken("an idle batcher counts waiting writes");
     return idle;
   }
 

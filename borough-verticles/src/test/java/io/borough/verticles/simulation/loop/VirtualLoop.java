@@ -62,6 +62,11 @@ class VirtualLoop extends AbstractEventLoop {
     return new Alarm<>(Executors.callable(work), unit.toNanos(period)).set(unit.toNanos(delay));
   }
 
+  @Override
+  public String toString() {
+    return "an event loop of " + life;
+  }
+
   /** A timer. As in Netty, it runs after the tasks that wait when it is due, and makes up for missed periods. */
   private final class Alarm<V> extends DefaultPromise<V> implements ScheduledFuture<V> {
     private final long periodNanos;

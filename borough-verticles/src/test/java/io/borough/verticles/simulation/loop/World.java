@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +40,7 @@ public final class World implements AutoCloseable {
   private long handOvers;
   private int tasksAtOnce;
   private Task running;
+  private AssertionError brokenInvariant; // the first one, or null
 
   /** Work that is due at a time. The life is null for work of the world, and the loop for work of no event loop. */
   record Task(long dueNanos, long number, Life life, VirtualLoop loop, Runnable work) implements Comparable<Task> {
@@ -169,7 +171,13 @@ public final class World implements AutoCloseable {
     if (running != null) {
       throw new IllegalStateException("a task cannot wait for other tasks");
     }
-    long endNanos = nanos + limit.toNanos();
+    InvariantWatch watch = new InvariantWatch(this);
+    try (watch) {
+      return runTasks(condition, nanos + limit.toNanos());
+    }
+  }
+
+  private boolean runTasks(BooleanSupplier condition, long endNanos) {
     while (failure.get() == null) {
       if (condition.getAsBoolean()) {
         return true;
@@ -201,6 +209,21 @@ public final class World implements AutoCloseable {
   /** Fails the run: no further task runs. Only the first cause is kept. Thread: any. */
   public void fail(Throwable cause) {
     failure.compareAndSet(null, cause);
+  }
+
+  /** Returns the first invariant of the product that this run has broken. */
+  public Optional<AssertionError> brokenInvariant() {
+    return Optional.ofNullable(brokenInvariant);
+  }
+
+  void failByInvariant(AssertionError error) {
+    brokenInvariant = brokenInvariant().orElse(error);
+    fail(error);
+  }
+
+  /** Returns the event loop whose task runs now, or null. */
+  VirtualLoop currentLoop() {
+    return running == null ? null : running.loop();
   }
 
   /** Kills all lives. The trace stays readable. */

@@ -1,10 +1,13 @@
 package io.borough.verticles.simulation.loop;
 
+import static io.borough.impl.invariant.Invariants.broken;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.invariant.OwnerThread;
+import io.borough.testing.BrokenInvariants;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -58,6 +61,27 @@ class WorldTest {
     assertThat(world.<List<Boolean>>await(one.executeBlocking(() -> Contexts.inThread(one))
         .map(onWorker -> List.of(onWorker, Contexts.inThread(one), Contexts.inThread(other))), DAY))
         .containsExactly(false, true, false);
+  }
+
+  @Test
+  void noTaskFollowsABrokenInvariantThatAFutureSwallows() {
+    vertx.timer(1).map(due -> broken("a sample"));
+    vertx.setTimer(1_000, id -> see("later"));
+
+    BrokenInvariants.during(() ->
+        assertThatThrownBy(() -> world.runFor(DAY)).hasMessageContainingAll("seed 1", "a sample"));
+    assertThat(seen).isEmpty();
+  }
+
+  @Test
+  void anObjectOfOneLoopIsNotForAnother() {
+    OwnerThread owner = new OwnerThread();
+    CallerContext.ofNode(vertx).runOnContext(now -> owner.isCurrent());
+    world.runUntil(() -> !owner.isCurrent(), DAY); // a script may look
+    CallerContext.ofNode(vertx).runOnContext(now -> owner.isCurrent());
+
+    BrokenInvariants.during(() ->
+        assertThatThrownBy(() -> world.runFor(DAY)).hasMessageContaining("belongs to an event loop of a"));
   }
 
   @Test

@@ -99,7 +99,7 @@ class BlockingHandlerFiguresTest {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void aHandlerThatBlocksForAMinuteDelaysNoReadAndNoWrite() {
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--handler", Sleeper.class.getName()).start(3)) {
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--handler", Sleeper.class.getName()).measured().start(3)) {
       Borough client = cluster.client(new BoroughOptions());
       try {
         List<Partition> partitions = IntStream.range(0, PARTITIONS).mapToObj(i -> client.partition("p" + i)).toList();

@@ -75,7 +75,7 @@ class SplitFiguresTest {
   @Test
   void thePausesOfASplit() {
     try (ForkedCluster cluster = new ForkedCluster(folder, "--shards", "1", "--actor",
-        "clock/*=" + Clock.class.getName()).onSockets().start(3)) {
+        "clock/*=" + Clock.class.getName()).measured().onSockets().start(3)) {
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(120_000));
       each(ENTRIES / PER_PARTITION, 16, number -> {
         WriteBatch batch = client.partition("data/" + number).batch();

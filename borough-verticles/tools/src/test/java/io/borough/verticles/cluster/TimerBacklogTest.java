@@ -47,7 +47,7 @@ class TimerBacklogTest {
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void allRunOnceAfterANightAndRequestsGoOnBeside() {
     try (ForkedCluster cluster = new ForkedCluster(folder,
-        "--actor", TimedCounter.PATTERN + "=" + TimedCounter.class.getName()).start(3)) {
+        "--actor", TimedCounter.PATTERN + "=" + TimedCounter.class.getName()).measured().start(3)) {
       Borough client = cluster.client(new BoroughOptions());
       Instant begun = Instant.now();
       Instant due = begun.plusSeconds(DOWN_SECONDS / 2);

@@ -65,6 +65,7 @@ class BackupScaleTest {
   void tenTimesTheDataFitsTheSameHeapAndALaterBackupIsSmall() throws Exception {
     target = folder.resolve("target");
     try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"), "--backup-to", target.toString())
+        .measured()
         .onSockets().start(3)) {
       client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       for (int size : List.of(ENTRIES / 10, ENTRIES)) {

@@ -50,7 +50,8 @@ class ManyActorsTest {
   }
 
   private void touch(int partitions, int atOnce, int valueBytes) {
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "p*=" + Writer.class.getName()).start(1)) {
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "p*=" + Writer.class.getName())
+        .measured().start(1)) {
       Borough client = cluster.client(new BoroughOptions());
       RequestOptions patient = new RequestOptions().setTimeoutMs(20_000);
       for (int done = atOnce; done <= partitions; done += atOnce) {

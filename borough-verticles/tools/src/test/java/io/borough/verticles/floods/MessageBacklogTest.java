@@ -65,7 +65,8 @@ class MessageBacklogTest {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void tenTimesTheBacklogCostsNoHeapAndArrivesCompletely() {
-    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "p*=" + Post.class.getName()).start(1)) {
+    try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "p*=" + Post.class.getName())
+        .measured().start(1)) {
       Borough client = cluster.client(new BoroughOptions());
       drain(cluster, client, 20_000); // warms the node up, and leaves it the idle actors of all senders
       Drained small = drain(cluster, client, 2_000);

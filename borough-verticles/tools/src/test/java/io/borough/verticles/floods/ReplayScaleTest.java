@@ -114,7 +114,8 @@ class ReplayScaleTest {
   private List<Stage> writeLog(Load load) throws InterruptedException {
     List<Stage> stages = new ArrayList<>();
     try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"), "--backup-to",
-        folder.resolve("target").toString(), "--backup-every", "1d", "--backup-log-every", "1m").onSockets().start(3)) {
+        folder.resolve("target").toString(), "--backup-every", "1d", "--backup-log-every", "1m")
+        .measured().onSockets().start(3)) {
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       BackupInfo base = await(client.admin().backup());
       int written = 0;

@@ -57,7 +57,7 @@ class SweepScaleTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSweepKeepsTheHeapFlatAndFailsNoOtherTurn(@TempDir Path folder) throws InterruptedException {
     try (ForkedCluster cluster =
-        new ForkedCluster(folder, "--actor", "p*=" + Rewriter.class.getName(), "--actor-version", "p*=1")) {
+        new ForkedCluster(folder, "--actor", "p*=" + Rewriter.class.getName(), "--actor-version", "p*=1").measured()) {
       cluster.onSockets().start(1);
       ForkedNode node = cluster.node(0);
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));

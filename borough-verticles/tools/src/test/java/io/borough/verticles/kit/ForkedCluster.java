@@ -42,6 +42,7 @@ public final class ForkedCluster implements AutoCloseable {
   private final List<ForkedNode> nodes = new ArrayList<>();
   private final List<Borough> clients = new ArrayList<>();
   private final JsonObject common = JsonObject.of("placement", JsonObject.of("tickMs", 100)); // every node's options
+  private final List<String> jvmFlags = new ArrayList<>(JVM_FLAGS);
   private boolean onSockets;
   private int made;
 
@@ -60,6 +61,12 @@ public final class ForkedCluster implements AutoCloseable {
   public ForkedCluster onSockets() {
     onSockets = true;
     common.put("transport", Transport.SOCKETS.name());
+    return this;
+  }
+
+  /** Runs the nodes without assertions, as in production, for a test that measures them. */
+  public ForkedCluster measured() {
+    jvmFlags.add("-da:io.borough...");
     return this;
   }
 
@@ -113,7 +120,7 @@ public final class ForkedCluster implements AutoCloseable {
       List<String> all = new ArrayList<>(List.of("--http-port", "0", "--config", options.toString()));
       all.addAll(flags);
       all.addAll(Arrays.asList(more));
-      return new ForkedNode(own, JVM_FLAGS, all);
+      return new ForkedNode(own, jvmFlags, all);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,6 +2,7 @@ package io.borough.verticles.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.invariant.Invariants;
 import io.borough.testing.TestLogs;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
@@ -23,7 +24,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * A {@code borough node} process of the tests' class path, with a data folder that outlives it.
+ * A {@code borough node} process of the tests' class path, with a data folder that outlives it. A node of this build
+ * checks its {@link Invariants}, and one that it has broken fails the test in which the process ends.
  *
  * <p>Thread: one at a time.
  */
@@ -46,6 +48,7 @@ public final class ForkedNode implements AutoCloseable {
   private List<String> archiveFlags; // null until told otherwise: those of the class archive
   private String classPath; // null: the tests'
   private Class<?> main; // null: the command's
+  private int checkedChars; // of its log, for broken invariants
 
   /**
    * A node that was not started.
@@ -132,6 +135,9 @@ public final class ForkedNode implements AutoCloseable {
       command.addAll(archiveFlags == null ? ClassArchive.flags() : archiveFlags);
       command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // for a quick start
       command.add("-XX:MetaspaceSize=128m"); // otherwise loading classes causes full collections, which pause the node
+      if (classPath == null) {
+        command.addAll(List.of("-ea:io.borough...", "-D" + Invariants.STRICT_PROPERTY + "=true"));
+      }
       command.addAll(jvmFlags);
       command.addAll(List.of("-Djava.io.tmpdir=" + temporary));
       command.addAll(List.of("-cp", classPath == null ? ClassArchive.classPath() : classPath,
@@ -184,7 +190,7 @@ public final class ForkedNode implements AutoCloseable {
   public String errors() {
     try {
       Path log = folder.resolve("stderr.log");
-      return Files.exists(log) ? Files.readString(log) : "";
+      return Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -337,6 +343,7 @@ public final class ForkedNode implements AutoCloseable {
         process.destroyForcibly();
         throw new IllegalStateException("the node did not end in time, see\n" + errors());
       }
+      reportBrokenInvariant();
       return process.exitValue();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
@@ -354,6 +361,18 @@ public final class ForkedNode implements AutoCloseable {
 
   /** Copies the log to that of the test class, which outlasts the node's folder. */
   void keepLog() {
+    reportBrokenInvariant();
     TestLogs.keep(folder.resolve("stderr.log"));
+  }
+
+  /** Fails the test at its end, and not here, so that the test still stops its other processes. */
+  private void reportBrokenInvariant() {
+    String log = errors();
+    int at = log.indexOf(Invariants.PREFIX, checkedChars);
+    checkedChars = log.length();
+    if (at >= 0) {
+      Invariants.keep(new AssertionError(String.format("the node in %s has logged %.4000s", folder,
+          log.substring(at))));
+    }
   }
 }

@@ -42,7 +42,9 @@ public final class ForkedRuns {
         .redirectOutput(output.toFile()).start();
     try {
       assertThat(process.waitFor()).as("the exit code after %s", Files.readString(output)).isZero();
-      return Files.readAllLines(output).stream().filter(line -> line.startsWith("seed ")).toList();
+      List<String> lines = Files.readAllLines(output);
+      lines.stream().dropWhile(line -> !line.contains(FAILS)).forEach(System.out::println); // with the stack
+      return lines.stream().filter(line -> line.startsWith("seed ")).toList();
     } finally {
       process.destroyForcibly().waitFor();
       LocalCluster.delete(folder);
@@ -56,6 +58,7 @@ public final class ForkedRuns {
         System.out.println(RandomRun.of(Long.parseLong(seed)));
       } catch (AssertionError failure) {
         System.out.println("seed " + seed + FAILS + Simulation.summaryOf(failure));
+        failure.printStackTrace();
         break;
       }
     }

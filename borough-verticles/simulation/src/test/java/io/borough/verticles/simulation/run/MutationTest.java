@@ -2,6 +2,7 @@ package io.borough.verticles.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.invariant.Invariants;
 import io.borough.testing.ProcessTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +96,9 @@ class MutationTest {
 
   /** Returns the first failure of runs that have one workload. */
   private String failure(String workload) throws IOException, InterruptedException {
-    List<String> runs = ForkedRuns.of(List.of(overlay), List.of("-Dborough.workloads=" + workload), SEEDS);
+    // The product's assertions must not end the run, because the workload's own check is under test.
+    List<String> flags = List.of("-Dborough.workloads=" + workload, "-D" + Invariants.STRICT_PROPERTY + "=false");
+    List<String> runs = ForkedRuns.of(List.of(overlay), flags, SEEDS);
     runs.forEach(System.out::println);
     assertThat(runs).last().asString().contains(ForkedRuns.FAILS);
     return runs.get(runs.size() - 1);
