@@ -181,9 +181,9 @@ final class ActorTurns {
     }
     return nextChain(request)
         .compose(begun -> {
-          if (lease != begun.start().lease()) {
+          if (lease != begun.start().permit()) {
             releaseLease();
-            lease = begun.start().lease();
+            lease = begun.start().permit();
           }
           if (!shared.serves().test(name)) { // the actor of the partition's new deployment would miss this turn
             begun.abandon();

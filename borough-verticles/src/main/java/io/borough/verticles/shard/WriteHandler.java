@@ -113,7 +113,7 @@ final class WriteHandler {
   private BoroughException checkWritable(Replica replica) {
     BoroughException refusal = refusal(replica);
     if (refusal != null) {
-      replica.batcher().revokeLeases();
+      replica.batcher().revokePermits();
     }
     return refusal;
   }

@@ -10,7 +10,7 @@ import io.borough.impl.message.RaftMessages.TurnBegun;
  * <p>Thread: the holder's context. No method waits.
  */
 public interface GatePermit {
-  /** Returns false when no turn will begin by this lease any more. */
+  /** Returns false when no turn will begin by this permit any more. */
   boolean isHeld();
 
   /** Returns whether the shard's entries mostly wait for the network, while its processors have time. */
@@ -19,10 +19,10 @@ public interface GatePermit {
   /**
    * Begins a turn as {@link BeginTurn} does. The caller must know that the writes of its former turns are applied.
    *
-   * @return null when the lease is revoked, or the shard has not seen the end of the former turn
+   * @return null when the permit is revoked, or the shard has not seen the end of the former turn
    */
   TurnBegun tryBegin(long openMs, boolean takesMessages);
 
-  /** Gives the lease up. The shard may then refuse the write of a turn that the lease has begun. */
+  /** Gives the permit up. The shard may then refuse the write of a turn that the permit has begun. */
   void release();
 }

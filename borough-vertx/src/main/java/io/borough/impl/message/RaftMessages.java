@@ -102,11 +102,11 @@ public sealed interface RaftMessages extends RecordMessage {
    * @param nowMs the time by which the shard's timers run
    * @param logMs the log's clock, by which entries expire
    * @param revision the last one that the shard has applied
-   * @param lease by which the next turns may begin, or null. It never leaves the node
+   * @param permit by which the next turns may begin, or null. It never leaves the node
    */
-  record TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision, GatePermit lease)
+  record TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision, GatePermit permit)
       implements RaftMessages {
-    /** A turn without a lease. */
+    /** A turn without a permit. */
     public TurnBegun(long turn, long directWrite, long nowMs, long logMs, long revision) {
       this(turn, directWrite, nowMs, logMs, revision, null);
     }
@@ -131,7 +131,7 @@ public sealed interface RaftMessages extends RecordMessage {
    * Asks for the outcome of a turn's write that has failed with an unknown outcome; answered with {@link WriteReply}
    * when this node's replica applies the write, under whichever leader.
    *
-   * @param checksum of the command, which tells it from the other writes of its chain of turns
+   * @param checksum of the command, which tells it from the other writes of its pipeline
    */
   record TurnOutcomeRequest(ShardId shard, long turn, long checksum) implements RaftMessages {
     /** Returns the question for a write. */

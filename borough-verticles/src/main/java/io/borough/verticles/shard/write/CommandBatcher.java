@@ -189,7 +189,7 @@ public final class CommandBatcher {
 
   /**
    * Begins a turn: direct writes to its partition wait from now on, and the turn for those that came before. The
-   * shard's time and revision are read when the turn has waited, and on any thread for the turns of its lease.
+   * shard's time and revision are read when the turn has waited, and on any thread for the turns of its permit.
    */
   public void begin(Inbound<BeginTurn> turn, TurnReadings readings) {
     if (!makeRoom(turn.message().partition(), 0, false)) {
@@ -209,8 +209,8 @@ public final class CommandBatcher {
   }
 
   /** Makes the next turn of every partition ask, so that it can be refused before its code runs. */
-  public void revokeLeases() {
-    gates.revokeLeases();
+  public void revokePermits() {
+    gates.revokePermits();
   }
 
   /** Returns the highest number of a turn that may have begun. */
@@ -290,7 +290,7 @@ public final class CommandBatcher {
       String larger = shares.largerThan(partition);
       if (larger == null) {
         if (!direct) {
-          revokeLeases();
+          revokePermits();
         }
         return false;
       }

@@ -10,22 +10,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * The leases by which the active partitions of a shard begin turns without a message.
+ * The permits by which the active partitions of a shard begin turns without a message.
  *
- * <p>When a turn ends and no direct write waits, the shard {@linkplain #offer offers} the next turn in the lease. The
+ * <p>When a turn ends and no direct write waits, the shard {@linkplain #offer offers} the next turn in the permit. The
  * actor's thread takes that offer by a compare-and-set. Before the shard touches the partition's gate again, it
  * {@linkplain #withdraw withdraws} the offer from the same variable. Either the shard comes first, and the actor has to
  * ask at the gate; or the actor does, and the shard learns of an open turn. Neither thread waits for the other.
  *
- * <p>Thread: the event loop, except the methods of {@link GatePermit}. Bound: one lease for each active partition,
+ * <p>Thread: the event loop, except the methods of {@link GatePermit}. Bound: one permit for each active partition,
  * which releases it when it is evicted.
  */
 final class GatePermits {
   private final BooleanSupplier slowNetwork;
   private final Ticker ticker;
-  private final Map<String, Lease> byPartition;
+  private final Map<String, Permit> byPartition;
 
-  /** A turn that has begun by a lease. */
+  /** A turn that has begun by a permit. */
   record Taken(long turn, long term, boolean takesMessages, long deadlineNanos) {}
 
   GatePermits(BooleanSupplier slowNetwork, Ticker ticker) {
@@ -43,38 +43,38 @@ final class GatePermits {
   }
 
   /**
-   * Returns a new lease, which has no offer yet.
+   * Returns a new permit, which has no offer yet.
    *
-   * @param directWrite stays the partition's last one, because the next one revokes the lease
+   * @param directWrite stays the partition's last one, because the next one revokes the permit
    * @param readings are taken on the actor's thread
    */
   GatePermit grant(String partition, long term, long directWrite, TurnReadings readings) {
-    Lease lease = new Lease(partition, term, directWrite, readings);
-    byPartition.put(partition, lease);
-    return lease;
+    Permit permit = new Permit(partition, term, directWrite, readings);
+    byPartition.put(partition, permit);
+    return permit;
   }
 
-  /** Lets the holder of a partition's lease begin one turn. Does nothing without a lease. */
+  /** Lets the holder of a partition's permit begin one turn. Does nothing without a permit. */
   void offer(String partition, long turn) {
-    Lease lease = byPartition.get(partition);
-    if (lease != null) {
-      lease.offer.set(turn);
+    Permit permit = byPartition.get(partition);
+    if (permit != null) {
+      permit.offer.set(turn);
     }
   }
 
   /** Ends a partition's offer, and returns the turn that has taken it, or null. */
   Taken withdraw(String partition) {
-    Lease lease = byPartition.get(partition);
-    long offer = lease == null ? 0 : lease.offer.getAndSet(0);
-    return offer < 0 ? new Taken(-offer, lease.term, lease.takesMessages, lease.deadlineNanos) : null;
+    Permit permit = byPartition.get(partition);
+    long offer = permit == null ? 0 : permit.offer.getAndSet(0);
+    return offer < 0 ? new Taken(-offer, permit.term, permit.takesMessages, permit.deadlineNanos) : null;
   }
 
-  /** Removes the lease of a partition that has no offer. */
+  /** Removes the permit of a partition that has no offer. */
   void revoke(String partition) {
     byPartition.remove(partition);
   }
 
-  private final class Lease implements GatePermit {
+  private final class Permit implements GatePermit {
     private final String partition;
     private final long term;
     private final long directWrite;
@@ -83,7 +83,7 @@ final class GatePermits {
     private boolean takesMessages; // of the turn that takes the offer, whose compare-and-set publishes it
     private long deadlineNanos; // likewise
 
-    Lease(String partition, long term, long directWrite, TurnReadings readings) {
+    Permit(String partition, long term, long directWrite, TurnReadings readings) {
       this.partition = partition;
       this.term = term;
       this.directWrite = directWrite;

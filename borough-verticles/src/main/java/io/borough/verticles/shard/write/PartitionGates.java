@@ -48,7 +48,7 @@ final class PartitionGates {
   private final long[] lastWrites = new long[SLOTS]; // the number of the last write to a partition of the slot
   private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
   private final Map<String, Gate> gates = new HashMap<>();
-  private final GatePermits leases;
+  private final GatePermits permits;
   private final WriteShares shares;
   private final Ticker ticker;
   private final int maxHeld = Probes.limit("the writes that wait for a turn", MAX_HELD, 3);
@@ -81,14 +81,14 @@ final class PartitionGates {
         Begin due = begin;
         begin = null;
         deadlineNanos = due.asked.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(due.asked.message().openMs());
-        due.asked.reply(due.readings.begun(turn, due.directWrite, due.lease));
+        due.asked.reply(due.readings.begun(turn, due.directWrite, due.permit));
       }
     }
   }
 
   /** A turn that begins when the write with the number {@code after} is applied. */
   private record Begin(Inbound<BeginTurn> asked, long after, long directWrite, TurnReadings readings,
-      GatePermit lease) {}
+      GatePermit permit) {}
 
   /**
    * Creates the gates of a shard without turns.
@@ -97,7 +97,7 @@ final class PartitionGates {
    * @param slowNetwork answers {@link GatePermit#isNetworkSlow}, on any thread
    */
   PartitionGates(WriteShares shares, BooleanSupplier slowNetwork, Ticker ticker) {
-    this.leases = new GatePermits(slowNetwork, ticker);
+    this.permits = new GatePermits(slowNetwork, ticker);
     this.shares = shares;
     this.ticker = ticker;
   }
@@ -126,7 +126,7 @@ final class PartitionGates {
    */
   boolean admits(Inbound<WriteRequest> write, EncodedCommand command) {
     long turn = write.message().turn();
-    if (turn == 0 && (gates.isEmpty() && leases.isEmpty() || command.mutations() == 0)) {
+    if (turn == 0 && (gates.isEmpty() && permits.isEmpty() || command.mutations() == 0)) {
       return true; // a command that changes nothing, such as a session's registration, waits for no turn
     }
     Gate gate = gateOf(command.partition());
@@ -144,7 +144,7 @@ final class PartitionGates {
           maxHeld + " writes wait for a turn of partition " + command.partition()));
     } else {
       Probes.reached("a direct write waits for a turn");
-      leases.revoke(gate.partition); // so the actor learns that it should not keep the gate for a slow network
+      permits.revoke(gate.partition); // so the actor learns that it should not keep the gate for a slow network
       gate.writes.add(write);
       count(gate, write, 1);
     }
@@ -152,17 +152,17 @@ final class PartitionGates {
   }
 
   /**
-   * Returns the gate of a partition's turn, also of one that has begun by a lease. Without such a turn it revokes the
-   * lease and returns null. Either way, no further turn begins unseen.
+   * Returns the gate of a partition's turn, also of one that has begun by a permit. Without such a turn it revokes the
+   * permit and returns null. Either way, no further turn begins unseen.
    */
   private Gate gateOf(String partition) {
     Gate gate = gates.get(partition);
     if (gate != null) {
       return gate;
     }
-    GatePermits.Taken taken = leases.withdraw(partition);
+    GatePermits.Taken taken = permits.withdraw(partition);
     if (taken == null || taken.deadlineNanos() - ticker.nanos() <= 0) {
-      leases.revoke(partition);
+      permits.revoke(partition);
       return null;
     }
     gate = new Gate(partition, taken.turn(), taken.term(), taken.takesMessages(), taken.deadlineNanos());
@@ -171,10 +171,10 @@ final class PartitionGates {
   }
 
   /** Makes the next turn of every partition ask. Open turns go on. */
-  void revokeLeases() {
-    for (String partition : leases.partitions()) {
+  void revokePermits() {
+    for (String partition : permits.partitions()) {
       gateOf(partition);
-      leases.revoke(partition);
+      permits.revoke(partition);
     }
   }
 
@@ -257,10 +257,10 @@ final class PartitionGates {
     }
     long hash = PartitionHash.of(partition);
     long directWrite = directWrites.of(hash);
-    // A lease would let turns begin that a pause refuses, or a shard that takes only reads.
-    GatePermit lease = paused || asked.reads() ? null : leases.grant(partition, asked.term(), directWrite, readings);
+    // A permit would let turns begin that a pause refuses, or a shard that takes only reads.
+    GatePermit permit = paused || asked.reads() ? null : permits.grant(partition, asked.term(), directWrite, readings);
     Gate gate = new Gate(partition, ++turns, asked.term(), asked.takesMessages(), begin.deadlineNanos());
-    gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, readings, lease);
+    gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, readings, permit);
     gates.put(partition, gate);
     gate.beginIfApplied(oldest);
   }
@@ -268,7 +268,7 @@ final class PartitionGates {
   void pauseMessages(long forMs) {
     messagePause = Deadline.after(ticker, forMs);
     if (forMs > 0) {
-      revokeLeases();
+      revokePermits();
     }
   }
 
@@ -325,18 +325,18 @@ final class PartitionGates {
     return free;
   }
 
-  /** Ends a turn. Returns the writes that were held back; if there are none, its lease may begin the next turn. */
+  /** Ends a turn. Returns the writes that were held back; if there are none, its permit may begin the next turn. */
   private List<Inbound<WriteRequest>> finish(Gate gate) {
     gates.remove(gate.partition);
     if (!gate.writes.isEmpty()) {
       return release(gate);
     }
-    leases.offer(gate.partition, ++turns);
+    permits.offer(gate.partition, ++turns);
     return List.of();
   }
 
   private List<Inbound<WriteRequest>> release(Gate gate) {
-    leases.revoke(gate.partition);
+    permits.revoke(gate.partition);
     gate.writes.forEach(write -> count(gate, write, -1));
     return new ArrayList<>(gate.writes);
   }
@@ -371,7 +371,7 @@ final class PartitionGates {
 
   /** Ends every turn, because this node does not lead the shard any more. Returns the writes that were held back. */
   List<Inbound<WriteRequest>> clear() {
-    revokeLeases();
+    revokePermits();
     List<Inbound<WriteRequest>> all = new ArrayList<>();
     gates.values().forEach(gate -> {
       if (gate.begin != null) {

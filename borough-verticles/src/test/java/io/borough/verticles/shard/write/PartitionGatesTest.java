@@ -103,7 +103,7 @@ class PartitionGatesTest {
   }
 
   @Test
-  void aChainLearnsWhetherAnyDirectWriteWaitsForIt() {
+  void aPipelineLearnsWhetherAnyDirectWriteWaitsForIt() {
     begin("p", 5_000);
     write("other", 0, 0);
     assertThat(holdsAnyWrite("p")).isFalse();
@@ -262,65 +262,65 @@ class PartitionGatesTest {
     assertThat(commit.isIdle()).isTrue();
   }
 
-  /** Returns the lease of a partition whose first turn is applied. */
-  private GatePermit leaseOf(String partition) {
+  /** Returns the permit of a partition whose first turn is applied. */
+  private GatePermit permitOf(String partition) {
     TurnBegun first = (TurnBegun) begin(partition, 5_000).future().result();
-    assertThat(first.lease().tryBegin(5_000, false)).as("a turn beside the open one").isNull();
+    assertThat(first.permit().tryBegin(5_000, false)).as("a turn beside the open one").isNull();
     write(partition, first.turn(), 0);
     applyAll();
-    return first.lease();
+    return first.permit();
   }
 
   /** The holder does nothing here, like one whose thread another actor blocks. */
   @Test
-  void aDirectWriteRevokesAnUnusedLeaseWithoutWaiting() {
-    GatePermit lease = leaseOf("p");
+  void aDirectWriteRevokesAnUnusedPermitWithoutWaiting() {
+    GatePermit permit = permitOf("p");
     assertThat(commit.isIdle()).isTrue();
     write("p", 0, 0);
     assertThat(proposed).hasSize(1);
-    assertThat(lease.tryBegin(5_000, false)).isNull();
+    assertThat(permit.tryBegin(5_000, false)).isNull();
   }
 
   @Test
-  void aDirectWriteWaitsForOneTurnOfALease() {
-    GatePermit lease = leaseOf("p");
-    long turn = lease.tryBegin(60_000, false).turn();
+  void aDirectWriteWaitsForOneTurnOfAPermit() {
+    GatePermit permit = permitOf("p");
+    long turn = permit.tryBegin(60_000, false).turn();
     Promise<WireMessage> direct = write("p", 0, 0);
     assertThat(proposed).isEmpty();
     Promise<WireMessage> ofTurn = write("p", turn, 0);
-    assertThat(lease.tryBegin(60_000, false)).isNull();
+    assertThat(permit.tryBegin(60_000, false)).isNull();
     applyAll();
     assertThat(List.of(ofTurn, direct)).allMatch(answer -> answer.future().succeeded());
   }
 
   /** A backup would otherwise hold the messages while a message's turn is open. */
   @Test
-  void aPauseOfMessagesFindsTheTurnsOfLeasesAndLetsNoneBegin() {
-    GatePermit unused = leaseOf("p");
-    GatePermit used = leaseOf("q");
+  void aPauseOfMessagesFindsTheTurnsOfPermitsAndLetsNoneBegin() {
+    GatePermit unused = permitOf("p");
+    GatePermit used = permitOf("q");
     long turn = used.tryBegin(60_000, true).turn();
     commit.pauseMessages(60_000);
     assertThat(commit.hasMessageTurns()).isTrue();
     assertThat(end("q", turn, TERM).future().succeeded()).isTrue();
-    assertThat(List.of(unused, used)).allMatch(lease -> lease.tryBegin(60_000, true) == null);
-    assertThat(((TurnBegun) begin("p", 5_000).future().result()).lease()).isNull();
+    assertThat(List.of(unused, used)).allMatch(permit -> permit.tryBegin(60_000, true) == null);
+    assertThat(((TurnBegun) begin("p", 5_000).future().result()).permit()).isNull();
   }
 
   /** A direct write may have passed the turn. */
   @Test
-  void theTurnOfAReleasedLeaseWritesNothing() {
-    GatePermit lease = leaseOf("p");
-    long turn = lease.tryBegin(60_000, false).turn();
-    lease.release();
-    assertThat(lease.isHeld()).isFalse();
+  void theTurnOfAReleasedPermitWritesNothing() {
+    GatePermit permit = permitOf("p");
+    long turn = permit.tryBegin(60_000, false).turn();
+    permit.release();
+    assertThat(permit.isHeld()).isFalse();
     assertThat(codeOf(write("p", turn, 0))).isEqualTo(ErrorCode.NOT_LEADER);
   }
 
   /** The actors of a redeployed pattern have other runners than those before them. */
   @Test
-  void aFormerHolderLeavesTheLeaseOfTheNextOneAlone() {
-    GatePermit former = leaseOf("p");
-    GatePermit next = leaseOf("p");
+  void aFormerHolderLeavesThePermitOfTheNextOneAlone() {
+    GatePermit former = permitOf("p");
+    GatePermit next = permitOf("p");
     assertThat(former.tryBegin(60_000, false)).isNull();
     former.release();
     assertThat(next.tryBegin(60_000, false)).isNotNull();

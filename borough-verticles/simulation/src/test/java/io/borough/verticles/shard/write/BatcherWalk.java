@@ -66,9 +66,9 @@ public final class BatcherWalk {
   private final Deque<Write> queue = new ArrayDeque<>();
   private final List<Flight> flights = new ArrayList<>();
   private final Map<String, Gate> gates = new TreeMap<>();
-  private final Map<String, GatePermit> leases = new HashMap<>(); // the last that each partition has got
-  private final Map<String, Long> offers = new HashMap<>(); // 0 for a lease without one
-  private final Map<String, Gate> leased = new TreeMap<>(); // turns of which the batcher does not know yet
+  private final Map<String, GatePermit> permits = new HashMap<>(); // the last that each partition has got
+  private final Map<String, Long> offers = new HashMap<>(); // 0 for a permit without one
+  private final Map<String, Gate> begunByPermit = new TreeMap<>(); // turns of which the batcher does not know yet
   private final Map<String, Long> lastWrites = new HashMap<>();
   private final Map<String, Long> lastDirectWrites = new HashMap<>();
   private long queued;
@@ -162,7 +162,7 @@ public final class BatcherWalk {
   }
 
   private void step(String partition, int burst) {
-    Gate gate = gates.getOrDefault(partition, leased.get(partition));
+    Gate gate = gates.getOrDefault(partition, begunByPermit.get(partition));
     long turn = gate == null ? turns + 1 : gate.begun.turn() + oneOf(0, 0, 0, 0, 1);
     switch (random.nextInt(16)) {
       case 0, 1, 2 -> IntStream.range(0, waiting().count() > 150 ? 1 : oneOf(1, burst))
@@ -170,7 +170,7 @@ public final class BatcherWalk {
       case 3 -> write(partition, oneOf(-1, -2, -2), true); // of the leader, and riders
       case 4, 5 -> write(partition, turn, true);
       case 6 -> {
-        if (random.nextInt(4) == 0 || !beginByLease(partition)) {
+        if (random.nextInt(4) == 0 || !beginByPermit(partition)) {
           begin(partition);
         }
       }
@@ -203,7 +203,7 @@ public final class BatcherWalk {
       batcher.propose(timeMs -> new byte[0], () -> { });
       flights.add(new Flight(proposed.remove(), List.of(), Long.MAX_VALUE, nowMs()));
     } else if (random.nextInt(6) == 0) {
-      revokeLeases();
+      revokePermits();
       batcher.failQueued(write -> write.fail(ErrorCode.NOT_LEADER.failure("deposed")));
       batcher.abandon(ErrorCode.LEADERSHIP_LOST.failure("deposed"));
       waiting().forEach(write -> expect(write.call, ErrorCode.NOT_LEADER));
@@ -215,28 +215,28 @@ public final class BatcherWalk {
     }
   }
 
-  private boolean beginByLease(String partition) {
+  private boolean beginByPermit(String partition) {
     Gate gate = new Gate();
     BeginTurn asked = new BeginTurn(SHARD, partition, 1, false, oneOf(50, 300), random.nextBoolean());
-    GatePermit lease = leases.get(partition);
-    gate.begun = lease == null ? null : lease.tryBegin(asked.openMs(), asked.takesMessages());
-    long offer = lease == null ? 0 : offers.getOrDefault(partition, 0L);
-    assertThat(gate.begun).as("the turn of a lease")
+    GatePermit permit = permits.get(partition);
+    gate.begun = permit == null ? null : permit.tryBegin(asked.openMs(), asked.takesMessages());
+    long offer = permit == null ? 0 : offers.getOrDefault(partition, 0L);
+    assertThat(gate.begun).as("the turn of a permit")
         .isEqualTo(offer == 0 ? null
-            : new TurnBegun(offer, lastDirectWrites.getOrDefault(partition, 0L), 1, 3, 2, lease));
+            : new TurnBegun(offer, lastDirectWrites.getOrDefault(partition, 0L), 1, 3, 2, permit));
     if (offer != 0) {
       gate.begin = new TestInbound<>(asked, busId("a"), 0, Promise.promise(), ticker);
       gate.deadlineMs = nowMs() + asked.openMs();
       gate.isOpen = true;
       offers.put(partition, 0L);
-      leased.put(partition, gate);
+      begunByPermit.put(partition, gate);
     }
     return offer != 0;
   }
 
   /** Returns the gate of a partition that the batcher needs, or null. */
   private Gate gateOf(String partition) {
-    Gate taken = leased.remove(partition);
+    Gate taken = begunByPermit.remove(partition);
     if (taken != null && taken.deadlineMs > nowMs()) {
       gates.put(partition, taken);
     } else if (!gates.containsKey(partition)) {
@@ -245,8 +245,8 @@ public final class BatcherWalk {
     return gates.get(partition);
   }
 
-  private void revokeLeases() {
-    List.copyOf(leased.keySet()).forEach(this::gateOf);
+  private void revokePermits() {
+    List.copyOf(begunByPermit.keySet()).forEach(this::gateOf);
     offers.clear();
   }
 
@@ -286,7 +286,7 @@ public final class BatcherWalk {
     } else if (!makeRoom(write)) {
       expect(write.call, ErrorCode.OVERLOADED);
       if (write.call.message().turn() != 0) {
-        revokeLeases();
+        revokePermits();
       }
     } else {
       admit(write, write.call.message().isOfLeader() ? null : gateOf(write.partition));
@@ -297,7 +297,7 @@ public final class BatcherWalk {
     WriteRequest request = write.call.message();
     if (request.turn() == 0 && gate != null) {
       gate.held.add(write);
-      offers.remove(write.partition); // the lease stays revoked, also if the write expires or gives way
+      offers.remove(write.partition); // the permit stays revoked, also if the write expires or gives way
     } else if (request.turn() > 0 && (gate == null || !gate.isOpen || gate.begun.turn() != request.turn())) {
       expect(write.call, ErrorCode.NOT_LEADER);
     } else {
@@ -383,8 +383,8 @@ public final class BatcherWalk {
     } else {
       gates.put(partition, gate);
       offers.put(partition, 0L);
-      leases.remove(partition);
-      gate.begin.answer().future().onSuccess(begun -> leases.put(partition, ((TurnBegun) begun).lease()));
+      permits.remove(partition);
+      gate.begin.answer().future().onSuccess(begun -> permits.put(partition, ((TurnBegun) begun).permit()));
       gate.begun = new TurnBegun(++turns, lastDirectWrites.getOrDefault(partition, 0L), 1, 3, 2);
       gate.after = lastWrites.getOrDefault(partition, 0L);
       gate.deadlineMs = gate.begin.deadlineNanos() / MS;
