@@ -270,10 +270,10 @@ public interface Partition {
    * <p>Readers see the whole blob or what was there before. The blob takes the key and all keys that begin with the key
    * and a zero byte: scans show them, and {@link #delete} of the key alone leaves them. When the stream or a write
    * fails, or this node dies, nothing is changed. What was stored of the blob by then is removed at once where that can
-   * be written, and otherwise by the shard when the upload's lease ends: after 30 seconds by default, and 5 to 60
-   * seconds more than the deadline in general. An upload that could not renew its lease for that long, or whose
-   * verticle was undeployed that long ago, fails with {@code UNAVAILABLE}. Below feature level 9 there is no lease, and
-   * the parts go with a change of the same blob a day later.
+   * be written, and otherwise by the shard when the upload's anchor ends: after 30 seconds by default, and 5 to 60
+   * seconds more than the deadline in general. An upload that could not renew its anchor for that long, or whose
+   * verticle was undeployed that long ago, fails with {@code UNAVAILABLE}. Below feature level 9 there is no anchor,
+   * and the parts go with a change of the same blob a day later.
    *
    * <p>The stream may take any time, so the deadline holds for each write, and not for the call.
    *
@@ -647,14 +647,14 @@ public interface Partition {
   Future<PartitionInfo> info();
 
   /**
-   * Returns a view of this partition with types other than buffers, such as {@code partition.as(Codec.string(),
+   * Returns this partition with types other than buffers, such as {@code partition.as(Codec.string(),
    * Codec.json())}.
    *
    * @param keys turns keys into bytes, whose order is the order of scans
    * @param values turns values into bytes
    * @param <K> the type of keys
    * @param <V> the type of values
-   * @return a view of this partition; it keeps nothing
+   * @return a wrapper of this partition; it keeps nothing
    */
   <K, V> TypedPartition<K, V> as(Codec<K> keys, Codec<V> values);
 }

@@ -180,7 +180,7 @@ public interface ReadTurn extends Call {
    * @param values of the values
    * @param <K> the keys' type
    * @param <V> the values' type
-   * @return a view
+   * @return a wrapper
    */
   <K, V> TypedReadTurn<K, V> as(Codec<K> keys, Codec<V> values);
 }

@@ -34,7 +34,7 @@ import java.util.concurrent.Flow;
  *
  * <p>Thread: the actor's context. Items are shared by all readers, and must not change after they were published.
  *
- * @param <T> {@link Buffer}, which readers get as it is and without a mark between two, or what a {@link
+ * @param <T> {@link Buffer}, which readers get as it is and without a separator between two, or what a {@link
  *     ServiceActor}'s methods may have streams of
  */
 public final class Subscribers<T> {

@@ -102,7 +102,7 @@ public final class Table<K, V> extends TableRange<K, V> {
    * Returns this table for a callback that does not run on its call's context, such as a handler of a request's stream.
    *
    * @param turn the turn or read of this actor that the callback belongs to
-   * @return a view for that call alone
+   * @return the table for that call alone
    */
   public Table<K, V> in(ReadTurn turn) {
     return new Table<>(declared.in(turn), keys, values);

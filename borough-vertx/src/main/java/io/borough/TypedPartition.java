@@ -23,7 +23,7 @@ import java.util.List;
  */
 public interface TypedPartition<K, V> {
   /**
-   * Returns the partition behind this view.
+   * Returns the partition behind this wrapper.
    *
    * @return never null
    */

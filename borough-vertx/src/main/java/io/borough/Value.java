@@ -83,7 +83,7 @@ public final class Value<T> {
    * Returns this value for a callback that does not run on its call's context, such as a handler of a request's stream.
    *
    * @param turn the turn or read of this actor that the callback belongs to
-   * @return a view for that call alone
+   * @return the value for that call alone
    */
   public Value<T> in(ReadTurn turn) {
     return new Value<>(declared.in(turn), codec, initial);

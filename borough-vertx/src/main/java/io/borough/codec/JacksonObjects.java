@@ -89,10 +89,10 @@ final class JacksonObjects {
     JsonSerializer<Object> serializer(SerializerProvider provider) throws IOException {
       JavaType type = !declared.hasGenericTypes() ? provider.constructType(actual)
           : declared.isArrayType() ? declared : provider.constructSpecializedType(declared, actual);
-      TypeSerializer marks = provider.findTypeSerializer(declared.isJavaLangObject() ? type : declared);
+      TypeSerializer typeIds = provider.findTypeSerializer(declared.isJavaLangObject() ? type : declared);
       JsonSerializer<Object> serializer =
-          provider.findPrimaryPropertySerializer(marks == null && losesArguments(type) ? declared : type, null);
-      return marks == null ? serializer : new TypeWrappedSerializer(marks, serializer);
+          provider.findPrimaryPropertySerializer(typeIds == null && losesArguments(type) ? declared : type, null);
+      return typeIds == null ? serializer : new TypeWrappedSerializer(typeIds, serializer);
     }
 
     /** An inner class, such as that of a map's values, takes its type arguments from an object that is not known. */
@@ -228,8 +228,8 @@ final class JacksonObjects {
 
   /**
    * A value that is written as a field of its declared type is: with all fields of its own class, and with the type
-   * marks that its reader expects. Jackson's writer for a declared type would omit the fields of subclasses, and its
-   * writer for an object the marks of a list's elements.
+   * type ids that its reader expects. Jackson's writer for a declared type would omit the fields of subclasses, and its
+   * writer for an object the type ids of a list's elements.
    */
   private record Declared(Object value, Usage usage) implements JsonSerializable {
     @Override

@@ -25,8 +25,8 @@ import java.util.Set;
  * <p>Thread: any.
  */
 final class NormalizedJson {
-  private static final String MARK = "\0unordered";
-  private static final String QUOTED_MARK = quoted(MARK);
+  private static final String MARKER = "\0unordered";
+  private static final String QUOTED_MARKER = quoted(MARKER);
   private static final Set<String> DEFAULTS = Set.of("null", "0", "false", "\"\"", "[]"); // {} may wrap a type
   private static final int MAX_PLAIN_SCALE = 40;
   private static final JsonFactory PARSERS = new JsonFactory();
@@ -62,7 +62,7 @@ final class NormalizedJson {
     while (!parser.nextToken().isStructEnd()) {
       elements.add(read(parser));
     }
-    if (elements.remove(QUOTED_MARK)) {
+    if (elements.remove(QUOTED_MARKER)) {
       Collections.sort(elements);
     }
     return "[" + String.join(",", elements) + "]";
@@ -74,7 +74,7 @@ final class NormalizedJson {
     while (!parser.nextValue().isStructEnd()) {
       String name = parser.currentName();
       String value = read(parser);
-      if (name.equals(MARK)) {
+      if (name.equals(MARKER)) {
         isMap = true;
       } else if (isMap || !DEFAULTS.contains(value)) {
         fields.add(quoted(name) + ":" + value);
@@ -90,7 +90,7 @@ final class NormalizedJson {
     return json.append('"').toString();
   }
 
-  /** Begins each map, and each collection without an order, with the mark. */
+  /** Begins each map, and each collection without an order, with the marker. */
   private static final class Marking extends JsonGeneratorDelegate {
     Marking(JsonGenerator json) {
       super(json, false); // so the content of a JsonObject passes here too
@@ -105,7 +105,7 @@ final class NormalizedJson {
     public void writeStartArray(Object value) throws IOException {
       super.writeStartArray(value);
       if (value instanceof Collection<?> && !(value instanceof List<?> || value instanceof Queue<?>)) {
-        writeString(MARK);
+        writeString(MARKER);
       }
     }
 
@@ -118,7 +118,7 @@ final class NormalizedJson {
     public void writeStartObject(Object value) throws IOException {
       super.writeStartObject(value);
       if (value instanceof Map<?, ?> || value instanceof ObjectNode) {
-        writeNullField(MARK);
+        writeNullField(MARKER);
       }
     }
   }

@@ -46,9 +46,9 @@ final class ReadFailures {
       return "must not be null";
     } else if (message.startsWith("Missing required creator property")) {
       return "is missing";
-    } else if (failure instanceof InvalidTypeIdException mark) {
-      return (mark.getTypeId() == null ? "the object names no" : quoted(mark.getTypeId()) + " is no") + " type of "
-          + mark.getBaseType().getRawClass().getSimpleName() + choices(message);
+    } else if (failure instanceof InvalidTypeIdException invalid) {
+      return (invalid.getTypeId() == null ? "the object names no" : quoted(invalid.getTypeId()) + " is no")
+          + " type of " + invalid.getBaseType().getRawClass().getSimpleName() + choices(message);
     } else if (failure instanceof MismatchedInputException mismatch && message.startsWith("Cannot ")
         && mismatch.getTargetType() != null && failure.getProcessor() instanceof JsonParser parser
         && parser.hasCurrentToken()) {

@@ -34,7 +34,7 @@ final class ReadableTypes {
   private final DeserializationContext reading;
   private final SerializerProvider writing; // null where clients may write JSON that Jackson would not
   private final Set<JavaType> visited = new HashSet<>();
-  private boolean marked;
+  private boolean hasTypeIds;
 
   private ReadableTypes(ObjectMapper mapper, boolean written) {
     reading = ((DefaultDeserializationContext) mapper.getDeserializationContext())
@@ -57,7 +57,7 @@ final class ReadableTypes {
     try {
       ReadableTypes types = new ReadableTypes(mapper, written);
       types.visit(mapper.constructType(type), null, null);
-      return types.marked;
+      return types.hasTypeIds;
     } catch (JsonMappingException e) {
       throw new IllegalArgumentException(e.getOriginalMessage(), e);
     }
@@ -68,19 +68,19 @@ final class ReadableTypes {
     JsonDeserializer<?> deserializer = known != null ? known
         : type.getValueHandler() != null ? type.getValueHandler()
         : reading.findContextualValueDeserializer(type, property);
-    TypeDeserializer marks = type.getTypeHandler() != null ? type.getTypeHandler()
+    TypeDeserializer typeIds = type.getTypeHandler() != null ? type.getTypeHandler()
         : reading.getFactory().findTypeDeserializer(reading.getConfig(), type);
-    visit(type, deserializer, marks, property);
+    visit(type, deserializer, typeIds, property);
   }
 
-  private void visit(JavaType type, JsonDeserializer<?> deserializer, TypeDeserializer marks, BeanProperty property)
+  private void visit(JavaType type, JsonDeserializer<?> deserializer, TypeDeserializer typeIds, BeanProperty property)
       throws JsonMappingException {
     boolean isAbstract = deserializer instanceof AbstractDeserializer && deserializer.getObjectIdReader() == null;
-    if (isAbstract && (marks == null || hasNoSubtypes(marks))) {
+    if (isAbstract && (typeIds == null || hasNoSubtypes(typeIds))) {
       throw refused(type, property, "is abstract: name its classes by @JsonTypeInfo and @JsonSubTypes, or its only"
           + " class by @JsonDeserialize(as = ...)");
-    } else if (marks != null) {
-      marked = true;
+    } else if (typeIds != null) {
+      hasTypeIds = true;
       return; // each value names its class, and some of these may be readable
     }
     if (deserializer instanceof UnsupportedTypeDeserializer) {
@@ -94,8 +94,8 @@ final class ReadableTypes {
     }
   }
 
-  private static boolean hasNoSubtypes(TypeDeserializer marks) {
-    return marks.getDefaultImpl() == null && marks.getTypeIdResolver() instanceof TypeNameIdResolver names
+  private static boolean hasNoSubtypes(TypeDeserializer typeIds) {
+    return typeIds.getDefaultImpl() == null && typeIds.getTypeIdResolver() instanceof TypeNameIdResolver names
         && names.getDescForKnownTypeIds().equals(Set.of().toString());
   }
 

@@ -102,7 +102,7 @@ public final class StateCodecs {
     return text.toString();
   }
 
-  /** Returns a codec that writes values as their declared type, which decides on the type marks of elements. */
+  /** Returns a codec that writes values as their declared type, which decides on the type ids of elements. */
   static <T> Codec<T> generic(Class<?> reference, Type type) {
     GENERIC.get(reference).computeIfAbsent(type, StateCodecs::check);
     return json(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)));

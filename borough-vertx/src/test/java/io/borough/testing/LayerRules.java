@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every test class of a module has its mark. Each module has a subclass. */
+/** Checks that every test class of a module has its tag. Each module has a subclass. */
 public abstract class LayerRules {
   private static final List<Class<? extends Annotation>> LAYERS =
       List.of(UnitTest.class, NodeTest.class, ProcessTest.class);
   private static final String SUFFIX = "Test.class"; // what Surefire runs
 
-  /** A class without a mark would be missing from the quick build; one with two could run beside a node. */
+  /** A class without a tag would be missing from the quick build; one with two could run beside a node. */
   @Test
   void everyTestClassIsEitherAUnitOrANodeOrAProcessTest() throws Exception {
     List<Class<?>> tests = testClasses();

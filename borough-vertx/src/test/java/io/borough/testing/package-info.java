@@ -1,5 +1,5 @@
 /**
- * What the tests of every module share: the marks of unit, node, process, smoke and long tests, the list of the
+ * What the tests of every module share: the tags of unit, node, process, smoke and long tests, the list of the
  * slowest classes, and seeded trials with the values that they draw.
  *
  * <p>A test class has exactly one of {@link io.borough.testing.UnitTest}, {@link io.borough.testing.NodeTest} and

@@ -30,7 +30,7 @@ class ReadmeTest {
       Pattern.compile("(?ms)^ *// snippet: (\\S+)\\R(.*?)^ *// end$");
   private static final Pattern SNIPPET =
       Pattern.compile("(?ms)^<!-- snippet: (\\S+) -->\\R```java\\R(.*?)^```$");
-  private static final Pattern MARK = Pattern.compile("(?m)^.*<!-- snippet: .*$");
+  private static final Pattern MARKER = Pattern.compile("(?m)^.*<!-- snippet: .*$");
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?m)^```java$");
   private static final Path CLI = Path.of(
       "..", "borough-verticles", "tools", "src", "main", "java", "io", "borough", "verticles", "cli");
@@ -47,12 +47,12 @@ class ReadmeTest {
     }
   }
 
-  /** A mark that the pattern does not read would be a snippet that nobody compares. */
+  /** A marker that the pattern does not read would be a snippet that nobody compares. */
   @Test
-  void everyMarkHasItsBlock() throws IOException {
+  void everyMarkerHasItsBlock() throws IOException {
     for (Path guide : guides()) {
       String text = Files.readString(guide);
-      assertThat(find(SNIPPET, text)).as("snippets in %s", guide).hasSize((int) MARK.matcher(text).results().count());
+      assertThat(find(SNIPPET, text)).as("snippets in %s", guide).hasSize((int) MARKER.matcher(text).results().count());
     }
   }
 

@@ -49,8 +49,8 @@ public final class BoroughClusterManager implements ClusterManager {
   private final Borough borough;
   private final SharedDataOptions options;
   private final String nodeId = UUID.randomUUID().toString();
-  private final MemberList events = new MemberList();
-  private final CallWarnings refusals = new CallWarnings();
+  private final MemberList memberList = new MemberList();
+  private final CallWarnings warnings = new CallWarnings();
   private final AtomicReference<Future<Void>> left = new AtomicReference<>();
   private volatile RegistrationListener registrationListener = new RegistrationListener() {};
   private volatile Context context;
@@ -119,7 +119,7 @@ public final class BoroughClusterManager implements ClusterManager {
     onContext(promise, () -> borough.ring().recover(this::explain).compose(this::findHost).compose(found -> {
       String partition = new PartitionNames(options.getNamespace()).of("members");
       member = new Member(context, borough.partition(partition), nodeId, options.getLease(),
-          registrationListener, members -> events.update(context, members));
+          registrationListener, members -> memberList.update(context, members));
       return member.join();
     }).andThen(joined -> active = joined.succeeded()));
   }
@@ -128,9 +128,9 @@ public final class BoroughClusterManager implements ClusterManager {
   public void leave(Completable<Void> promise) {
     Promise<Void> leaving = Promise.promise();
     if (left.compareAndSet(null, leaving.future())) {
-      events.listener(null);
+      memberList.listener(null);
       // a failover that has begun needs the maps, and singletons may use the event bus while they stop
-      onContext(leaving, () -> events.drained(context).compose(none -> sharedData.close()).eventually(() -> {
+      onContext(leaving, () -> memberList.drained(context).compose(none -> sharedData.close()).eventually(() -> {
         active = false;
         return member == null ? Future.succeededFuture() : member.leave();
       }));
@@ -150,12 +150,12 @@ public final class BoroughClusterManager implements ClusterManager {
 
   @Override
   public List<String> getNodes() {
-    return events.members();
+    return memberList.members();
   }
 
   @Override
   public void nodeListener(NodeListener listener) {
-    events.listener(listener);
+    memberList.listener(listener);
   }
 
   /** {@return the host of the Borough node, or of a client's first node, if it is this machine; otherwise null} */
@@ -251,7 +251,7 @@ public final class BoroughClusterManager implements ClusterManager {
   private <T> Completable<T> logging(Completable<T> promise, String subject, String address) {
     return (result, failure) -> {
       if (failure != null && active) {
-        refusals.warn(subject + address, failure);
+        warnings.warn(subject + address, failure);
       }
       promise.complete(result, failure);
     };

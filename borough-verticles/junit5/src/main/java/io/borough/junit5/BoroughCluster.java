@@ -60,7 +60,7 @@ public final class BoroughCluster {
   private final Random random;
   private final Path folder;
   private final String name = "test-" + UUID.randomUUID(); // so that no other test's node is taken for one of these
-  private final ActionLog journal = new ActionLog();
+  private final ActionLog actionLog = new ActionLog();
   private final TestClock clock = new TestClock(this);
   private final StrictMode strictMode;
   private final Runnable unwatchValues;
@@ -291,7 +291,7 @@ public final class BoroughCluster {
 
   /** {@return the seed and the faults so far, as a failed test prints them} */
   public String report() {
-    return "Its seed: -D" + BoroughExtension.SEED + "=" + plan.seed() + ". " + journal;
+    return "Its seed: -D" + BoroughExtension.SEED + "=" + plan.seed() + ". " + actionLog;
   }
 
   /** Starts all nodes as replicas of all their shards, and the client. */
@@ -423,7 +423,7 @@ public final class BoroughCluster {
   private boolean loseReply() {
     Promise<Void> lost = repliesToLose.poll();
     if (lost != null) {
-      journal.add("lose a reply");
+      actionLog.add("lose a reply");
       lost.complete();
     }
     return lost != null;
@@ -447,7 +447,7 @@ public final class BoroughCluster {
   void record(String fault) {
     BoundedWait.requireTestThread();
     disturbed = true;
-    journal.add(fault);
+    actionLog.add(fault);
   }
 
   /**
@@ -481,9 +481,9 @@ public final class BoroughCluster {
     if (disturbed) {
       nodes.forEach(TestNode::reconnect);
       List<TestNode> down = nodes.stream().filter(TestNode::isDown).toList();
-      down.forEach(node -> journal.add("restart " + node));
+      down.forEach(node -> actionLog.add("restart " + node));
       restart(down);
-      journal.add("the test has ended, and its faults are undone");
+      actionLog.add("the test has ended, and its faults are undone");
       disturbed = false;
     }
   }

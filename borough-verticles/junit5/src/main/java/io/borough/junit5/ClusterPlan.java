@@ -75,10 +75,10 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
   /** Returns advice on a set-up method of the classes that is not one of the preparing classes, or null. */
   static String unusedSetUp(List<Class<?>> classes, List<Class<?>> preparing) {
     for (Class<?> type : classes) {
-      for (Class<? extends Annotation> mark : List.of(Configure.class, Deploy.class)) {
-        for (Method method : marked(List.of(type), mark)) {
-          if (!marked(preparing, mark).contains(method)) {
-            return "the @" + mark.getSimpleName() + " method " + method.getName() + " of " + type.getSimpleName()
+      for (Class<? extends Annotation> annotation : List.of(Configure.class, Deploy.class)) {
+        for (Method method : annotated(List.of(type), annotation)) {
+          if (!annotated(preparing, annotation).contains(method)) {
+            return "the @" + annotation.getSimpleName() + " method " + method.getName() + " of " + type.getSimpleName()
                 + " is not called for tests that share the cluster of an outer class: move the method there, or add"
                 + " @BoroughTest to " + type.getSimpleName();
           }
@@ -90,24 +90,26 @@ record ClusterPlan(BoroughTest settings, List<Method> configurers, List<Method> 
 
   /** Returns whether a class, or a test or class within it, has the annotation. */
   private static boolean hasOwnCluster(Class<?> type) {
-    return AnnotationSupport.isAnnotated(type, BoroughTest.class) || !marked(List.of(type), BoroughTest.class).isEmpty()
+    return AnnotationSupport.isAnnotated(type, BoroughTest.class)
+        || !annotated(List.of(type), BoroughTest.class).isEmpty()
         || Stream.of(type.getDeclaredClasses()).anyMatch(ClusterPlan::hasOwnCluster);
   }
 
-  private static List<Method> marked(List<Class<?>> classes, Class<? extends Annotation> mark) {
+  private static List<Method> annotated(List<Class<?>> classes, Class<? extends Annotation> annotation) {
     return classes.stream()
-        .flatMap(type -> AnnotationSupport.findAnnotatedMethods(type, mark, HierarchyTraversalMode.TOP_DOWN).stream())
+        .flatMap(type ->
+            AnnotationSupport.findAnnotatedMethods(type, annotation, HierarchyTraversalMode.TOP_DOWN).stream())
         .distinct().toList();
   }
 
-  private static List<Method> find(List<Class<?>> classes, Class<? extends Annotation> mark, List<Class<?>> parameters,
-      List<Class<?>> results) {
-    List<Method> methods = marked(classes, mark);
+  private static List<Method> find(List<Class<?>> classes, Class<? extends Annotation> annotation,
+      List<Class<?>> parameters, List<Class<?>> results) {
+    List<Method> methods = annotated(classes, annotation);
     for (Method method : methods) {
       if (!Modifier.isStatic(method.getModifiers()) || !parameters.containsAll(List.of(method.getParameterTypes()))
           || !results.contains(method.getReturnType())) {
-        throw refused("the @" + mark.getSimpleName() + " method " + method.getName() + " must be static, take only "
-            + names(parameters) + ", and return " + names(results));
+        throw refused("the @" + annotation.getSimpleName() + " method " + method.getName()
+            + " must be static, take only " + names(parameters) + ", and return " + names(results));
       }
     }
     return methods;

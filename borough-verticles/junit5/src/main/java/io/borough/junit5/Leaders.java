@@ -24,7 +24,7 @@ final class Leaders {
   private final Supplier<Ring> ring;
   private final BoundedWait waiter;
 
-  /** A shard's leader, and its view of the shard. */
+  /** A shard's leader, and what it knows of the shard. */
   record Leader(TestNode node, Led shard) {}
 
   Leaders(List<TestNode> nodes, Supplier<Ring> ring, BoundedWait waiter) {

@@ -32,22 +32,22 @@ final class LoadedActor {
   }
 
   /** Loads the declared values, and then makes the actor's first call. */
-  <T> Future<T> load(ReadableData view, Function<PartitionActor, Future<T>> first) {
-    values = view.cache();
-    return values.declare(view, ActorCalls.valueKeys(actor)).compose(loaded -> call(view, first));
+  <T> Future<T> load(ReadableData data, Function<PartitionActor, Future<T>> first) {
+    values = data.cache();
+    return values.declare(data, ActorCalls.valueKeys(actor)).compose(loaded -> call(data, first));
   }
 
   /** Calls the actor in a task of its context, so that it may await, and inherits nothing from the former call. */
-  <T> Future<T> call(ReadableData view, Function<PartitionActor, Future<T>> method) {
+  <T> Future<T> call(ReadableData data, Function<PartitionActor, Future<T>> method) {
     Promise<T> ended = Contexts.promise(context);
-    Context own = view.ownContext() != null ? view.ownContext() : Contexts.duplicate(context);
+    Context own = data.ownContext() != null ? data.ownContext() : Contexts.duplicate(context);
     own.runOnContext(now -> Future.succeededFuture().compose(begun -> {
-      if (view.hasEnded()) {
-        throw view.isOver();
+      if (data.hasEnded()) {
+        throw data.isOver();
       }
-      view.use(values);
-      return view.outcomeOf(
-          Objects.requireNonNull(ActorCalls.call(actor, view, method), "the actor returned a null future"));
+      data.use(values);
+      return data.outcomeOf(
+          Objects.requireNonNull(ActorCalls.call(actor, data, method), "the actor returned a null future"));
     }).onComplete(ended));
     return ended.future();
   }

@@ -41,8 +41,8 @@ record Outcome(String result, List<Mutation> writes, Throwable failure) {
   private static final int MAX_CHARACTERS = 300;
 
   /** Describes a run whose actor has just ended. */
-  static Outcome of(ReadableData view, AsyncResult<?> ended) {
-    TurnData turn = view instanceof TurnData writing ? writing : null;
+  static Outcome of(ReadableData data, AsyncResult<?> ended) {
+    TurnData turn = data instanceof TurnData writing ? writing : null;
     Throwable failure =
         turn != null && turn.aborted() != null ? turn.aborted() : BoroughException.unwrap(ended.cause());
     if (Refusals.isAnswer(failure) && failure instanceof HandlerException refusal) {

@@ -55,7 +55,7 @@ final class StrictActor extends PartitionActor {
   private final Random random = new Random(); // seeded by the partition, so that a test repeats
   private Future<Long> directWrite; // the last one before the activation; null when the partition is not checked
 
-  /** A method of actors, called with a view. */
+  /** A method of actors, called with its partition's data. */
   private interface Invocation<T> extends BiFunction<PartitionActor, ReadableData, Future<T>> {}
 
   /**
@@ -76,30 +76,30 @@ final class StrictActor extends PartitionActor {
   /** Asks for small steps, which the node rehearses itself. */
   @Override
   protected Future<Boolean> migrateState(Migration migration) {
-    ReadableData view = (ReadableData) migration.turn();
-    if (mode.checks(view.partition())) {
-      ((StepRows) view.origin()).beStrict();
+    ReadableData data = (ReadableData) migration.turn();
+    if (mode.checks(data.partition())) {
+      ((StepRows) data.origin()).beStrict();
     }
-    return kept.load(view,
+    return kept.load(data,
         actor -> ActorCalls.migrate(actor, migration.turn(), migration.from(), ActorCalls.progressOf(migration)));
   }
 
   @Override
   public Future<Void> activate(ReadTurn state) {
-    ReadableData view = (ReadableData) state;
+    ReadableData data = (ReadableData) state;
     Context own = Vertx.currentContext(); // later calls begin with its locals, which those of a service must not
-    view.runOn(kept.actor() instanceof ServiceActor ? Contexts.copy(own) : own);
+    data.runOn(kept.actor() instanceof ServiceActor ? Contexts.copy(own) : own);
     if (!mode.checks(state.partition())) {
-      return kept.activate(view);
+      return kept.activate(data);
     }
     random.setSeed(new SplittableRandom(state.partition().hashCode()).nextLong());
-    directWrite = lastDirectWrite(view);
-    return directWrite.transform(known -> kept.activate(view));
+    directWrite = lastDirectWrite(data);
+    return directWrite.transform(known -> kept.activate(data));
   }
 
   @Override
   public Future<Payload> turn(Turn turn) {
-    return run("turn", turn, (actor, view) -> actor.turn((Turn) view));
+    return run("turn", turn, (actor, data) -> actor.turn((Turn) data));
   }
 
   @Override
@@ -109,17 +109,17 @@ final class StrictActor extends PartitionActor {
 
   @Override
   public Future<Void> timer(Turn turn, Timer timer) {
-    return run("turn of the timer " + timer.id(), turn, (actor, view) -> actor.timer((Turn) view, timer));
+    return run("turn of the timer " + timer.id(), turn, (actor, data) -> actor.timer((Turn) data, timer));
   }
 
   @Override
   public Future<Void> undelivered(Turn turn, DeadLetter letter) {
-    return run("turn of an undelivered message", turn, (actor, view) -> actor.undelivered((Turn) view, letter));
+    return run("turn of an undelivered message", turn, (actor, data) -> actor.undelivered((Turn) data, letter));
   }
 
   @Override
   public Future<Void> taskEnded(Turn turn, TaskResult result) {
-    return run("turn of the task " + result.key(), turn, (actor, view) -> actor.taskEnded((Turn) view, result));
+    return run("turn of the task " + result.key(), turn, (actor, data) -> actor.taskEnded((Turn) data, result));
   }
 
   @Override
@@ -128,29 +128,29 @@ final class StrictActor extends PartitionActor {
   }
 
   private <T> Future<T> run(String kind, ReadTurn call, Invocation<T> method) {
-    ReadableData view = (ReadableData) call;
-    Payload payload = view.payload();
+    ReadableData data = (ReadableData) call;
+    Payload payload = data.payload();
     if (directWrite == null || payload != null && !payload.streamNames().isEmpty()) { // a stream is read only once
-      return kept.call(view, actor -> method.apply(actor, view));
+      return kept.call(data, actor -> method.apply(actor, data));
     }
     Supplier<Payload> payloads = payload == null ? () -> null : copiesOf(payload);
     String service = payload == null ? null : payload.headers().get(ServiceActor.METHOD);
-    String subject = "The " + kind + (service == null ? "" : " " + service) + " of " + view.partition();
+    String subject = "The " + kind + (service == null ? "" : " " + service) + " of " + data.partition();
     RehearsedReplies replies = new RehearsedReplies();
     Invocation<T> rehearsed = (actor, copy) -> replies.watch(method.apply(actor, copy));
     Function<ReadableData.StoredReads, Future<Rehearsal>> rehearsal =
-        reads -> rehearse(view, payloads.get(), rehearsed, reads);
+        reads -> rehearse(data, payloads.get(), rehearsed, reads);
     ReadTiming timing = new ReadTiming(context.owner());
     Future<T> counted = rehearsal.apply(timing.recording()).compose(first -> {
       timing.choose(first.outcome(), random);
-      view.readBy(timing.mixed());
+      data.readBy(timing.mixed());
       awaitNextMillisecond();
-      if (!(view instanceof Turn) && !first.changed().isEmpty()) {
+      if (!(data instanceof Turn) && !first.changed().isEmpty()) {
         mode.add(subject + " changes " + fields(first.changed()) + ". Reads run beside each other and store nothing:"
             + " make the method a turn, or declare the field transient if it is a cache.");
       }
-      return kept.call(view, actor -> method.apply(actor, view)).transform(ended ->
-          compare(subject, view, first, Outcome.of(view, ended), timing, rehearsal).transform(compared ->
+      return kept.call(data, actor -> method.apply(actor, data)).transform(ended ->
+          compare(subject, data, first, Outcome.of(data, ended), timing, rehearsal).transform(compared ->
               ended.succeeded() ? Future.succeededFuture(ended.result()) : Future.failedFuture(ended.cause())));
     });
     return counted.andThen(ended -> replies.discardBeside(ended.result()));
@@ -177,21 +177,21 @@ final class StrictActor extends PartitionActor {
   private <T> Future<Rehearsal> rehearse(ReadableData real, Payload payload, Invocation<T> method,
       ReadableData.StoredReads reads) {
     ReadableData state = real.duplicateForActivation();
-    ReadableData view = real.duplicate(payload);
-    view.readBy(reads);
+    ReadableData data = real.duplicate(payload);
+    data.readBy(reads);
     return Future.succeededFuture().map(begun -> new LoadedActor(Contexts.call(state.ownContext(), actors), context))
         .compose(rebuilt -> rebuilt.activate(state).compose(activated -> {
           state.end();
           FieldSnapshot before = new FieldSnapshot(rebuilt.actor(), kept.actor());
           List<String> unstored = before.differingFrom(new FieldSnapshot(kept.actor(), rebuilt.actor()));
-          return rebuilt.call(view, actor -> method.apply(actor, view)).transform(ended -> Future.succeededFuture(
-              new Rehearsal(Outcome.of(view, ended), unstored,
+          return rebuilt.call(data, actor -> method.apply(actor, data)).transform(ended -> Future.succeededFuture(
+              new Rehearsal(Outcome.of(data, ended), unstored,
                   before.differingFrom(new FieldSnapshot(rebuilt.actor(), kept.actor())))));
         }).andThen(ended -> discard(rebuilt.actor())))
         .otherwise(failure -> new Rehearsal(Outcome.failed(failure), List.of(), List.of()))
         .andThen(ended -> {
           state.end();
-          view.end();
+          data.end();
         });
   }
 
@@ -209,10 +209,10 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Reports a difference between two runs, unless a fault explains it. */
-  private Future<?> compare(String subject, ReadableData view, Rehearsal first, Outcome real, ReadTiming timing,
+  private Future<?> compare(String subject, ReadableData data, Rehearsal first, Outcome real, ReadTiming timing,
       Function<ReadableData.StoredReads, Future<Rehearsal>> rehearsal) {
     String difference = first.outcome().differenceTo(real);
-    if (difference == null || view.hasEnded()) {
+    if (difference == null || data.hasEnded()) {
       return Future.succeededFuture();
     }
     Future<Rehearsal> repeated = rehearsal.apply(timing.allLate());
@@ -220,9 +220,9 @@ final class StrictActor extends PartitionActor {
         timing.hasEarlyReads() && first.outcome().differenceTo(second.outcome()) == null
             ? rehearsal.apply(timing.mixed()).map(third -> third.outcome().differenceTo(real) == null)
             : Future.succeededFuture(false));
-    return byTiming.compose(dependsOnTiming -> lastDirectWrite(view).andThen(now -> {
+    return byTiming.compose(dependsOnTiming -> lastDirectWrite(data).andThen(now -> {
       Rehearsal second = repeated.result();
-      if (now.failed() || !now.result().equals(directWrite.result()) || view.hasEnded()) {
+      if (now.failed() || !now.result().equals(directWrite.result()) || data.hasEnded()) {
         return; // the kept actor is outdated, which the node finds too
       }
       boolean repeatable = first.outcome().differenceTo(second.outcome()) == null;
@@ -245,10 +245,10 @@ final class StrictActor extends PartitionActor {
   }
 
   /** Confirms that this node still leads, and returns the number of the partition's last write from outside. */
-  private Future<Long> lastDirectWrite(ReadableData view) {
+  private Future<Long> lastDirectWrite(ReadableData data) {
     return Future.succeededFuture().map(begun -> node.get())
         .compose(messenger -> messenger.<ReadsConfirmed>request(messenger.busId(),
-            new ConfirmReads(view.leader().shard(), view.leader().term(), List.of(view.partition())), CONFIRM_MS))
+            new ConfirmReads(data.leader().shard(), data.leader().term(), List.of(data.partition())), CONFIRM_MS))
         .map(confirmed -> confirmed.directWrites().get(0));
   }
 

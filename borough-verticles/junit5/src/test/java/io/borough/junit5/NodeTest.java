@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The mark of tests with nodes. This module uses no test-jar, and so cannot use that of borough-vertx. */
+/** The tag of tests with nodes. This module uses no test-jar, and so cannot use that of borough-vertx. */
 @Tag("node")
 @Isolated
 @ExtendWith(InvariantCheck.class)

@@ -77,17 +77,17 @@ final class MomentAttempt {
   }
 
   /**
-   * Returns the origins of the shards that the previous log backup lacks. Their marks are still their splits' entries,
-   * unless the target has lost a later log backup.
+   * Returns the origins of the shards that the previous log backup lacks. Their log positions are still their splits'
+   * entries, unless the target has lost a later log backup.
    */
   private List<Moment.Split> splitsSince(Moment previous) {
     RingMoments moments = cut.ring().moments();
     List<Moment.Split> splits = new ArrayList<>();
     for (int number = previous.cuts().size() + 1; number <= cut.shards().size(); number++) {
       RingShard child = cut.ring().shard(ShardId.of(number));
-      RingMoments.Mark mark = moments.markOf(child.groupId());
-      if (mark != null && previous.number() >= moments.complete().number()) {
-        splits.add(new Moment.Split(parentOf(child), mark.index(), child.shard(), child.arcStart()));
+      RingMoments.LogPosition position = moments.positionOf(child.groupId());
+      if (position != null && previous.number() >= moments.complete().number()) {
+        splits.add(new Moment.Split(parentOf(child), position.index(), child.shard(), child.arcStart()));
       }
     }
     return splits;

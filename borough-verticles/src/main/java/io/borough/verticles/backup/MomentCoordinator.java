@@ -209,7 +209,7 @@ final class MomentCoordinator {
       last = moment.id();
       return end(ring, new EndMoment(Outcome.complete(moment.number(), timeMs),
           moment.previous() == 0 ? moment.number() : ring.moments().first(),
-          moment.cuts().stream().map(cut -> RingMoments.Mark.of(ring, cut.shard(), cut.index())).toList()));
+          moment.cuts().stream().map(cut -> RingMoments.LogPosition.of(ring, cut.shard(), cut.index())).toList()));
     });
   }
 

@@ -66,7 +66,7 @@ final class GatewayOperations implements GatewayNode {
       ByteBudget budget, boolean clusteredBus) {}
 
   /**
-   * Creates the view of one node.
+   * Creates the operations of one node.
    *
    * @param ring returns null until the node begins to join its ring
    * @param blockedLoop returns the name of a blocked event loop, or null

@@ -328,19 +328,19 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
               client.routes()::featureLevel, client.budget(), client.streams(), client.bus(),
               data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
-          GatewayOperations view = viewOf(data, gauges);
+          GatewayOperations operations = operationsOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
-              view.httpLoad(), splits, options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(),
+              operations.httpLoad(), splits, options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(),
               client.views(), client.routes()::featureLevel);
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
-                  new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(view, () -> true), figures))
-              : deployGateway(data, view)
+                  new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(operations, () -> true), figures))
+              : deployGateway(data, operations)
                   .map(gateway -> new Front(data, dispatcher, gateway.port(), gateway.probes(), figures));
         });
   }
 
-  private GatewayOperations viewOf(Data data, NodeGauges gauges) {
+  private GatewayOperations operationsOf(Data data, NodeGauges gauges) {
     GatewayOperations.Network network = new GatewayOperations.Network(client.vertx(), client.messengerContext(),
         client.messenger(), client.membership(), client.routes(), client.budget(),
         data.network().ports().busPort() > 0);
@@ -358,11 +358,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     return joining == null ? null : joining.front().probes().readiness();
   }
 
-  private Future<GatewayVerticle> deployGateway(Data data, GatewayOperations view) {
+  private Future<GatewayVerticle> deployGateway(Data data, GatewayOperations operations) {
     NodeHome home = data.home();
     return new FreePorts(home.host().bound()).bind(options.getHttpPort(), data.network().ports().httpPort(), port -> {
       GatewayVerticle gateway = new GatewayVerticle(
-          view, new BoroughOptions(options).setHttpPort(port), home.host().boundText(), home.certificates());
+          operations, new BoroughOptions(options).setHttpPort(port), home.host().boundText(), home.certificates());
       return data.parts().deploy(Work.HTTP, gateway).map(deployed -> {
         guards.bind(gateway.port(), guards.gateway());
         return gateway;

@@ -9,10 +9,10 @@ import java.util.stream.IntStream;
 
 /**
  * Evens out the sums of the arcs that nodes lead, where the arcs differ in size. Like {@link LoadBalancer} it shifts
- * leaders along chains of nodes, but here a node within a chain may get another size than it gives.
+ * leaders along paths of nodes, but here a node within a path may get another size than it gives.
  *
  * <p>Every shift makes the {@link #cost} smaller, so balancing ends. With equal weights no node then leads nothing
- * while a chain reaches it from a node that leads two shards.
+ * while a path reaches it from a node that leads two shards.
  */
 final class LeaderShares {
   private static final int NONE = -1;
@@ -71,15 +71,15 @@ final class LeaderShares {
   private boolean shiftFrom(int from) {
     int[] reachedBy = new int[nodes.count()]; // the row that would come to a node
     Arrays.fill(reachedBy, NONE);
-    long[] chainCost = new long[nodes.count()]; // what the chain to a node adds at the nodes before it
+    long[] pathCost = new long[nodes.count()]; // what the path to a node adds at the nodes before it
     Queue<Integer> next = new ArrayDeque<>(List.of(from));
     while (!next.isEmpty()) {
       int through = next.remove();
       int got = through == from ? 0 : sizes[reachedBy[through]];
       for (int row = led[through].nextSetBit(0); row >= 0; row = led[through].nextSetBit(row + 1)) {
-        long added = chainCost[through] + addedCost(through, got - sizes[row]);
+        long added = pathCost[through] + addedCost(through, got - sizes[row]);
         for (int to : candidates[row]) {
-          if (to == from || isInChain(reachedBy, through, to)) {
+          if (to == from || isInPath(reachedBy, through, to)) {
             continue;
           }
           if (added + addedCost(to, sizes[row]) < 0) {
@@ -89,7 +89,7 @@ final class LeaderShares {
           }
           if (reachedBy[to] == NONE) {
             reachedBy[to] = row;
-            chainCost[to] = added;
+            pathCost[to] = added;
             next.add(to);
           }
         }
@@ -98,7 +98,7 @@ final class LeaderShares {
     return false;
   }
 
-  private boolean isInChain(int[] reachedBy, int end, int wanted) {
+  private boolean isInPath(int[] reachedBy, int end, int wanted) {
     for (int node = end; reachedBy[node] != NONE; node = leaders[reachedBy[node]]) {
       if (node == wanted) {
         return true;

@@ -12,8 +12,8 @@ import java.util.function.IntUnaryOperator;
  * Evens out how many items nodes hold for their weight, with as few shifts as that takes.
  *
  * <p>A shift takes an item from a node to the nearest node that it loads less. Where no item may go there directly, a
- * chain of nodes each passes one item on. Every shift makes the sum of n²/weight smaller, so balancing ends. At the end
- * no chain improves anything, so the result is the best that the items' allowed places permit: with equal weights,
+ * path of nodes each passes one item on. Every shift makes the sum of n²/weight smaller, so balancing ends. At the end
+ * no path improves anything, so the result is the best that the items' allowed places permit: with equal weights,
  * within one item of each other where the places permit that.
  *
  * <p>Nodes and items are numbers. Deterministic: the same items in the same places are shifted in the same way.
@@ -62,7 +62,7 @@ final class LoadBalancer {
    * Shifts items until no shift improves the balance.
    *
    * @param places returns where else an item may be, given where all items are now; only nodes that are UP
-   * @param group returns an item's group; items of one group exclude each other's places, so that no chain may shift
+   * @param group returns an item's group; items of one group exclude each other's places, so that no path may shift
    *     two of them
    */
   void balance(IntFunction<int[]> places, IntUnaryOperator group) {
@@ -94,7 +94,7 @@ final class LoadBalancer {
     while (!next.isEmpty()) {
       int through = next.remove();
       for (int item = held[through].nextSetBit(0); item >= 0; item = held[through].nextSetBit(item + 1)) {
-        if (isGroupInChain(reachedBy, through, group, group.applyAsInt(item))) {
+        if (isGroupInPath(reachedBy, through, group, group.applyAsInt(item))) {
           continue;
         }
         for (int to : places.apply(item)) {
@@ -123,7 +123,7 @@ final class LoadBalancer {
     return false;
   }
 
-  private boolean isGroupInChain(int[] reachedBy, int end, IntUnaryOperator group, int wanted) {
+  private boolean isGroupInPath(int[] reachedBy, int end, IntUnaryOperator group, int wanted) {
     for (int item = reachedBy[end]; item != NONE; item = reachedBy[holders[item]]) {
       if (group.applyAsInt(item) == wanted) {
         return true;

@@ -94,7 +94,7 @@ final class RingRequests {
         .on(BeginBackup.class, begin -> note(begin, ring -> RingMoments.beginBackup(ring, begin.message().number())))
         .on(BeginMoment.class, begin -> note(begin, RingMoments::begin))
         .on(EndMoment.class, end -> note(end, ring ->
-            RingMoments.end(ring, end.message().outcome(), end.message().first(), end.message().marks())))
+            RingMoments.end(ring, end.message().outcome(), end.message().first(), end.message().positions())))
         .on(EndBackup.class, end -> changeBackups(end, now -> now.end(end.message().outcome())))
         .on(EndCleanup.class, end -> changeBackups(end, now -> now.endCleanup(end.message().failure())))
         .on(ResumeRequest.class, resume -> changeBackups(resume, RingBackups::resume))

@@ -86,6 +86,6 @@ final class SplitTransitions {
     }
     int length = Math.min(MAX_FAILURE_CHARS, failure.codePointCount(0, failure.length()));
     Ring next = ring.withSplit(split.ended(failure.substring(0, failure.offsetByCodePoints(0, length))));
-    return failure.isEmpty() && end.index() > 0 ? RingMoments.markChild(next, end.index()) : next;
+    return failure.isEmpty() && end.index() > 0 ? RingMoments.addChild(next, end.index()) : next;
   }
 }

@@ -81,7 +81,7 @@ final class SchemaStore {
     List<String> digests = history.digests();
     return digests.isEmpty() ? Future.succeededFuture(0)
         : partition.getMany(digests.stream().map(SchemaStore::checkedKey).toList())
-            .compose(marks -> read(IntStream.range(0, digests.size()).filter(i -> marks.get(i) == null)
+            .compose(markers -> read(IntStream.range(0, digests.size()).filter(i -> markers.get(i) == null)
                 .mapToObj(digests::get).toList(), SchemaJson::readActor))
             .map(schemas -> schemas.stream().mapToInt(ActorSchema::version).max().orElse(0));
   }

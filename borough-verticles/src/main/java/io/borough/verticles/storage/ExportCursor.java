@@ -115,7 +115,7 @@ final class ExportCursor extends SnapshotCursor {
       Buffer value = KeyLayout.userValue(stored);
       long atMs = KeyLayout.expiresMs(stored);
       ExportItem kind = switch (space) {
-        case ENTRY -> atMs != 0 && value.length() == 0 && isLease(key, atMs) ? ExportItem.LEASE : ExportItem.ENTRY;
+        case ENTRY -> atMs != 0 && value.length() == 0 && isAnchor(key, atMs) ? ExportItem.ANCHOR : ExportItem.ENTRY;
         case TIMER -> ExportItem.TIMER;
         default -> throw new IllegalStateException("an export has no item for the space " + space);
       };
@@ -126,9 +126,9 @@ final class ExportCursor extends SnapshotCursor {
       return kind.item(KeyLayout.userKey(key), value, atMs);
     }
 
-    /** Only its pointer tells a lease from another empty value that expires. */
-    private boolean isLease(byte[] key, long expiresMs) throws RocksDBException {
-      return ExpiryIndex.isLease(db.get(options, KeyLayout.Expiring.ENTRIES.pointer(expiresMs, key)));
+    /** Only its pointer tells an anchor from another empty value that expires. */
+    private boolean isAnchor(byte[] key, long expiresMs) throws RocksDBException {
+      return ExpiryIndex.isAnchor(db.get(options, KeyLayout.Expiring.ENTRIES.pointer(expiresMs, key)));
     }
   }
 }

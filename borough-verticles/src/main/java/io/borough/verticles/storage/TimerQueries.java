@@ -74,8 +74,8 @@ final class TimerQueries {
   static ReadReply firstStored(RocksStore store, StoredTimerRequest request) {
     byte[] prefix = KeyLayout.prefix(request.partition());
     List<ReadResult> found = store.onCurrent(current -> current.use("read a timer", db -> {
-      byte[] mark = db.get(KeyLayout.importMark(prefix));
-      if (mark != null && KeyLayout.expiresMs(mark) == ImportFlag.AT_MS) {
+      byte[] flag = db.get(KeyLayout.importFlag(prefix));
+      if (flag != null && KeyLayout.expiresMs(flag) == ImportFlag.AT_MS) {
         throw ErrorCode.UNAVAILABLE.failure("the import into partition " + request.partition() + " has not ended");
       }
       List<ReadResult> read = new ArrayList<>();

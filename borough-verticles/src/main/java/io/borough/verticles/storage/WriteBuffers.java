@@ -22,7 +22,7 @@ final class WriteBuffers {
   /**
    * Creates the bound.
    *
-   * @param stores a live view of the open stores
+   * @param stores the open stores; the collection changes as they open and close
    * @param totalBytes for all buffers; a quarter of it is left for those that are being flushed
    */
   WriteBuffers(Collection<RocksStore> stores, long totalBytes) {

@@ -99,13 +99,13 @@ class CallContextsTest {
 
   static Stream<Named<ActorOptions>> threadingModels() {
     return Stream.of(on("loop", ThreadingModel.EVENT_LOOP, false), on("worker", ThreadingModel.WORKER, false),
-            on("virtual", ThreadingModel.VIRTUAL_THREAD, false), on("lanes", ThreadingModel.VIRTUAL_THREAD, true))
+            on("virtual", ThreadingModel.VIRTUAL_THREAD, false), on("strands", ThreadingModel.VIRTUAL_THREAD, true))
         .limit(Runtime.version().feature() < 21 ? 2 : 4);
   }
 
-  private static Named<ActorOptions> on(String name, ThreadingModel model, boolean lanes) {
+  private static Named<ActorOptions> on(String name, ThreadingModel model, boolean strands) {
     return Named.of(name,
-        new ActorOptions(new DeploymentOptions().setThreadingModel(model)).setConcurrentWhenBlocked(lanes));
+        new ActorOptions(new DeploymentOptions().setThreadingModel(model)).setConcurrentWhenBlocked(strands));
   }
 
   private void expect(String place, Object user) {

@@ -389,7 +389,7 @@ class ExportTest {
     late.end(entries(200) + end(200));
     assertThat(failureCode(refused)).isEqualTo(ErrorCode.PARTITION_NOT_EMPTY);
     await(node.partition("contested").drop());
-    failure(importInto("contested", HEADER + entries(200))); // leaves a mark of its own
+    failure(importInto("contested", HEADER + entries(200))); // leaves a flag of its own
     first.end(end(200));
 
     assertThat(failure(dropped)).hasMessageContaining("dropped or replaced meanwhile");

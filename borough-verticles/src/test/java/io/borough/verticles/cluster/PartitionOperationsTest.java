@@ -454,7 +454,7 @@ class PartitionOperationsTest {
   }
 
   @Test
-  void typedViewsEncodeAndDecode() {
+  void typedPartitionsEncodeAndDecode() {
     TypedPartition<Long, JsonObject> typed = cluster.node(1).partition(name()).as(Codec.int64(), Codec.json());
     await(typed.put(-5L, new JsonObject().put("n", -5)));
     await(typed.put(7L, new JsonObject().put("n", 7)));

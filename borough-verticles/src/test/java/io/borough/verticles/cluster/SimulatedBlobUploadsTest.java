@@ -25,17 +25,17 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What an upload leaves in its partition when it breaks off, or waits for longer than its lease. */
+/** What an upload leaves in its partition when it breaks off, or waits for longer than its anchor. */
 @NodeTest
 class SimulatedBlobUploadsTest {
-  private static final long TIMEOUT_MS = 1_000; // an upload's lease is a multiple of it
+  private static final long TIMEOUT_MS = 1_000; // an upload's anchor is a multiple of it
 
   @RegisterExtension
   private final Scenario scenario = new Scenario();
 
   private Borough node;
 
-  /** The other two began earlier, so that their leases would have lapsed too. */
+  /** The other two began earlier, so that their anchors would have lapsed too. */
   @Test
   void thePartsOfAnUploadWhoseNodeOrVerticleHasEndedGoByThemselvesAndOtherBlobsStay() {
     SimulatedCluster cluster = scenario.cluster().start(1).options(options -> options.setRequestTimeoutMs(TIMEOUT_MS));

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** One node's view of one shard at each point at which it, or another, may have died. */
+/** What one node sees of one shard at each point at which it, or another, may have died. */
 @UnitTest
 class ReconcileActionTest {
   private static final RingNode A = node("a", NodeState.UP);

@@ -452,7 +452,7 @@ class PlannerTest {
 
   /** n1 can give to n3 only by way of n2. */
   @Test
-  void aLeaderIsShiftedAlongAChain() {
+  void aLeaderIsShiftedAlongAPath() {
     Ring ring = founded(node(1, "", 1), 3).withNode(node(2, "", 1)).withNode(node(3, "", 1));
     ring = ring.withShard(ring.shard(ShardId.of(0)).withReplicas(nodeIds("n1", "n2")));
     ring = ring.withShard(ring.shard(SHARD).withReplicas(nodeIds("n1", "n2")));

@@ -138,7 +138,7 @@ class TurnsWalkTest {
     assertThat(readsBeside).isPositive();
   }
 
-  /** The chain of so many callers stays open between their requests. */
+  /** The pipeline of so many callers stays open between their requests. */
   @Test
   void everyRequestOfABusyPartitionCountsOnce() {
     busy = true;

@@ -104,7 +104,7 @@ class AttentionTest {
   }
 
   @Test
-  void theCoordinatorsViewOfSplitsCountsBeforeThatOfTheAskedNode() {
+  void theCoordinatorsReportOfSplitsCountsBeforeThatOfTheAskedNode() {
     Latencies none = new Latencies(List.of(), List.of());
     List<NodeReport> reports = NODES.stream().map(id -> new NodeReport(id, new StatusReply(0, 1, disk,
         new MemoryFigures(0, 0, 0, 0, 0), null, new LoadFigures(0, 0, 0, 0, 0, 0, none, none), led, turns, troubles,

@@ -57,15 +57,15 @@ class ExpiryTest extends OpenStore {
     assertThat(text(store, "p", "a")).isEqualTo("3");
   }
 
-  private static Command lease(String key, long ttlMs) {
-    return Command.of("p", new Mutation.PutLease(bytes(key), bytes(""), ttlMs));
+  private static Command anchor(String key, long ttlMs) {
+    return Command.of("p", new Mutation.PutAnchor(bytes(key), bytes(""), ttlMs));
   }
 
   @Test
-  void aLeaseTakesTheKeysThatBeginWithItsKeyAlong() {
-    apply(1_000, lease("b", 50), put("p", "a", "1"), put("p", "b1", "1"), put("p", "b2", "1"), put("p", "c", "1"),
+  void anAnchorTakesTheKeysThatBeginWithItsKeyAlong() {
+    apply(1_000, anchor("b", 50), put("p", "a", "1"), put("p", "b1", "1"), put("p", "b2", "1"), put("p", "c", "1"),
         put("q", "b1", "1"));
-    apply(1_040, lease("b", 50));
+    apply(1_040, anchor("b", 50));
     expire(1_089, 10);
     assertThat(text(store, "p", "b1")).as("renewed").isEqualTo("1");
     expire(1_090, 10);
@@ -76,8 +76,8 @@ class ExpiryTest extends OpenStore {
 
   /** A finished blob must not go with a pointer that was left behind. */
   @Test
-  void aLeaseThatWasEndedInAnyWayRemovesNothing() {
-    apply(1_000, lease("a", 50), lease("b", 50), lease("c", 50), lease("d", 50), lease("e", 50), delete("p", "e"));
+  void anAnchorThatWasEndedInAnyWayRemovesNothing() {
+    apply(1_000, anchor("a", 50), anchor("b", 50), anchor("c", 50), anchor("d", 50), anchor("e", 50), delete("p", "e"));
     apply(1_000, delete("p", "a"), put("p", "b", "1"), putFor(50, "p", "c", "1"), clear("p", "d", "e"));
     List<String> keys = List.of("a1", "b1", "c1", "d1", "e1");
     keys.forEach(key -> apply(1_000, put("p", key, "1")));

@@ -149,9 +149,9 @@ class FeedPollsTest extends OpenStore {
   }
 
   @Test
-  void oneExpiryIsOneWriteWithTheKeysAndLeasesOfSeveralPartitions() {
+  void oneExpiryIsOneWriteWithTheKeysAndAnchorsOfSeveralPartitions() {
     apply(100, putFor(1, "p", "k", "v"), putFor(1, "p", "kept", "v"), put("p", "kept", "for ever"),
-        Command.of("q", new Mutation.PutLease(bytes("blob"), bytes(""), 2)));
+        Command.of("q", new Mutation.PutAnchor(bytes("blob"), bytes(""), 2)));
     apply(LogEntry.expire(FeatureLevel.NEWEST, 200, 10));
     assertThat(changes(poll(4, 0)))
         .extracting(Change::kind, Change::partition, Change::key, Change::range, Change::revision, Change::last)

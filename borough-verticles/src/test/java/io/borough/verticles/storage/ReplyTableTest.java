@@ -170,7 +170,7 @@ class ReplyTableTest extends OpenStore {
 
   /** The second turn has read what the copy has written. */
   @Test
-  void aSecondCopyOfARequestIsRefusedAndBreaksItsChain() {
+  void aSecondCopyOfARequestIsRefusedAndBreaksItsPipeline() {
     Command link = reply(B, 1, 1);
     apply(1_000, turn(A, 1, 1, "first"));
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What replicas are compared by. */
 @UnitTest
 class RunningDigestTest {
-  private static final long CHAIN = -2213648464082504145L;
+  private static final long DIGEST = -2213648464082504145L;
   private static final long WITH_PAYLOAD = 8960209843837847327L;
   private static final byte[] ENTRY = {1, 2, 3};
   private static final List<CommandResult> DONE = List.of(new CommandResult(CommandResult.Status.APPLIED, 7));
@@ -59,12 +59,12 @@ class RunningDigestTest {
 
   /** Part of the data format: a later version that came to another number would take its neighbours for broken. */
   @Test
-  void theChainIsThisOne() {
-    assertThat(RunningDigest.next(RunningDigest.FIRST, 1, ENTRY, DONE)).isEqualTo(CHAIN);
-    assertThat(RunningDigest.next(RunningDigest.FIRST, 2, ENTRY, DONE)).isNotEqualTo(CHAIN);
-    assertThat(RunningDigest.next(RunningDigest.FIRST, 1, new byte[] {1, 2, 4}, DONE)).isNotEqualTo(CHAIN);
-    assertThat(RunningDigest.next(RunningDigest.FIRST, 1, ENTRY, REFUSED)).isNotEqualTo(CHAIN);
-    assertThat(RunningDigest.next(CHAIN, 1, ENTRY, DONE)).isNotEqualTo(CHAIN);
+  void theDigestIsThisOne() {
+    assertThat(RunningDigest.next(RunningDigest.FIRST, 1, ENTRY, DONE)).isEqualTo(DIGEST);
+    assertThat(RunningDigest.next(RunningDigest.FIRST, 2, ENTRY, DONE)).isNotEqualTo(DIGEST);
+    assertThat(RunningDigest.next(RunningDigest.FIRST, 1, new byte[] {1, 2, 4}, DONE)).isNotEqualTo(DIGEST);
+    assertThat(RunningDigest.next(RunningDigest.FIRST, 1, ENTRY, REFUSED)).isNotEqualTo(DIGEST);
+    assertThat(RunningDigest.next(DIGEST, 1, ENTRY, DONE)).isNotEqualTo(DIGEST);
     List<CommandResult> withPayload =
         List.of(new CommandResult(CommandResult.Status.APPLIED, 7, Buffer.buffer("payload")));
     assertThat(RunningDigest.next(RunningDigest.FIRST, 1, ENTRY, withPayload)).isEqualTo(WITH_PAYLOAD);
@@ -72,7 +72,7 @@ class RunningDigestTest {
 
   /** Its beginning is not known, and two that began at different entries would differ though nothing is wrong. */
   @Test
-  void aStateFromBeforeThereWasAChainIsNeverCompared() {
+  void aStateFromBeforeThereWasADigestIsNeverCompared() {
     assertThat(RunningDigest.next(RunningDigest.NONE, 1, ENTRY, DONE)).isEqualTo(RunningDigest.NONE);
     RunningDigest digests = new RunningDigest();
     digests.applied(new AppliedState(1, 1, 1, 0, RunningDigest.NONE),

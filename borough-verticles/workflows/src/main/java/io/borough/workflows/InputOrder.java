@@ -21,7 +21,7 @@ final class InputOrder {
 
   private final Buffer json;
   private final Set<Integer> values;
-  private final String mark; // a hash of the sorted bytes, and one of the bytes as they are
+  private final String fingerprint; // a hash of the sorted bytes, and one of the bytes as they are
 
   /** Takes the input as this process has decoded it, and encoded it again. */
   InputOrder(Buffer json) {
@@ -30,7 +30,7 @@ final class InputOrder {
     Arrays.sort(bytes);
     this.json = json;
     this.values = Scalars.in(json);
-    this.mark = HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(ordered);
+    this.fingerprint = HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(ordered);
   }
 
   List<List<Set<Integer>>> collections() {
@@ -38,8 +38,8 @@ final class InputOrder {
   }
 
   /** Returns what a new step with these {@link Scalars} stores, or null when the order cannot concern the step. */
-  String markFor(Set<Integer> ofStep) {
-    return values.size() < 2 || Collections.disjoint(values, ofStep) ? null : mark;
+  String fingerprintFor(Set<Integer> ofStep) {
+    return values.size() < 2 || Collections.disjoint(values, ofStep) ? null : fingerprint;
   }
 
   /** Returns the values of the input that may be the duration of a wait, in any unit, or its end. */
@@ -53,7 +53,8 @@ final class InputOrder {
 
   /** Returns whether the same input had another order when a step began. */
   boolean hasChangedSince(StepRow step) {
-    return step.order != null && !mark.equals(step.order) && mark.regionMatches(0, step.order, 0, CONTENT_DIGITS);
+    return step.order != null && !fingerprint.equals(step.order)
+        && fingerprint.regionMatches(0, step.order, 0, CONTENT_DIGITS);
   }
 
   /** Returns whether the order has changed, and the method gives a step one value of the input in place of another. */

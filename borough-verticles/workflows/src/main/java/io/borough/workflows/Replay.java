@@ -383,7 +383,7 @@ final class Replay<I, R> implements Flow {
 
   private void setValues(StepRow row, Set<Integer> values) {
     row.values = Scalars.format(values);
-    row.order = run.inputOrder().markFor(values);
+    row.order = run.inputOrder().fingerprintFor(values);
   }
 
   @Override

@@ -16,14 +16,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Runs the tasks of many <i>lanes</i> one after the other, in the order of their arrival, until one of them blocks.
+ * Runs the tasks of many <i>strands</i> one after the other, in the order of their arrival, until one of them blocks.
  *
  * <p>One thread is the <i>current</i> one, and a monitor samples its state. When the monitor finds it blocked, that
- * thread keeps its task and its lane, and a new thread becomes the current one. Further tasks of that lane wait until
- * the blocked task has ended. So two tasks of one lane never overlap, and tasks of different lanes only if one has
- * blocked. Code of the {@link #main} lane runs only on the current thread, and must not block.
+ * thread keeps its task and its strand, and a new thread becomes the current one. Further tasks of that strand wait
+ * until the blocked task has ended. So two tasks of one strand never overlap, and tasks of different strands only if
+ * one has blocked. Code of the {@link #main} strand runs only on the current thread, and must not block.
  *
- * <p>Thread: any. Bound: one blocked thread for each lane; the callers bound the tasks.
+ * <p>Thread: any. Bound: one blocked thread for each strand; the callers bound the tasks.
  */
 final class SharedThread {
   private static final long SAMPLE_NANOS = 1_000_000;
@@ -38,12 +38,12 @@ final class SharedThread {
   private static final long CLOSE_MS = 5_000;
   private static final long INTERRUPTED_MS = 1_000;
 
-  final Lane main = new Lane();
+  final Strand main = new Strand();
   private final Executor threads;
   private final ScheduledExecutorService timers;
   private final long maxBlockedMs;
   private final ThreadLocal<Worker> own = new ThreadLocal<>();
-  private final ReentrantLock lock = new ReentrantLock(); // guards all changes, also in lanes and workers
+  private final ReentrantLock lock = new ReentrantLock(); // guards all changes, also in strands and workers
   private final Condition idle = lock.newCondition();
   private final ArrayDeque<Task> ready = new ArrayDeque<>();
   private final Set<Worker> blocked = new LinkedHashSet<>();
@@ -57,7 +57,7 @@ final class SharedThread {
   private boolean rejected; // the executor gives no more threads
 
   /** Tasks that never overlap. */
-  final class Lane {
+  final class Strand {
     private final ArrayDeque<Task> held = new ArrayDeque<>(0); // behind the blocked task
     private Worker holder; // null unless a task has blocked
 
@@ -77,13 +77,13 @@ final class SharedThread {
       }
     }
 
-    /** Returns whether the calling thread runs code of this lane. */
+    /** Returns whether the calling thread runs code of this strand. */
     boolean inThread() {
       Worker self = own.get();
-      return self != null && (self.onMain ? main : self.lane) == this;
+      return self != null && (self.onMain ? main : self.strand) == this;
     }
 
-    /** Interrupts the lane's task if it has blocked. */
+    /** Interrupts the strand's task if it has blocked. */
     void interrupt() {
       locked(() -> {
         if (holder != null) {
@@ -92,7 +92,7 @@ final class SharedThread {
       });
     }
 
-    /** Returns whether the lane's task was interrupted, and has not ended. */
+    /** Returns whether the strand's task was interrupted, and has not ended. */
     boolean isStuck() {
       lock.lock();
       try {
@@ -104,12 +104,12 @@ final class SharedThread {
   }
 
   /** New code, or a thread that waits to continue. */
-  private record Task(Lane lane, Runnable code, Suspension waiting) {}
+  private record Task(Strand strand, Runnable code, Suspension waiting) {}
 
   private static final class Worker {
     private volatile Thread thread; // null before it starts, and during a suspension
-    private volatile boolean onMain; // within a task of its lane
-    private Lane lane;
+    private volatile boolean onMain; // within a task of its strand
+    private Strand strand;
     private Future<?> timer; // interrupts it while it is blocked
     private boolean interrupted;
 
@@ -123,7 +123,7 @@ final class SharedThread {
   }
 
   /**
-   * Creates the lanes' thread, which exists only while there are tasks.
+   * Creates the strands' thread, which exists only while there are tasks.
    *
    * @param threads starts a thread for each call
    * @param maxBlockedMs how long after it has blocked a task is interrupted
@@ -134,12 +134,12 @@ final class SharedThread {
     this.maxBlockedMs = maxBlockedMs;
   }
 
-  /** Returns whether the calling thread runs a task of any lane. */
+  /** Returns whether the calling thread runs a task of any strand. */
   boolean inThread() {
     return own.get() != null;
   }
 
-  /** Calls code of the main lane within the calling task. A task that has blocked waits to be current again. */
+  /** Calls code of the main strand within the calling task. A task that has blocked waits to be current again. */
   <T> T callOnMain(Supplier<T> code) {
     Worker self = own.get();
     boolean nested = self.onMain;
@@ -164,7 +164,7 @@ final class SharedThread {
     }
   }
 
-  /** A wait of the task that creates it, during which other tasks of its lane run. */
+  /** A wait of the task that creates it, during which other tasks of its strand run. */
   final class Suspension extends CountDownLatch {
     private final Worker worker = own.get();
     private boolean resumed;
@@ -173,7 +173,7 @@ final class SharedThread {
       super(1);
     }
 
-    /** Frees the lane, and returns what the caller must await; or returns null when it must not wait. */
+    /** Frees the strand, and returns what the caller must await; or returns null when it must not wait. */
     CountDownLatch trySuspend() {
       lock.lock();
       try {
@@ -200,7 +200,7 @@ final class SharedThread {
     }
 
     private void enqueue() {
-      ready.addFirst(new Task(worker.lane, null, this));
+      ready.addFirst(new Task(worker.strand, null, this));
       if (current == null) {
         advance(null);
       }
@@ -262,23 +262,23 @@ final class SharedThread {
     own.remove();
   }
 
-  /** Frees a worker's lane, and does as {@link #advance} unless another worker is the current one. */
+  /** Frees a worker's strand, and does as {@link #advance} unless another worker is the current one. */
   private Runnable leave(Worker worker, Worker free) {
     unblock(worker);
     return current == worker || current == null ? advance(free) : null;
   }
 
   private void unblock(Worker worker) {
-    Lane lane = worker.lane;
-    if (lane.holder == worker) {
-      lane.holder = null;
+    Strand strand = worker.strand;
+    if (strand.holder == worker) {
+      strand.holder = null;
       blocked.remove(worker);
       worker.interrupted = false;
       if (worker.timer != null) {
         worker.timer.cancel(false);
       }
-      while (!lane.held.isEmpty()) {
-        ready.addFirst(lane.held.pollLast());
+      while (!strand.held.isEmpty()) {
+        ready.addFirst(strand.held.pollLast());
       }
     }
   }
@@ -293,13 +293,13 @@ final class SharedThread {
     taskSamples = 0;
     for (Task next = ready.poll(); next != null; next = ready.poll()) {
       Worker waiting = next.waiting == null ? null : next.waiting.worker;
-      if (next.lane.holder != null && next.lane.holder != waiting) {
-        next.lane.held.add(next);
+      if (next.strand.holder != null && next.strand.holder != waiting) {
+        next.strand.held.add(next);
         continue;
       }
       Worker worker = waiting != null ? waiting : free != null ? free : new Worker();
       Runnable code = next.code;
-      worker.lane = next.lane;
+      worker.strand = next.strand;
       if (waiting != null) {
         unblock(waiting);
         next.waiting.countDown();
@@ -307,7 +307,7 @@ final class SharedThread {
         continue;
       }
       current = worker;
-      monitored = monitored || next.lane != main && start(this::monitor);
+      monitored = monitored || next.strand != main && start(this::monitor);
       return worker == free ? code : null;
     }
     current = null;
@@ -344,7 +344,7 @@ final class SharedThread {
 
   private void sample() {
     calmSamples = Math.min(calmSamples + 1, ALERT_SAMPLES);
-    Thread thread = current == null || current.onMain || current.lane == main ? null : current.thread;
+    Thread thread = current == null || current.onMain || current.strand == main ? null : current.thread;
     // In this order: a thread that is parked at this lock has joined its queue before.
     boolean parked = thread != null && thread.getState() != Thread.State.RUNNABLE && !lock.hasQueuedThread(thread);
     parkedSamples = parked ? parkedSamples + 1 : 0;
@@ -358,11 +358,11 @@ final class SharedThread {
   }
 
   private void block(Worker worker) {
-    Lane lane = worker.lane;
-    lane.holder = worker;
+    Strand strand = worker.strand;
+    strand.holder = worker;
     blocked.add(worker);
     try {
-      worker.timer = timers.schedule(lane::interrupt, maxBlockedMs, TimeUnit.MILLISECONDS);
+      worker.timer = timers.schedule(strand::interrupt, maxBlockedMs, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       worker.interrupt(); // Vert.x was closed
     }

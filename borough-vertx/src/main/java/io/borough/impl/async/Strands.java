@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Contexts of one verticle on virtual threads that are lanes of a {@link SharedThread}: a task that blocks holds up
+ * Contexts of one verticle on virtual threads that are strands of a {@link SharedThread}: a task that blocks holds up
  * only its own context. All of them have the verticle's deployment, data and order of {@code executeBlocking}.
  *
  * <p>Vert.x's own contexts share all of their tasks or none, so these have an executor of their own. Each method also
- * takes a context that is no lane, which then stands for all lanes. Thread: any.
+ * takes a context that is no strand, which then stands for all strands. Thread: any.
  */
 public final class Strands {
   private static final List<SharedField> SHARED_FIELDS = List.of(
@@ -41,7 +41,7 @@ public final class Strands {
   }
 
   /**
-   * Returns the main lane for a verticle on virtual threads, and the context of any other verticle as it is.
+   * Returns the main strand for a verticle on virtual threads, and the context of any other verticle as it is.
    *
    * @param maxBlockedMs how long after it has blocked a task is interrupted
    */
@@ -54,63 +54,64 @@ public final class Strands {
     return new Strands(((ContextInternal) verticle).unwrap(), threads, maxBlockedMs).main;
   }
 
-  /** Returns a new lane beside another one. It needs no close. */
+  /** Returns a new strand beside another one. It needs no close. */
   public static Context beside(Context context) {
-    LaneExecutor known = executorOf(context);
-    return known == null ? context : known.lanes().contextOf(known.lanes().thread.new Lane());
+    StrandExecutor known = executorOf(context);
+    return known == null ? context : known.strands().contextOf(known.strands().thread.new Strand());
   }
 
-  /** Calls code of the main lane within the task that the calling thread runs on a lane. */
+  /** Calls code of the main strand within the task that the calling thread runs on a strand. */
   public static <T> T callOnMain(Context context, Supplier<T> code) {
-    LaneExecutor known = executorOf(context);
-    return known == null ? code.get() : known.lanes().thread.callOnMain(() -> Contexts.call(known.lanes().main, code));
+    StrandExecutor known = executorOf(context);
+    return known == null ? code.get()
+        : known.strands().thread.callOnMain(() -> Contexts.call(known.strands().main, code));
   }
 
-  /** Does as {@link #callOnMain}, and runs the code later when the calling thread is on none of the lanes. */
+  /** Does as {@link #callOnMain}, and runs the code later when the calling thread is on none of the strands. */
   public static void runOnMain(Context context, Runnable code) {
-    LaneExecutor known = executorOf(context);
+    StrandExecutor known = executorOf(context);
     if (known == null) {
       code.run();
-    } else if (known.lanes().thread.inThread()) {
-      known.lanes().thread.callOnMain(() -> CallerContext.run(known.lanes().main, code));
+    } else if (known.strands().thread.inThread()) {
+      known.strands().thread.callOnMain(() -> CallerContext.run(known.strands().main, code));
     } else {
-      CallerContext.runLater(known.lanes().main, code);
+      CallerContext.runLater(known.strands().main, code);
     }
   }
 
-  /** Interrupts the task of a lane if it has blocked. */
+  /** Interrupts the task of a strand if it has blocked. */
   public static void interrupt(Context context) {
-    LaneExecutor known = executorOf(context);
+    StrandExecutor known = executorOf(context);
     if (known != null) {
-      known.lane.interrupt();
+      known.strand.interrupt();
     }
   }
 
-  /** Returns whether the task of a lane was interrupted, and has not ended. */
+  /** Returns whether the task of a strand was interrupted, and has not ended. */
   public static boolean isStuck(Context context) {
-    LaneExecutor known = executorOf(context);
-    return known != null && known.lane.isStuck();
+    StrandExecutor known = executorOf(context);
+    return known != null && known.strand.isStuck();
   }
 
-  /** Completes on the verticle's context after the tasks of all lanes, as {@link SharedThread#close} bounds it. */
+  /** Completes on the verticle's context after the tasks of all strands, as {@link SharedThread#close} bounds it. */
   public static Future<Void> close(Context context) {
-    LaneExecutor known = executorOf(context);
+    StrandExecutor known = executorOf(context);
     if (known == null) {
       return Future.future(closed -> context.runOnContext(now -> closed.complete()));
     }
-    return known.lanes().verticle.executeBlocking(() -> {
-      known.lanes().thread.close();
+    return known.strands().verticle.executeBlocking(() -> {
+      known.strands().thread.close();
       return null;
     }, false);
   }
 
-  private static LaneExecutor executorOf(Context context) {
-    return context instanceof ContextInternal any && any.executor() instanceof LaneExecutor known ? known : null;
+  private static StrandExecutor executorOf(Context context) {
+    return context instanceof ContextInternal any && any.executor() instanceof StrandExecutor known ? known : null;
   }
 
-  private Context contextOf(SharedThread.Lane lane) {
+  private Context contextOf(SharedThread.Strand strand) {
     ContextImpl context = ((VertxImpl) verticle.owner()).createContext(ThreadingModel.VIRTUAL_THREAD,
-        (EventLoopExecutor) verticle.eventLoop(), new LaneExecutor(lane), verticle.workerPool(),
+        (EventLoopExecutor) verticle.eventLoop(), new StrandExecutor(strand), verticle.workerPool(),
         verticle.closeFuture(), verticle.deploymentID(), verticle.classLoader());
     SHARED_FIELDS.forEach(field -> field.copy(verticle, context));
     return context;
@@ -145,28 +146,28 @@ public final class Strands {
   }
 
   /** Extends Vert.x's class, because {@code Future.await} casts the executor of its context to that. */
-  private final class LaneExecutor extends WorkerExecutor {
+  private final class StrandExecutor extends WorkerExecutor {
     private static final WorkerTaskQueue UNUSED = new WorkerTaskQueue();
 
-    private final SharedThread.Lane lane;
+    private final SharedThread.Strand strand;
 
-    LaneExecutor(SharedThread.Lane lane) {
+    StrandExecutor(SharedThread.Strand strand) {
       super(verticle.workerPool(), UNUSED);
-      this.lane = lane;
+      this.strand = strand;
     }
 
-    Strands lanes() {
+    Strands strands() {
       return Strands.this;
     }
 
     @Override
     public boolean inThread() {
-      return lane.inThread();
+      return strand.inThread();
     }
 
     @Override
     public void execute(Runnable task) {
-      lane.execute(task);
+      strand.execute(task);
     }
 
     /** Returns a proxy, because {@code resume} returns nothing in Vert.x 5.1, and a boolean in 5.2. */

@@ -11,12 +11,12 @@ import java.util.random.RandomGenerator;
 
 /**
  * Says why a task, a message or a timer exists; since feature level 12. Each stores its cause, and what its turn
- * creates gets a cause that follows from that one. No revision, time or message number enters such a chain, so a
+ * creates gets a cause that follows from that one. No revision, time or message number enters such a sequence, so a
  * restored cluster repeats it with the same ids.
  *
- * <p>A chain begins with a random cause: in a request, a migration, or a timer that is set outside a turn. That holds
- * for named requests too. A restored cluster cannot tell a request that it has lost from a new one that reuses the
- * request's id, and the outside world would ignore new work with an old id.
+ * <p>A sequence begins with a random cause: in a request, a migration, or a timer that is set outside a turn. That
+ * holds for named requests too. A restored cluster cannot tell a request that it has lost from a new one that reuses
+ * the request's id, and the outside world would ignore new work with an old id.
  *
  * <p>The digests and the texts that callers pass to them are part of the format. Encoded: the two numbers. Any thread.
  */

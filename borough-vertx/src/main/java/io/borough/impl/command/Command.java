@@ -18,7 +18,7 @@ import java.util.List;
  * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
  * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
  * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
- * store the reply of a turn, 11 drop the partition, 12 put a lease, 24 put until a time, 25 store a
+ * store the reply of a turn, 11 drop the partition, 12 put an anchor, 24 put until a time, 25 store a
  * reply in a session, 26 erase the partition, 27 purge it, 28 set a timer by cron. Kinds 8, 9 and 13 to 17 are those
  * of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
  *
@@ -46,7 +46,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   static final int REMOVE_TIMER = 7;
   static final int STORE_REPLY = 10;
   static final int DROP = 11;
-  static final int PUT_LEASE = 12;
+  static final int PUT_ANCHOR = 12;
   static final int PUT_UNTIL = 24;
   static final int SESSION_REPLY = 25;
   static final int ERASE = 26;
@@ -131,7 +131,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
         length += put.key().length() + put.value().length();
       } else if (mutation instanceof Mutation.PutExpiring put) {
         length += put.key().length() + put.value().length() + Long.BYTES;
-      } else if (mutation instanceof Mutation.PutLease put) {
+      } else if (mutation instanceof Mutation.PutAnchor put) {
         length += put.key().length() + put.value().length() + Long.BYTES;
       } else if (mutation instanceof Mutation.StoreReply stored) {
         length += stored.requestId().length() + stored.reply().length() + (stored.isInSession() ? 2 : 1) * Long.BYTES;
@@ -159,8 +159,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
       wire.int8(PUT).bytes(put.key()).bytes(put.value());
     } else if (mutation instanceof Mutation.PutExpiring put) {
       wire.int8(PUT_EXPIRING).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
-    } else if (mutation instanceof Mutation.PutLease put) {
-      wire.int8(PUT_LEASE).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
+    } else if (mutation instanceof Mutation.PutAnchor put) {
+      wire.int8(PUT_ANCHOR).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
     } else if (mutation instanceof Mutation.StoreReply stored) {
       wire.int8(stored.isInSession() ? SESSION_REPLY : STORE_REPLY);
       wire.bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
@@ -186,7 +186,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
     } else if (mutation instanceof TaskChange change) {
       change.writeTo(wire);
     } else if (mutation instanceof Mutation.PutUntil put) {
-      wire.int8(PUT_UNTIL).bytes(put.key()).bytes(put.value()).int64(put.expiresMs()).bool(put.isLease());
+      wire.int8(PUT_UNTIL).bytes(put.key()).bytes(put.value()).int64(put.expiresMs()).bool(put.isAnchor());
     }
   }
 
@@ -253,7 +253,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
   }
 
   /** One change of a partition's entries. */
-  public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutLease, Mutation.StoreReply,
+  public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutAnchor, Mutation.StoreReply,
       Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange,
       TaskChange, Mutation.PutUntil, Mutation.Erase, Mutation.Purge {
     /** Writes a value. */
@@ -268,18 +268,18 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
     /**
      * Writes a value that expires, as {@link PutExpiring} does. Its expiry also removes every key that begins with its
-     * key. Any other write of the key, and its deletion, ends the lease and leaves those keys.
+     * key. Any other write of the key, and its deletion, ends the anchor and leaves those keys.
      */
-    record PutLease(Buffer key, Buffer value, long ttlMs) implements Mutation {}
+    record PutAnchor(Buffer key, Buffer value, long ttlMs) implements Mutation {}
 
     /**
-     * Writes a value or a lease that expires at a given time, so that several commands can give the same time. If that
-     * time has passed, removes what the expiry would have removed.
+     * Writes a value or an anchor that expires at a given time, so that several commands can give the same time. If
+     * that time has passed, removes what the expiry would have removed.
      *
      * @param expiresMs by the log's clock
-     * @param isLease as for {@link PutLease}
+     * @param isAnchor as for {@link PutAnchor}
      */
-    record PutUntil(Buffer key, Buffer value, long expiresMs, boolean isLease) implements Mutation {}
+    record PutUntil(Buffer key, Buffer value, long expiresMs, boolean isAnchor) implements Mutation {}
 
     /**
      * Stores the reply of the turn whose effects the command has, so that the same request is not run again.

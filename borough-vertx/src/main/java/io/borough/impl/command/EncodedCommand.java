@@ -229,7 +229,7 @@ public final class EncodedCommand {
         wire.skip(wire.int32());
       }
       case Command.PUT_EXPIRING -> checkExpiring(wire, FeatureLevel.ENTRY_KINDS);
-      case Command.PUT_LEASE -> checkExpiring(wire, FeatureLevel.LEASES);
+      case Command.PUT_ANCHOR -> checkExpiring(wire, FeatureLevel.ANCHORS);
       case Command.PUT_UNTIL -> {
         checkExpiring(wire, FeatureLevel.MESSAGES);
         wire.bool();
@@ -269,7 +269,7 @@ public final class EncodedCommand {
 
   private static boolean isOfEntries(int kind) {
     return switch (kind) {
-      case Command.PUT, Command.PUT_EXPIRING, Command.PUT_LEASE, Command.PUT_UNTIL, Command.DELETE, Command.CLEAR,
+      case Command.PUT, Command.PUT_EXPIRING, Command.PUT_ANCHOR, Command.PUT_UNTIL, Command.DELETE, Command.CLEAR,
           Command.DROP, Command.ERASE -> true;
       default -> false;
     };
@@ -445,8 +445,8 @@ public final class EncodedCommand {
           visitor.put(key, keyLength, other, otherLength);
         } else if (kind == Command.PUT_EXPIRING) {
           visitor.putExpiring(key, keyLength, other, otherLength, wire.int64());
-        } else if (kind == Command.PUT_LEASE) {
-          visitor.putLease(key, keyLength, other, otherLength, wire.int64());
+        } else if (kind == Command.PUT_ANCHOR) {
+          visitor.putAnchor(key, keyLength, other, otherLength, wire.int64());
         } else if (kind == Command.PUT_UNTIL) {
           visitor.putUntil(key, keyLength, other, otherLength, wire.int64(), wire.bool());
         } else if (kind == Command.STORE_REPLY) {
@@ -476,13 +476,13 @@ public final class EncodedCommand {
     /** See {@link Mutation.PutExpiring}. */
     void putExpiring(int key, int keyLength, int value, int valueLength, long ttlMs) throws E;
 
-    /** See {@link Mutation.PutLease}. By default visits it as any put that expires. */
-    default void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws E {
+    /** See {@link Mutation.PutAnchor}. By default visits it as any put that expires. */
+    default void putAnchor(int key, int keyLength, int value, int valueLength, long ttlMs) throws E {
       putExpiring(key, keyLength, value, valueLength, ttlMs);
     }
 
     /** See {@link Mutation.PutUntil}. By default visits it as any put. */
-    default void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease)
+    default void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor)
         throws E {
       put(key, keyLength, value, valueLength);
     }

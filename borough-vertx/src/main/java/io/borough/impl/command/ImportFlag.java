@@ -5,10 +5,10 @@ import io.borough.impl.wire.WireReader;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Marks a partition whose import of several commands has not ended. The first command sets the mark, each later one
- * depends on its revision, and the last one removes it. No timer of a marked partition runs.
+ * Flags a partition whose import of several commands has not ended. The first command sets the flag, each later one
+ * depends on its revision, and the last one removes it. No timer of a flagged partition runs.
  *
- * <p>The mark is a timer that is never due, so that lists show it and a drop removes it. Its time tells it from an
+ * <p>The flag is a timer that is never due, so that lists show it and a drop removes it. Its time tells it from an
  * application's timer of the same id, which cannot be set that far ahead.
  */
 public final class ImportFlag {
@@ -35,7 +35,7 @@ public final class ImportFlag {
 
   private ImportFlag() {}
 
-  /** Returns the condition that the timer with the mark's id has a revision, or for 0 that there is none. */
+  /** Returns the condition that the timer with the flag's id has a revision, or for 0 that there is none. */
   public static Condition hasRevision(long revision) {
     return new Condition(Buffer.buffer(Long.BYTES).appendLong(revision), HAS_REVISION);
   }

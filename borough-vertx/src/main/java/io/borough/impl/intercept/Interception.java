@@ -36,7 +36,7 @@ final class Interception<C extends Invocation, T> {
   private volatile Future<T> reached;
 
   /**
-   * Makes a chain.
+   * Prepares the way of one call through the interceptors.
    *
    * @param context on which the futures of {@code proceed} complete
    * @param executor runs what follows an interceptor, or returns false

@@ -79,28 +79,28 @@ public final class SentRequest extends InterceptedCall {
     }
     Context calling = Vertx.currentContext();
     Promise<Payload> reply = CallerContext.promise(context);
-    Interception<Invocation, Payload> chain = new Interception<>(interceptors, this, context,
+    Interception<Invocation, Payload> interception = new Interception<>(interceptors, this, context,
         rest -> Vertx.currentContext() == calling ? runNow(rest) : CallerContext.run(context, rest),
         () -> reply.future().isComplete() ? reply.future() : sender.apply(Math.max(1, deadline.remainingMs())));
-    failAfter(deadline.remainingMs() + GRACE_MS, reply, chain);
-    chain.run().onComplete(done -> {
+    failAfter(deadline.remainingMs() + GRACE_MS, reply, interception);
+    interception.run().onComplete(done -> {
       if (done.succeeded()) {
         reply.tryComplete(done.result());
       } else {
-        fail(reply, chain.reached(), failureOf(chain.reached(), done.cause()));
+        fail(reply, interception.reached(), failureOf(interception.reached(), done.cause()));
       }
     });
     return reply.future();
   }
 
   /** Bounds the time of the interceptors. An open request ends by its own deadline, which progress may have moved. */
-  private void failAfter(long ms, Promise<Payload> reply, Interception<Invocation, Payload> chain) {
+  private void failAfter(long ms, Promise<Payload> reply, Interception<Invocation, Payload> interception) {
     Timer late = Contexts.timer(context, ms);
     reply.future().onComplete(done -> late.cancel());
     late.onSuccess(over -> {
-      Future<Payload> sent = chain.reached();
+      Future<Payload> sent = interception.reached();
       if (sent != null && !sent.isComplete()) {
-        sent.onComplete(done -> failAfter(GRACE_MS, reply, chain));
+        sent.onComplete(done -> failAfter(GRACE_MS, reply, interception));
       } else {
         fail(reply, sent, ErrorCode.TIMEOUT.failure("an interceptor had not finished by the request's deadline"));
       }

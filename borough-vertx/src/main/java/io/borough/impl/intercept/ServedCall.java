@@ -120,7 +120,7 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
       reached = true;
       return Contexts.call(context, code);
     }
-    Interception<Incoming, T> chain = new Interception<>(interceptors, this, context,
+    Interception<Incoming, T> interception = new Interception<>(interceptors, this, context,
         rest -> CallerContext.run(context, rest), () -> {
           if (isOver.getAsBoolean()) {
             return Future.failedFuture(ErrorCode.TURN_OVER.failure("an interceptor proceeded after the call's time"));
@@ -128,9 +128,9 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
           reached = true;
           return code.get();
         });
-    return Contexts.call(context, chain::run).andThen(done -> {
-      if (done.failed() && chain.reached() != null) {
-        chain.reached().onSuccess(discard::accept);
+    return Contexts.call(context, interception::run).andThen(done -> {
+      if (done.failed() && interception.reached() != null) {
+        interception.reached().onSuccess(discard::accept);
       }
     });
   }

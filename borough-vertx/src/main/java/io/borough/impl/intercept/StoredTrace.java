@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
  * <p>Thread: any.
  */
 public final class StoredTrace {
-  /** The most stored payloads of one chain that continue one trace. */
+  /** The most stored payloads of one sequence that continue one trace. */
   static final int MAX_DEPTH = 64;
 
   private static final String DEPTH = "borough-trace-depth";

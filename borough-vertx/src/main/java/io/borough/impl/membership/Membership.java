@@ -45,7 +45,7 @@ public final class Membership implements LiveNodes {
   private final Context context;
   private final Announcements announcements;
   private final ForeignNodes foreign;
-  private final NodeIdRivals successors;
+  private final NodeIdRivals rivals;
   private final ContextListeners<Void> changes;
   private volatile AnnouncedNodes known = AnnouncedNodes.EMPTY;
   private long changesOfSelf; // guarded by this
@@ -67,7 +67,7 @@ public final class Membership implements LiveNodes {
     this.context = messenger.context();
     this.announcements = messenger.carrier().announcements();
     this.foreign = new ForeignNodes(context, announcements, messenger.ticker());
-    this.successors = new NodeIdRivals(vertx, this::replace);
+    this.rivals = new NodeIdRivals(vertx, this::replace);
     this.changes = new ContextListeners<>(vertx);
   }
 
@@ -260,11 +260,11 @@ public final class Membership implements LiveNodes {
       return;
     }
     NodeAnnouncement earlier = known.byNodeId(announcement.node().nodeId());
-    successors.heard(announcement.busId());
+    rivals.heard(announcement.busId());
     if (!announcement.data() || earlier == null || earlier.busId().equals(announcement.busId())) {
       change(known.with(announcement.withAnswer(false)));
     } else {
-      successors.add(earlier.busId(), announcement.withAnswer(false));
+      rivals.add(earlier.busId(), announcement.withAnswer(false));
       if (!NodeIdRivals.mayBothRun(earlier, announcement)) {
         replace(earlier.busId());
       } else if (own != null) { // otherwise this node's first announcement asks
@@ -301,7 +301,7 @@ public final class Membership implements LiveNodes {
   /** Removes processes that have ended. Their successors take their places in the same change. */
   private void remove(Predicate<BusId> ended) {
     AnnouncedNodes next = known.without(ended);
-    for (NodeAnnouncement successor : successors.remove(ended)) {
+    for (NodeAnnouncement successor : rivals.remove(ended)) {
       next = isForeign(successor) ? next : next.with(successor);
     }
     change(next);

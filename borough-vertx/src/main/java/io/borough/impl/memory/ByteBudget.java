@@ -106,8 +106,8 @@ public final class ByteBudget {
       return false;
     }
 
-    /** Reserves bytes as {@link #tryReserve} does, and returns their lease; null when they do not fit. */
-    public Reservation tryLease(long bytes) {
+    /** Reserves bytes as {@link #tryReserve} does, and returns their reservation; null when they do not fit. */
+    public Reservation tryReservation(long bytes) {
       return tryReserve(bytes) ? new Reservation(this, bytes) : null;
     }
 

@@ -6,10 +6,10 @@ import java.util.function.Supplier;
 
 /**
  * Bytes that are reserved on an account until the first {@link #release}. Several paths may therefore each release the
- * lease, and none needs to know its size. {@link ByteBudget.Account#tryLease} returns one.
+ * reservation, and none needs to know its size. {@link ByteBudget.Account#tryReservation} returns one.
  *
- * <p>A lease costs an allocation and has a fixed size. A holder on the path of every put or get, or one whose bytes
- * grow and shrink, reserves and releases on the account itself.
+ * <p>A reservation costs an allocation and has a fixed size. A holder on the path of every put or get, or one whose
+ * bytes grow and shrink, reserves and releases on the account itself.
  *
  * <p>Thread: any.
  */
@@ -31,7 +31,7 @@ public final class Reservation {
   }
 
   /**
-   * Begins some work at once, and releases the lease when the work succeeds, fails or throws.
+   * Begins some work at once, and releases the reservation when the work succeeds, fails or throws.
    *
    * @return completes as the work does, after the release; fails with what the work throws
    */

@@ -62,7 +62,8 @@ public sealed interface BackupMessages extends RecordMessage {
   record BeginMoment() implements BackupMessages {}
 
   /** Has the ring apply {@link RingMoments#end}; answered with {@link RingMessages.RingReply}. */
-  record EndMoment(RingBackups.Outcome outcome, long first, List<RingMoments.Mark> marks) implements BackupMessages {}
+  record EndMoment(RingBackups.Outcome outcome, long first, List<RingMoments.LogPosition> positions)
+      implements BackupMessages {}
 
   /** Asks a shard's leader to log a step of a hold; may be repeated. Answered with {@link MessagesHeld}. */
   record HoldMessages(ShardId shard, MessageHold hold) implements BackupMessages {}

@@ -8,7 +8,7 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * The kinds of items in the pages that answer {@link StorageMessages.ExportOpen}. An item is a {@link ScanEntry} whose
- * key begins with the ordinal of its kind. The summary comes first, then entries and leases by their keys, then timers
+ * key begins with the ordinal of its kind. The summary comes first, then entries and anchors by their keys, then timers
  * by their ids.
  */
 public enum ExportItem {
@@ -17,7 +17,7 @@ public enum ExportItem {
   /** An entry, with its expiry by the log's clock. */
   ENTRY,
   /** An entry whose expiry also removes the keys that begin with its key. */
-  LEASE,
+  ANCHOR,
   /** The key is the timer's id, the value the stored timer, and the expiry the time of its next run. */
   TIMER;
 
@@ -57,7 +57,7 @@ public enum ExportItem {
     return KINDS[kind];
   }
 
-  /** Returns the key of an entry or a lease, or the id of a timer. */
+  /** Returns the key of an entry or an anchor, or the id of a timer. */
   public static Buffer keyOf(ScanEntry item) {
     return item.key().slice(1, item.key().length());
   }

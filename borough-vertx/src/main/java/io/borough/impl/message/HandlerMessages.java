@@ -30,7 +30,7 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param requestId the same for every attempt of the request; empty from an earlier build
    * @param named whether the caller has chosen the id, and so may have sent the request before
    * @param readsRefusals whether the caller's build reads {@link HandlerRefusal}
-   * @param chain the partitions whose turns wait for this request, the first one first
+   * @param callPath the partitions whose turns wait for this request, the first one first
    * @param term the Raft term of the leader that the sender knew; 0 when it knew none, and from an earlier build. A
    *     request that arrives in another term may come late, after another attempt was answered
    * @param digests of the streams whose bytes the sender of a named request holds completely in memory; empty from an
@@ -41,42 +41,43 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param idleTimeoutMs how far each progress of the streams moves the deadline; 0 for a fixed deadline
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-      boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen,
+      boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests, long firstOpen,
       @Nullable Principal principal, long idleTimeoutMs) implements HandlerMessages {
     public HandlerRequest {
-      chain = List.copyOf(chain);
+      callPath = List.copyOf(callPath);
       digests = List.copyOf(digests);
     }
 
     /** A request with a fixed deadline. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen,
+        boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests, long firstOpen,
         Principal principal) {
-      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen, principal, 0);
+      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests, firstOpen,
+          principal, 0);
     }
 
     /** A request without a principal. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests, long firstOpen) {
-      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, firstOpen, null);
+        boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests, long firstOpen) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests, firstOpen, null);
     }
 
     /** A request without a session. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> chain, long term, List<StreamDigest> digests) {
-      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests, 0);
+        boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests, 0);
     }
 
     /** A request without digests. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> chain, long term) {
-      this(shard, partition, payload, requestId, named, readsRefusals, chain, term, List.of());
+        boolean readsRefusals, List<String> callPath, long term) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, List.of());
     }
 
     /** A request whose sender knows no leader. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> chain) {
-      this(shard, partition, payload, requestId, named, readsRefusals, chain, 0);
+        boolean readsRefusals, List<String> callPath) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callPath, 0);
     }
 
     @Override
@@ -84,8 +85,8 @@ public sealed interface HandlerMessages extends RecordMessage {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
       boolean followsDigests = firstOpen != 0 || principal != null || idleTimeoutMs != 0;
       boolean followsTerm = !digests.isEmpty() || followsDigests;
-      if (!chain.isEmpty() || term != 0 || followsTerm) {
-        wire.list(chain, WireWriter::text);
+      if (!callPath.isEmpty() || term != 0 || followsTerm) {
+        wire.list(callPath, WireWriter::text);
       }
       if (term != 0 || followsTerm) {
         wire.int64(term);
@@ -118,7 +119,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       for (StreamDigest digest : digests) {
         bytes += StorageMessages.ITEM_BYTES + digest.name().length() + digest.sha256().length();
       }
-      for (String waiting : chain) {
+      for (String waiting : callPath) {
         bytes += StorageMessages.ITEM_BYTES + waiting.length();
       }
       return (int) Math.min(Integer.MAX_VALUE, bytes);
@@ -132,7 +133,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       UUID id = ids.get();
       Buffer made = Buffer.buffer(17).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
           .appendLong(id.getLeastSignificantBits());
-      return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, chain, term, List.of(), 0,
+      return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, callPath, term, List.of(), 0,
           principal, idleTimeoutMs);
     }
 
@@ -143,7 +144,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       Buffer requestId = wire.remaining() == 0 ? Buffer.buffer() : wire.buffer();
       boolean named = wire.remaining() > 0 && wire.bool();
       boolean readsRefusals = wire.remaining() > 0 && wire.bool();
-      List<String> chain = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
+      List<String> callPath = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       long term = wire.remaining() == 0 ? 0 : wire.int64();
       List<StreamDigest> digests = wire.remaining() == 0 ? List.of() : wire.list(StreamDigest::readFrom);
       long firstOpen = wire.remaining() == 0 ? 0 : wire.int64();
@@ -151,7 +152,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       String claims = name == null ? null : wire.text();
       long idleTimeoutMs = wire.remaining() == 0 ? 0 : wire.int64();
       Principal principal = name == null || name.isEmpty() && idleTimeoutMs != 0 ? null : principalOf(name, claims);
-      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, chain, term, digests,
+      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests,
           firstOpen, principal, idleTimeoutMs);
     }
 

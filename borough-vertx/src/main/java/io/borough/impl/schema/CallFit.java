@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
  * constructor or the format of a date, counts as fitting. Pure.
  */
 public final class CallFit {
-  private static final String INNER_MARK = "the field ";
-  private static final String OUTER_MARK = "the outer field ";
+  private static final String INNER_FIELD = "the field ";
+  private static final String OUTER_FIELD = "the outer field ";
   private static final Set<String> PRIMITIVES =
       Set.of("byte", "short", "int", "long", "float", "double", "boolean", "char");
   private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,1000})(\\.0*)?");
@@ -113,13 +113,13 @@ public final class CallFit {
   record Subtype(Shape shape, JsonNode content) {}
 
   static Subtype subtypeOf(Cases shape, JsonNode value, JsonNode parent) {
-    String mark = shape.mark();
-    if (mark.startsWith(OUTER_MARK)) {
-      return named(shape, parent.path(mark.substring(OUTER_MARK.length())).asText(), value);
+    String discriminator = shape.discriminator();
+    if (discriminator.startsWith(OUTER_FIELD)) {
+      return named(shape, parent.path(discriminator.substring(OUTER_FIELD.length())).asText(), value);
     } else if (value.isArray()) { // Jackson also wraps a subtype that is no object in this way
       return named(shape, value.path(0).asText(), value.path(1));
-    } else if (mark.startsWith(INNER_MARK)) {
-      return named(shape, value.path(mark.substring(INNER_MARK.length())).asText(), value);
+    } else if (discriminator.startsWith(INNER_FIELD)) {
+      return named(shape, value.path(discriminator.substring(INNER_FIELD.length())).asText(), value);
     }
     return value.properties().stream().map(only -> named(shape, only.getKey(), only.getValue())).findFirst()
         .orElse(new Subtype(null, value));

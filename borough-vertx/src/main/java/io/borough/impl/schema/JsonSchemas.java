@@ -109,10 +109,10 @@ final class JsonSchemas {
     } else if (type.hasRawClass(Void.class)) { // a type argument that stands for no value
       return JsonObject.of("type", "null");
     } else if (shape == Shape.CUSTOM || depthOf(type) > MAX_TYPE_DEPTH || written && isCustom(writer)
-        || hasUnseenMarks(type, field)) {
+        || hasUnseenTypeIds(type, field)) {
       return open(type, field);
     } else if (written && writers.namedBy(field, type) != null) {
-      return writers.marksOf(type) != null ? open(type, field) : scalar(type, field, writer);
+      return writers.typeIdsOf(type) != null ? open(type, field) : scalar(type, field, writer);
     } else if (type.isReferenceType()) {
       return of(type.getContentType(), field, direction);
     } else if (shape instanceof Ref ref) {
@@ -140,10 +140,10 @@ final class JsonSchemas {
   }
 
   /** Shapes miss a field's own {@code @JsonTypeInfo} if the field is only written, or if it turns the names off. */
-  private static boolean hasUnseenMarks(JavaType type, BeanProperty field) {
-    JsonTypeInfo marks = field == null ? null : field.getAnnotation(JsonTypeInfo.class);
-    return marks != null && type.getContentType() == null
-        && (field instanceof BeanPropertyWriter || marks.use() == JsonTypeInfo.Id.NONE);
+  private static boolean hasUnseenTypeIds(JavaType type, BeanProperty field) {
+    JsonTypeInfo typeIds = field == null ? null : field.getAnnotation(JsonTypeInfo.class);
+    return typeIds != null && type.getContentType() == null
+        && (field instanceof BeanPropertyWriter || typeIds.use() == JsonTypeInfo.Id.NONE);
   }
 
   private static int depthOf(JavaType type) {
@@ -173,7 +173,7 @@ final class JsonSchemas {
     // What is read may be the builder of the declared class.
     JavaType type = source.type().isTypeOrSubTypeOf(declared.getRawClass()) ? source.type() : declared;
     JsonSerializer<?> writer = writers.of(type, field);
-    if (source.marks() != null) {
+    if (source.typeIds() != null) {
       return cases(source, (Cases) shape, field, direction);
     } else if (direction == Direction.RESULT) {
       AnnotatedMember only = mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
@@ -288,57 +288,57 @@ final class JsonSchemas {
   }
 
   private JsonObject cases(Source source, Cases cases, BeanProperty field, Direction direction) {
-    TypeDeserializer marks = source.marks();
-    JsonTypeInfo.Id kind = marks.getTypeIdResolver().getMechanism();
+    TypeDeserializer typeIds = source.typeIds();
+    JsonTypeInfo.Id kind = typeIds.getTypeIdResolver().getMechanism();
     boolean listed = kind == JsonTypeInfo.Id.NAME || kind == JsonTypeInfo.Id.SIMPLE_NAME
         || kind == JsonTypeInfo.Id.CLASS && source.type().getRawClass().isSealed();
-    if (!listed || marks.getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY || cases.cases().isEmpty()
+    if (!listed || typeIds.getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY || cases.cases().isEmpty()
         || !cases.cases().values().stream().allMatch(Ref.class::isInstance)) {
       return open(source.type(), field);
     }
     return anyOf(cases.cases().entrySet().stream()
-        .map(each -> subtype(each.getKey(), (Ref) each.getValue(), marks, direction)).toList());
+        .map(each -> subtype(each.getKey(), (Ref) each.getValue(), typeIds, direction)).toList());
   }
 
-  private JsonObject subtype(String id, Ref ref, TypeDeserializer marks, Direction direction) {
+  private JsonObject subtype(String id, Ref ref, TypeDeserializer typeIds, Direction direction) {
     JavaType type = shapes.sourceOf(ref).type();
     if (id.equals(Cases.UNMARKED)) {
-      return named(ref, mapper.constructType(marks.getDefaultImpl()), null, direction);
+      return named(ref, mapper.constructType(typeIds.getDefaultImpl()), null, direction);
     }
-    JavaType found = typeNamed(id, marks);
+    JavaType found = typeNamed(id, typeIds);
     JsonObject body = named(ref, found != null ? found : type, null, direction);
-    if (direction == Direction.RESULT && marks.getTypeInclusion() == JsonTypeInfo.As.EXISTING_PROPERTY
-        && body.containsKey("properties") && !body.getJsonObject("properties").containsKey(marks.getPropertyName())) {
+    if (direction == Direction.RESULT && typeIds.getTypeInclusion() == JsonTypeInfo.As.EXISTING_PROPERTY
+        && body.containsKey("properties") && !body.getJsonObject("properties").containsKey(typeIds.getPropertyName())) {
       return body;
     }
     // The shape of a field whose class is itself a subtype lacks the name that the base class gives it.
-    TypeSerializer inherited = found == null ? writers.marksOf(type) : null;
-    return marked(body,
-        inherited == null ? id : inherited.getTypeIdResolver().idFromValueAndType(null, type.getRawClass()), marks);
+    TypeSerializer inherited = found == null ? writers.typeIdsOf(type) : null;
+    return withTypeId(body,
+        inherited == null ? id : inherited.getTypeIdResolver().idFromValueAndType(null, type.getRawClass()), typeIds);
   }
 
   /** Returns null for a name that Jackson does not know. */
-  private JavaType typeNamed(String id, TypeDeserializer marks) {
+  private JavaType typeNamed(String id, TypeDeserializer typeIds) {
     try {
-      return marks.getTypeIdResolver().typeFromId(writing, id);
+      return typeIds.getTypeIdResolver().typeFromId(writing, id);
     } catch (IOException e) {
       return null;
     }
   }
 
-  private static JsonObject marked(JsonObject body, String id, TypeDeserializer marks) {
+  private static JsonObject withTypeId(JsonObject body, String id, TypeDeserializer typeIds) {
     JsonObject name = JsonObject.of("type", "string", "const", id);
-    if (marks.getTypeInclusion() == JsonTypeInfo.As.WRAPPER_OBJECT) {
+    if (typeIds.getTypeInclusion() == JsonTypeInfo.As.WRAPPER_OBJECT) {
       return object(Map.of(id, body), Set.of(id));
-    } else if (marks.getTypeInclusion() == JsonTypeInfo.As.WRAPPER_ARRAY || "array".equals(body.getValue("type"))
+    } else if (typeIds.getTypeInclusion() == JsonTypeInfo.As.WRAPPER_ARRAY || "array".equals(body.getValue("type"))
         || body.containsKey("enum")) {
       return tuple(List.of(name, body)); // also where a value has no fields for its name
     } else if (!body.containsKey("properties")) {
-      return anyOf(List.of(object(Map.of(marks.getPropertyName(), name), Set.of(marks.getPropertyName())),
+      return anyOf(List.of(object(Map.of(typeIds.getPropertyName(), name), Set.of(typeIds.getPropertyName())),
           tuple(List.of(name, body))));
     }
-    body.getJsonObject("properties").put(marks.getPropertyName(), name);
-    return body.put("required", new JsonArray(Stream.concat(Stream.of(marks.getPropertyName()),
+    body.getJsonObject("properties").put(typeIds.getPropertyName(), name);
+    return body.put("required", new JsonArray(Stream.concat(Stream.of(typeIds.getPropertyName()),
         body.getJsonArray("required", new JsonArray()).stream()).distinct().toList()));
   }
 }

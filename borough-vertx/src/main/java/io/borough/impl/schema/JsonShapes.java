@@ -100,9 +100,9 @@ final class JsonShapes {
    *
    * @param parts the fields or components by their names
    * @param content what a value is read as, if it has one part without a name; or null
-   * @param marks null unless values name their subtype
+   * @param typeIds null unless values name their subtype
    */
-  record Source(JavaType type, Map<String, SettableBeanProperty> parts, JavaType content, TypeDeserializer marks) {
+  record Source(JavaType type, Map<String, SettableBeanProperty> parts, JavaType content, TypeDeserializer typeIds) {
     Source(JavaType type) {
       this(type, new LinkedHashMap<>(), null, null);
     }
@@ -143,9 +143,9 @@ final class JsonShapes {
       if (++depth > MAX_DEPTH || types.size() >= MAX_TYPES) {
         return Shape.CUSTOM;
       }
-      TypeDeserializer marks = type.getTypeHandler() != null ? type.getTypeHandler()
+      TypeDeserializer typeIds = type.getTypeHandler() != null ? type.getTypeHandler()
           : reading.getFactory().findTypeDeserializer(config, type);
-      return marks != null && !type.isContainerType() ? cases(type, marks, field, place)
+      return typeIds != null && !type.isContainerType() ? cases(type, typeIds, field, place)
           : unmarked(type, reader, field, place);
     } catch (JsonMappingException e) {
       return Shape.CUSTOM; // Codec.of and deployActor accept types that Jackson cannot read
@@ -347,17 +347,17 @@ final class JsonShapes {
         });
   }
 
-  private Shape cases(JavaType type, TypeDeserializer marks, BeanProperty field, String place) {
-    if (marks.getTypeInclusion() == null) {
+  private Shape cases(JavaType type, TypeDeserializer typeIds, BeanProperty field, String place) {
+    if (typeIds.getTypeInclusion() == null) {
       return Shape.CUSTOM; // the subtype is deduced from the fields
     }
-    String mark = switch (marks.getTypeInclusion()) {
-      case PROPERTY, EXISTING_PROPERTY -> "the field " + marks.getPropertyName();
-      case EXTERNAL_PROPERTY -> "the outer field " + marks.getPropertyName();
-      default -> marks.getTypeInclusion().name();
+    String discriminator = switch (typeIds.getTypeInclusion()) {
+      case PROPERTY, EXISTING_PROPERTY -> "the field " + typeIds.getPropertyName();
+      case EXTERNAL_PROPERTY -> "the outer field " + typeIds.getPropertyName();
+      default -> typeIds.getTypeInclusion().name();
     };
-    Map<String, Class<?>> subtypes = subtypesOf(type, marks, field);
-    return named(new Source(type, Map.of(), null, marks), mark + subtypes, place, name -> {
+    Map<String, Class<?>> subtypes = subtypesOf(type, typeIds, field);
+    return named(new Source(type, Map.of(), null, typeIds), discriminator + subtypes, place, name -> {
       Map<String, Shape> cases = new TreeMap<>();
       subtypes.forEach((id, subtype) -> {
         try {
@@ -367,16 +367,16 @@ final class JsonShapes {
           // The subtype has other type arguments, so no value of this type has it.
         }
       });
-      return new Cases(mark, cases);
+      return new Cases(discriminator, cases);
     });
   }
 
-  private Map<String, Class<?>> subtypesOf(JavaType type, TypeDeserializer marks, BeanProperty field) {
+  private Map<String, Class<?>> subtypesOf(JavaType type, TypeDeserializer typeIds, BeanProperty field) {
     SubtypeResolver resolver = config.getSubtypeResolver();
     List<NamedType> listed = new ArrayList<>(field == null || field.getMember() == null
         ? resolver.collectAndResolveSubtypesByTypeId(config, classOf(type))
         : resolver.collectAndResolveSubtypesByTypeId(config, field.getMember(), type));
-    JsonTypeInfo.Id kind = marks.getTypeIdResolver().getMechanism();
+    JsonTypeInfo.Id kind = typeIds.getTypeIdResolver().getMechanism();
     boolean byClass = kind == JsonTypeInfo.Id.CLASS || kind == JsonTypeInfo.Id.MINIMAL_CLASS;
     if (byClass) {
       addPermitted(type.getRawClass(), listed);
@@ -393,8 +393,8 @@ final class JsonShapes {
         }
       }
     }
-    if (marks.getDefaultImpl() != null && type.isTypeOrSuperTypeOf(marks.getDefaultImpl())) {
-      subtypes.put(Cases.UNMARKED, marks.getDefaultImpl());
+    if (typeIds.getDefaultImpl() != null && type.isTypeOrSuperTypeOf(typeIds.getDefaultImpl())) {
+      subtypes.put(Cases.UNMARKED, typeIds.getDefaultImpl());
     }
     return subtypes;
   }

@@ -81,7 +81,7 @@ final class JsonWriters {
   /** Returns whether a collection, an array or a map is written as nothing but its items. */
   boolean writesItems(JsonSerializer<?> writer, JavaType type) {
     return (writer instanceof ContainerSerializer<?> || writer instanceof StaticListSerializerBase<?>)
-        && marksOf(type) == null;
+        && typeIdsOf(type) == null;
   }
 
   /** Returns whether a list of one item is written as that item. */
@@ -96,7 +96,7 @@ final class JsonWriters {
   }
 
   /** Returns what writes the names of a class's subtypes, or null. */
-  TypeSerializer marksOf(JavaType type) {
+  TypeSerializer typeIdsOf(JavaType type) {
     try {
       return writing.findTypeSerializer(bare(type));
     } catch (JsonMappingException e) {

@@ -70,7 +70,7 @@ public final class SchemaJson {
       return JsonObject.of("components", array(tuple.components(), SchemaJson::json),
           "names", array(tuple.names(), name -> name));
     } else if (shape instanceof Cases cases) {
-      return JsonObject.of("mark", cases.mark(), "cases", object(cases.cases(), SchemaJson::json));
+      return JsonObject.of("mark", cases.discriminator(), "cases", object(cases.cases(), SchemaJson::json));
     } else if (shape instanceof Constants constants) {
       return withoutEmptyParts(
           JsonObject.of("constants", array(constants.names()), "aliases", array(constants.aliases())));

@@ -70,10 +70,10 @@ public sealed interface Shape {
   /**
    * A type whose values name their subtype.
    *
-   * @param mark where that name stands, such as "the field type"
+   * @param discriminator where that name stands, such as "the field type"
    * @param cases the subtypes by each name that is read, and by {@link #UNMARKED} that of values without a name
    */
-  record Cases(String mark, Map<String, Shape> cases) implements Shape {
+  record Cases(String discriminator, Map<String, Shape> cases) implements Shape {
     public static final String UNMARKED = "(default)";
   }
 }

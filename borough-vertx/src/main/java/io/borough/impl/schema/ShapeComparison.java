@@ -103,9 +103,10 @@ final class ShapeComparison {
       compareConstants(before, after, path);
     } else if (was instanceof Tuple before && now instanceof Tuple after) {
       compareTuples(before, after, path);
-    } else if (was instanceof Cases before && now instanceof Cases after && before.mark().equals(after.mark())) {
+    } else if (was instanceof Cases before && now instanceof Cases after
+        && before.discriminator().equals(after.discriminator())) {
       compareCases(before, after, path);
-    } else if (was instanceof Fields && now instanceof Cases after && after.mark().startsWith("the field")
+    } else if (was instanceof Fields && now instanceof Cases after && after.discriminator().startsWith("the field")
         && after.cases().containsKey(Cases.UNMARKED)) {
       compare(written, after.cases().get(Cases.UNMARKED), path);
     } else if (was instanceof MapOf before && now instanceof MapOf after) {
@@ -314,7 +315,7 @@ final class ShapeComparison {
     } else if (shape instanceof Container container) {
       return is(shape, Container.ORDERED) ? describe(container.item()) + " without JSON" : "a " + container.kind();
     } else if (shape instanceof Cases cases) {
-      return "subtypes named by " + cases.mark();
+      return "subtypes named by " + cases.discriminator();
     }
     return shape instanceof MapOf ? "a map" : shape instanceof Constants ? "an enum"
         : shape instanceof Tuple tuple ? "the components " + tuple.names() : "an object";

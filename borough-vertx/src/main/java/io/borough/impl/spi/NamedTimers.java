@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * <p>Thread: any.
  */
 public final class NamedTimers {
-  private static final String MARK = "named";
+  private static final String MARKER = "named";
   private static final Pattern NAME = Pattern.compile("[\\w-]{1,64}");
 
   private static volatile Function<ServiceActor, List<String>> declarations;
@@ -45,11 +45,11 @@ public final class NamedTimers {
 
   public static Payload payload(String name) {
     Payload payload = Payload.of(null);
-    payload.headers().set(Timer.CALLS_METHOD, MARK).set(ServiceActor.METHOD, checked(name));
+    payload.headers().set(Timer.CALLS_METHOD, MARKER).set(ServiceActor.METHOD, checked(name));
     return payload;
   }
 
   public static boolean isNamed(Payload payload) {
-    return MARK.equals(payload.headers().get(Timer.CALLS_METHOD));
+    return MARKER.equals(payload.headers().get(Timer.CALLS_METHOD));
   }
 }

@@ -100,15 +100,15 @@ public final class OptionalTypes extends SimpleModule {
     context.addSerializers(new Serializers.Base() {
       @Override
       public JsonSerializer<?> findReferenceSerializer(SerializationConfig config, ReferenceType type,
-          BeanDescription description, TypeSerializer marks, JsonSerializer<Object> content) {
-        return type.hasRawClass(Optional.class) ? new Serializer(type, marks, content) : null;
+          BeanDescription description, TypeSerializer typeIds, JsonSerializer<Object> content) {
+        return type.hasRawClass(Optional.class) ? new Serializer(type, typeIds, content) : null;
       }
     });
     context.addDeserializers(new Deserializers.Base() {
       @Override
       public JsonDeserializer<?> findReferenceDeserializer(ReferenceType type, DeserializationConfig config,
-          BeanDescription description, TypeDeserializer marks, JsonDeserializer<?> content) {
-        return type.hasRawClass(Optional.class) ? new Deserializer(type, marks, content) : null;
+          BeanDescription description, TypeDeserializer typeIds, JsonDeserializer<?> content) {
+        return type.hasRawClass(Optional.class) ? new Deserializer(type, typeIds, content) : null;
       }
     });
   }
@@ -116,19 +116,19 @@ public final class OptionalTypes extends SimpleModule {
   private static final class Serializer extends ReferenceTypeSerializer<Optional<?>> {
     private static final long serialVersionUID = 1L;
 
-    Serializer(ReferenceType type, TypeSerializer marks, JsonSerializer<Object> content) {
-      super(type, false, marks, content);
+    Serializer(ReferenceType type, TypeSerializer typeIds, JsonSerializer<Object> content) {
+      super(type, false, typeIds, content);
     }
 
-    private Serializer(Serializer base, BeanProperty property, TypeSerializer marks, JsonSerializer<?> content,
+    private Serializer(Serializer base, BeanProperty property, TypeSerializer typeIds, JsonSerializer<?> content,
         NameTransformer names, Object omitted, boolean omitsNulls) {
-      super(base, property, marks, content, names, omitted, omitsNulls);
+      super(base, property, typeIds, content, names, omitted, omitsNulls);
     }
 
     @Override
-    protected Serializer withResolved(BeanProperty property, TypeSerializer marks, JsonSerializer<?> content,
+    protected Serializer withResolved(BeanProperty property, TypeSerializer typeIds, JsonSerializer<?> content,
         NameTransformer names) {
-      return new Serializer(this, property, marks, content, names, _suppressableValue, _suppressNulls);
+      return new Serializer(this, property, typeIds, content, names, _suppressableValue, _suppressNulls);
     }
 
     @Override
@@ -155,13 +155,13 @@ public final class OptionalTypes extends SimpleModule {
   private static final class Deserializer extends ReferenceTypeDeserializer<Optional<?>> {
     private static final long serialVersionUID = 1L;
 
-    Deserializer(JavaType type, TypeDeserializer marks, JsonDeserializer<?> content) {
-      super(type, null, marks, content);
+    Deserializer(JavaType type, TypeDeserializer typeIds, JsonDeserializer<?> content) {
+      super(type, null, typeIds, content);
     }
 
     @Override
-    protected Deserializer withResolved(TypeDeserializer marks, JsonDeserializer<?> content) {
-      return new Deserializer(_fullType, marks, content);
+    protected Deserializer withResolved(TypeDeserializer typeIds, JsonDeserializer<?> content) {
+      return new Deserializer(_fullType, typeIds, content);
     }
 
     @Override

@@ -43,8 +43,8 @@ public interface FeatureLevel {
   /** Log entries with their leader's checksum: every replica refuses what it cannot read in an undamaged entry. */
   int ENTRY_CHECKSUMS = 8;
 
-  /** Leases: entries whose expiry also removes the keys that begin with theirs, such as the parts of an upload. */
-  int LEASES = 9;
+  /** Anchors: entries whose expiry also removes the keys that begin with theirs, such as the parts of an upload. */
+  int ANCHORS = 9;
 
   /**
    * Messages between partitions, durable tasks, timers that call methods, deadlock probes, backups, exports,

@@ -72,8 +72,8 @@ public final class PartitionHash {
     return hash ^ hash >>> 32;
   }
 
-  private static long round(long sum, long lane) {
-    return Long.rotateLeft(sum + lane * PRIME_2, 31) * PRIME_1;
+  private static long round(long sum, long input) {
+    return Long.rotateLeft(sum + input * PRIME_2, 31) * PRIME_1;
   }
 
   private static long merge(long hash, long sum) {

@@ -20,31 +20,33 @@ import java.util.stream.Collectors;
  * @param first the chain begins at this number or later; earlier log backups must not be continued
  * @param ended the last log backup that was completed or has failed for good
  * @param complete the last log backup that was completed
- * @param marks how far the target has each log
+ * @param positions how far the target has each log
  * @param changes how often log backups have raised the ring's epoch. A restore also raises the epoch, by a large
  *     amount, and {@link Ring#mayBeRestored} subtracts this count to tell the two apart
  */
-public record RingMoments(long begun, long first, Outcome ended, Outcome complete, List<Mark> marks, long changes)
-    implements RecordMessage {
+public record RingMoments(long begun, long first, Outcome ended, Outcome complete, List<LogPosition> positions,
+    long changes) implements RecordMessage {
   /** The state of a cluster that has never backed up its log. */
   public static final RingMoments NONE = new RingMoments(0, Long.MAX_VALUE, Outcome.NONE, Outcome.NONE, List.of(), 0);
 
   /**
-   * The last entry of a group that the backup does not need any more. A child's first mark is the entry of its split.
+   * The last entry of a group that the backup does not need any more. A child's first log position is the entry of its
+   * split.
    *
    * @param replicas those that have the later entries, since a move adds a replica from a snapshot; none below level 12
    */
-  public record Mark(UUID groupId, long index, @Added List<NodeId> replicas) {
-    /** Returns the mark of a shard, at an entry that is not older than its replicas. */
-    public static Mark of(Ring ring, ShardId shard, long index) {
+  public record LogPosition(UUID groupId, long index, @Added List<NodeId> replicas) {
+    /** Returns the log position of a shard, at an entry that is not older than its replicas. */
+    public static LogPosition of(Ring ring, ShardId shard, long index) {
       RingShard row = ring.shard(shard);
-      return new Mark(row.groupId(), index, ring.featureLevel() < FeatureLevel.LEVEL_12 ? List.of() : row.replicas());
+      return new LogPosition(row.groupId(), index,
+          ring.featureLevel() < FeatureLevel.LEVEL_12 ? List.of() : row.replicas());
     }
   }
 
-  /** Returns a group's mark, or null. */
-  public Mark markOf(UUID groupId) {
-    return marks.stream().filter(mark -> mark.groupId().equals(groupId)).findFirst().orElse(null);
+  /** Returns a group's log position, or null. */
+  public LogPosition positionOf(UUID groupId) {
+    return positions.stream().filter(position -> position.groupId().equals(groupId)).findFirst().orElse(null);
   }
 
   /** Returns whether a ring has a chain that can be restored, and that a split must not end. */
@@ -52,28 +54,30 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
     return ring.featureLevel() >= FeatureLevel.LEVEL_12 && ring.moments().hasBase(ring.backups());
   }
 
-  /** Gives the child of the split that a ring has just committed its first mark, within the same epoch. */
-  public static Ring markChild(Ring ring, long splitIndex) {
+  /** Gives the child of the split that a ring has just committed its first log position, within the same epoch. */
+  public static Ring addChild(Ring ring, long splitIndex) {
     if (!crossesSplits(ring)) {
       return ring;
     }
     RingMoments now = ring.moments();
-    List<Mark> marks = new ArrayList<>(now.marks);
-    marks.add(Mark.of(ring, ring.split().child(), splitIndex));
-    return ring.withMoments(new RingMoments(now.begun, now.first, now.ended, now.complete, marks, now.changes))
+    List<LogPosition> positions = new ArrayList<>(now.positions);
+    positions.add(LogPosition.of(ring, ring.split().child(), splitIndex));
+    return ring.withMoments(new RingMoments(now.begun, now.first, now.ended, now.complete, positions, now.changes))
         .withEpoch(ring.epoch());
   }
 
-  /** Returns the shards that one more move could leave without a replica that has the entries after their marks. */
+  /**
+   * Returns the shards that one more move could leave without a replica that has the entries after their log positions.
+   */
   public static Set<ShardId> atRisk(Ring ring) {
     Map<UUID, List<NodeId>> holders = new HashMap<>();
     if (crossesSplits(ring)) {
-      ring.moments().marks.forEach(mark -> holders.put(mark.groupId(), mark.replicas()));
+      ring.moments().positions.forEach(position -> holders.put(position.groupId(), position.replicas()));
     }
     return ring.shards().stream().filter(row -> {
-      List<NodeId> marked = holders.getOrDefault(row.groupId(), List.of());
-      long left = row.replicas().stream().filter(marked::contains).count();
-      return !marked.isEmpty() && left <= 1 && left < row.replicas().size();
+      List<NodeId> holding = holders.getOrDefault(row.groupId(), List.of());
+      long left = row.replicas().stream().filter(holding::contains).count();
+      return !holding.isEmpty() && left <= 1 && left < row.replicas().size();
     }).map(RingShard::shard).collect(Collectors.toSet());
   }
 
@@ -93,8 +97,8 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
   }
 
   /**
-   * Gives the next number to an attempt at a log backup. Ends the chain if a shard has no mark, as the child of a split
-   * below level 12.
+   * Gives the next number to an attempt at a log backup. Ends the chain if a shard has no log position, as the child of
+   * a split below level 12.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} while a split is open
    */
@@ -103,7 +107,7 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
     RingMoments now = ring.moments();
     long number = ring.lastAttempt() + 1;
     return ring.withMoments(new RingMoments(number, lacksShards(ring) ? number + 1 : now.first, now.ended, now.complete,
-        now.marks, now.changes + 1));
+        now.positions, now.changes + 1));
   }
 
   /** The coordinator has asked the same question of its copy of the ring, which may have been old. */
@@ -115,12 +119,14 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
   }
 
   private static boolean lacksShards(Ring ring) {
-    return ring.moments().hasChain() && ring.moments().marks.size() < ring.shards().size() - 1; // but the system shard
+    return ring.moments().hasChain()
+        && ring.moments().positions.size() < ring.shards().size() - 1; // but the system shard
   }
 
   /**
    * Gives a number to an attempt at a backup. A number that skips others ends the chain: the target then has attempts
-   * which this ring has forgotten, so the logs may have forgotten their entries. So does a shard without a mark.
+   * which this ring has forgotten, so the logs may have forgotten their entries. So does a shard without a log
+   * position.
    *
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when the number is taken, no backup is wanted, or a
    *     split is open
@@ -133,26 +139,27 @@ public record RingMoments(long begun, long first, Outcome ended, Outcome complet
     }
     Ring next = ring.withBackups(ring.backups().begin(number));
     return now.equals(NONE) || number == ring.lastAttempt() + 1 && !lacksShards(ring) ? next
-        : next.withMoments(new RingMoments(now.begun, number, now.ended, now.complete, now.marks, now.changes + 1));
+        : next.withMoments(new RingMoments(now.begun, number, now.ended, now.complete, now.positions, now.changes + 1));
   }
 
   /**
    * Ends the log backup of the last attempt.
    *
    * @param first where the chain begins from now on
-   * @param marks ignored after a failure. The child of a split that was committed after the cut keeps its mark
+   * @param positions ignored after a failure. The child of a split that was committed after the cut keeps its log
+   *     position
    * @throws io.borough.error.BoroughException {@code STALE_EPOCH} when a later attempt has begun
    */
-  public static Ring end(Ring ring, Outcome outcome, long first, List<Mark> marks) {
+  public static Ring end(Ring ring, Outcome outcome, long first, List<LogPosition> positions) {
     if (outcome.number() != ring.lastAttempt()) {
       throw ErrorCode.STALE_EPOCH.failure("moment " + outcome.number() + " was replaced by " + ring.lastAttempt());
     }
     RingMoments now = ring.moments();
     Set<UUID> uncut = ring.shards().stream().map(RingShard::groupId).collect(Collectors.toSet());
-    marks.forEach(mark -> uncut.remove(mark.groupId()));
-    List<Mark> next = new ArrayList<>(marks);
-    now.marks.stream().filter(mark -> uncut.contains(mark.groupId())).forEach(next::add);
+    positions.forEach(position -> uncut.remove(position.groupId()));
+    List<LogPosition> next = new ArrayList<>(positions);
+    now.positions.stream().filter(position -> uncut.contains(position.groupId())).forEach(next::add);
     return ring.withMoments(new RingMoments(now.begun, first, outcome, outcome.hasFailed() ? now.complete : outcome,
-        outcome.hasFailed() ? now.marks : next, now.changes + 1));
+        outcome.hasFailed() ? now.positions : next, now.changes + 1));
   }
 }

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 
 /** Reads and writes the head of one view, and its name in the catalog. Thread: any. */
 final class ViewStore {
-  private static final Buffer MARK_KEY = Buffer.buffer(); // no view has the empty name
-  private static final Buffer MARK = Buffer.buffer("borough views 1");
+  private static final Buffer MARKER_KEY = Buffer.buffer(); // no view has the empty name
+  private static final Buffer MARKER = Buffer.buffer("borough views 1");
   private static final String REMOVED = "/"; // no view's name begins so
 
   private final String name;
@@ -39,7 +39,7 @@ final class ViewStore {
   /** Reads the head; null when the partition is empty. Fails with {@code VIEW_NAME_TAKEN} when it is not a view's. */
   Future<ViewHead> head() {
     return partition.getEntry(ViewLayout.HEAD).compose(entry -> entry != null ? Future.succeededFuture(decode(entry))
-        : partition.transact(transaction -> markOf(transaction, partition, ViewLayout.HEAD))
+        : partition.transact(transaction -> markerOf(transaction, partition, ViewLayout.HEAD))
             .compose(created -> created != null ? head() : Future.succeededFuture()));
   }
 
@@ -53,7 +53,7 @@ final class ViewStore {
 
   /** Stores the first head, unless there is a head. Fails with {@code VIEW_NAME_TAKEN} rather than join entries. */
   Future<Void> create(ViewHead head) {
-    return partition.transact(transaction -> markOf(transaction, partition, ViewLayout.HEAD)
+    return partition.transact(transaction -> markerOf(transaction, partition, ViewLayout.HEAD)
         .map(stored -> stored != null ? transaction : transaction.put(ViewLayout.HEAD, head.encode()))).mapEmpty();
   }
 
@@ -65,17 +65,17 @@ final class ViewStore {
   /** Adds the view's name to the catalog, if it is missing. */
   Future<Void> register() {
     Buffer key = Buffer.buffer(name);
-    return catalog.transact(transaction -> markOf(transaction, catalog, MARK_KEY)
-        .compose(mark -> mark == null ? Future.succeededFuture(transaction.put(MARK_KEY, MARK))
-            : MARK.equals(mark) ? Future.succeededFuture() : Future.failedFuture(taken(catalog)))
+    return catalog.transact(transaction -> markerOf(transaction, catalog, MARKER_KEY)
+        .compose(marker -> marker == null ? Future.succeededFuture(transaction.put(MARKER_KEY, MARKER))
+            : MARKER.equals(marker) ? Future.succeededFuture() : Future.failedFuture(taken(catalog)))
         .compose(marked -> transaction.get(key))
         .map(listed -> listed != null ? transaction : transaction.put(key, Buffer.buffer()))).mapEmpty();
   }
 
   /** Removes the name first, so that a view which is created again meanwhile stays in the catalog. */
   Future<Void> remove() {
-    return head().compose(head -> head == null ? Future.succeededFuture() : catalog.get(MARK_KEY)
-        .compose(mark -> MARK.equals(mark) ? unregister() : Future.succeededFuture())
+    return head().compose(head -> head == null ? Future.succeededFuture() : catalog.get(MARKER_KEY)
+        .compose(marker -> MARKER.equals(marker) ? unregister() : Future.succeededFuture())
         .compose(unlisted -> partition.batch().expect(ViewLayout.HEAD, Partition.PRESENT).clear(KeyRange.all()).write())
         .<Void>mapEmpty()
         .recover(cause -> has(cause, ErrorCode.REVISION_MISMATCH) ? Future.succeededFuture() // another caller was first
@@ -100,7 +100,7 @@ final class ViewStore {
   private static Future<List<String>> names(ViewHost host, String prefix) {
     Partition catalog = host.partitions().apply(ViewLayout.CATALOG);
     return catalog.list(new ScanOptions()).map(entries -> {
-      if (!entries.isEmpty() && !MARK.equals(entries.get(0).value())) {
+      if (!entries.isEmpty() && !MARKER.equals(entries.get(0).value())) {
         throw taken(catalog);
       }
       return entries.stream().map(entry -> entry.key().toString()).filter(key -> key.startsWith(prefix))
@@ -138,8 +138,8 @@ final class ViewStore {
    * it has only other keys. The key is read again after the list, because another node may have written it in between,
    * and a transaction that cannot check its reads in time passes its function's failure on.
    */
-  private static Future<Buffer> markOf(Transaction transaction, Partition of, Buffer key) {
-    return transaction.get(key).compose(mark -> mark != null ? Future.succeededFuture(mark)
+  private static Future<Buffer> markerOf(Transaction transaction, Partition of, Buffer key) {
+    return transaction.get(key).compose(marker -> marker != null ? Future.succeededFuture(marker)
         : transaction.list(new ScanOptions().setLimit(1)).compose(found -> found.isEmpty() ? Future.succeededFuture()
             : transaction.get(key)
                 .compose(late -> late != null ? Future.succeededFuture(late) : Future.failedFuture(taken(of)))));

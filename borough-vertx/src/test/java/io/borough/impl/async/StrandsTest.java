@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The lanes run on platform threads here, so that Java 17 tests them too. */
+/** The strands run on platform threads here, so that Java 17 tests them too. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class StrandsTest {
@@ -41,9 +41,9 @@ class StrandsTest {
     return Strands.open(verticle, task -> new Thread(task).start(), maxBlockedMs);
   }
 
-  private static <T> Future<T> on(Context lane, Callable<T> task) {
+  private static <T> Future<T> on(Context strand, Callable<T> task) {
     Promise<T> ended = Promise.promise();
-    lane.runOnContext(now -> {
+    strand.runOnContext(now -> {
       try {
         ended.complete(task.call());
       } catch (Exception e) {
@@ -61,22 +61,22 @@ class StrandsTest {
   /** Actors of one instance may share unsynchronized state, and a call costs no change of threads. */
   @Test
   void tasksThatDoNotBlockRunInTheirOrderOnOneThread() {
-    List<Context> lanes = IntStream.range(0, 10).mapToObj(each -> Strands.beside(main)).toList();
-    List<Future<Thread>> ran = await(on(main, () -> lanes.stream().map(lane -> on(lane, () -> {
-      events.add("lane " + lanes.indexOf(lane));
+    List<Context> strands = IntStream.range(0, 10).mapToObj(each -> Strands.beside(main)).toList();
+    List<Future<Thread>> ran = await(on(main, () -> strands.stream().map(strand -> on(strand, () -> {
+      events.add("strand " + strands.indexOf(strand));
       return Thread.currentThread();
     })).toList()));
 
     assertThat(await(Future.all(ran)).<Thread>list()).containsOnly(ran.get(0).result());
-    assertThat(events).containsExactlyElementsOf(IntStream.range(0, 10).mapToObj(each -> "lane " + each).toList());
+    assertThat(events).containsExactlyElementsOf(IntStream.range(0, 10).mapToObj(each -> "strand " + each).toList());
   }
 
   @Test
-  void aBlockedTaskHoldsUpOnlyItsOwnLane() {
-    Context lane = Strands.beside(main);
-    on(lane, this::block);
-    on(lane, () -> events.add("second"));
-    Future<?> third = on(lane, () -> events.add("third"));
+  void aBlockedTaskHoldsUpOnlyItsOwnStrand() {
+    Context strand = Strands.beside(main);
+    on(strand, this::block);
+    on(strand, () -> events.add("second"));
+    Future<?> third = on(strand, () -> events.add("third"));
 
     await(on(Strands.beside(main), () -> events.add("other")));
     gate.release();
@@ -86,13 +86,13 @@ class StrandsTest {
   }
 
   @Test
-  void aTaskThatHasBlockedWaitsForTheMainLane() {
-    Context lane = Strands.beside(main);
+  void aTaskThatHasBlockedWaitsForTheMainStrand() {
+    Context strand = Strands.beside(main);
     Promise<Thread> woken = Promise.promise();
-    Future<?> called = on(lane, () -> {
+    Future<?> called = on(strand, () -> {
       gate.acquire();
       woken.complete(Thread.currentThread());
-      return Strands.callOnMain(lane, () -> events.add("called on main: " + Contexts.inThread(main)));
+      return Strands.callOnMain(strand, () -> events.add("called on main: " + Contexts.inThread(main)));
     });
 
     on(main, () -> {
@@ -109,14 +109,14 @@ class StrandsTest {
   }
 
   @Test
-  void anAwaitFreesItsLaneAndContinuesOnItAlsoAfterATimeout() {
-    Context lane = Strands.beside(main);
-    Promise<String> later = Contexts.promise(lane);
-    Future<String> awaited = on(lane, () -> later.future().await());
-    on(lane, () -> later.tryComplete("result"));
+  void anAwaitFreesItsStrandAndContinuesOnItAlsoAfterATimeout() {
+    Context strand = Strands.beside(main);
+    Promise<String> later = Contexts.promise(strand);
+    Future<String> awaited = on(strand, () -> later.future().await());
+    on(strand, () -> later.tryComplete("result"));
 
     assertThat(await(awaited)).isEqualTo("result");
-    assertThat(await(on(lane, () -> {
+    assertThat(await(on(strand, () -> {
       Throwable first = catchThrowable(() -> Promise.promise().future().await(1, TimeUnit.MILLISECONDS));
       verticle.owner().timer(1).await();
       return first;
@@ -139,7 +139,7 @@ class StrandsTest {
   }
 
   @Test
-  void lanesShareTheDataOfTheirVerticleAndItsOrderOfBlockingCode() {
+  void strandsShareTheDataOfTheirVerticleAndItsOrderOfBlockingCode() {
     Context first = Strands.beside(main);
     Context second = Strands.beside(main);
     first.put("client", "shared");

@@ -46,19 +46,19 @@ class ExpiryLevelsTest {
   }
 
   @Test
-  void aBlobWithATimeToLiveIsRefusedBeforeAnythingIsSentUntilTheClusterHasLeases() {
+  void aBlobWithATimeToLiveIsRefusedBeforeAnythingIsSentUntilTheClusterHasAnchors() {
     Queue<Inbound<?>> sent = new ConcurrentLinkedQueue<>();
     try (AloneNode node = new AloneNode(new BoroughOptions())) {
       node.serve(Service.RAFT, request -> {
         sent.add(request);
         request.fail(ErrorCode.DISK_FULL.failure("refused on purpose"));
       });
-      Future<Long> early = putExpiring(node, FeatureLevel.LEASES - 1);
+      Future<Long> early = putExpiring(node, FeatureLevel.ANCHORS - 1);
       assertThat(failureCode(early)).isEqualTo(ErrorCode.UNSUPPORTED);
       assertThat(failure(early)).hasMessageContaining("a blob with a time to live needs feature level 9");
       assertThat(sent).isEmpty();
 
-      assertThat(failureCode(putExpiring(node, FeatureLevel.LEASES))).isEqualTo(ErrorCode.DISK_FULL);
+      assertThat(failureCode(putExpiring(node, FeatureLevel.ANCHORS))).isEqualTo(ErrorCode.DISK_FULL);
     }
   }
 }

@@ -80,11 +80,11 @@ class LogFormatTest {
   }
 
   @Test
-  void aLeaseIsTheseBytes() {
-    Command lease = Command.of("p", new Mutation.PutLease(KEY, Buffer.buffer("v"), 258));
+  void anAnchorIsTheseBytes() {
+    Command anchor = Command.of("p", new Mutation.PutAnchor(KEY, Buffer.buffer("v"), 258));
     byte[] bytes = hex("01 00 00000001 70 00000000 00000001 0c 00000001 6b 00000001 76 0000000000000102");
-    assertThat(lease.toBytes()).isEqualTo(bytes);
-    assertThat(read(bytes)).isEqualTo(lease);
+    assertThat(anchor.toBytes()).isEqualTo(bytes);
+    assertThat(read(bytes)).isEqualTo(anchor);
     assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(9);
   }
 
@@ -98,9 +98,9 @@ class LogFormatTest {
     assertThat(Command.of("p", put).withFirst(new Mutation.Drop()).toBytes()).isEqualTo(bytes);
     assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(10);
 
-    byte[] marked = hex("01 00 00000001 70 00000001 00000008 0000000000000102 fffffffffffffff7 00000000");
-    assertThat(new Command("p", 0, List.of(ImportFlag.hasRevision(258)), List.of()).toBytes()).isEqualTo(marked);
-    assertThat(EncodedCommand.checked(marked).level()).isEqualTo(10);
+    byte[] flagged = hex("01 00 00000001 70 00000001 00000008 0000000000000102 fffffffffffffff7 00000000");
+    assertThat(new Command("p", 0, List.of(ImportFlag.hasRevision(258)), List.of()).toBytes()).isEqualTo(flagged);
+    assertThat(EncodedCommand.checked(flagged).level()).isEqualTo(10);
     byte[] unerased = hex("01 00 00000001 70 00000001 00000000 fffffffffffffff6 00000000");
     assertThat(new Command("p", 0, List.of(ImportFlag.NO_OPEN_ERASURE), List.of()).toBytes()).isEqualTo(unerased);
     assertThat(EncodedCommand.checked(unerased).level()).isEqualTo(12);
@@ -430,8 +430,8 @@ class LogFormatTest {
       }
 
       @Override
-      public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) {
-        mutations.add(new Mutation.PutLease(
+      public void putAnchor(int key, int keyLength, int value, int valueLength, long ttlMs) {
+        mutations.add(new Mutation.PutAnchor(
             all.getBuffer(key, key + keyLength), all.getBuffer(value, value + valueLength), ttlMs));
       }
 

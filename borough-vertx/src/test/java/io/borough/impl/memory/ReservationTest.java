@@ -15,27 +15,28 @@ class ReservationTest {
 
   /** A second release would take away the bytes of other holders, and the node would exceed its budget. */
   @Test
-  void aLeaseReleasesItsBytesOnce() {
+  void aReservationReleasesItsBytesOnce() {
     account.reserve(100);
-    Reservation lease = account.tryLease(300);
+    Reservation reservation = account.tryReservation(300);
     assertThat(budget.reserved()).isEqualTo(400);
-    lease.release();
-    lease.release();
+    reservation.release();
+    reservation.release();
     assertThat(account.reserved()).isEqualTo(100);
     assertThat(budget.reserved()).isEqualTo(100);
   }
 
   @Test
-  void aRefusedLeaseReservesNothing() {
+  void aRefusedReservationReservesNothing() {
     account.reserve(100);
-    assertThat(account.tryLease(401)).isNull();
+    assertThat(account.tryReservation(401)).isNull();
     assertThat(budget.reserved()).isEqualTo(100);
   }
 
   @Test
   void bytesCountWhileTheWorkRunsAndAreReleasedBeforeItsResultIsSeen() {
     Promise<String> work = Promise.promise();
-    Future<String> seen = account.tryLease(300).releaseAfter(work::future).map(result -> result + budget.reserved());
+    Future<String> seen =
+        account.tryReservation(300).releaseAfter(work::future).map(result -> result + budget.reserved());
     assertThat(budget.reserved()).isEqualTo(300);
     work.complete("reserved: ");
     assertThat(seen.result()).isEqualTo("reserved: 0");
@@ -43,13 +44,13 @@ class ReservationTest {
 
   @Test
   void workThatFailsReleasesItsBytes() {
-    assertThat(account.tryLease(300).releaseAfter(() -> Future.failedFuture(failure)).cause()).isSameAs(failure);
+    assertThat(account.tryReservation(300).releaseAfter(() -> Future.failedFuture(failure)).cause()).isSameAs(failure);
     assertThat(budget.reserved()).isZero();
   }
 
   @Test
   void workThatThrowsReleasesItsBytes() {
-    Future<Void> result = account.tryLease(300).releaseAfter(() -> {
+    Future<Void> result = account.tryReservation(300).releaseAfter(() -> {
       throw failure;
     });
     assertThat(result.cause()).isSameAs(failure);

@@ -123,7 +123,7 @@ class EarlierBuildTest {
   @Test
   void aRingOfALaterLevelKeepsItsPauseAndItsSplitInAMessage() {
     Ring later = busy(FeatureLevel.NEWEST + 1);
-    assertThat(Ring.readFrom(reader(hex(later) + "00" + "ffff"))).isEqualTo(later); // no mark of task settings
+    assertThat(Ring.readFrom(reader(hex(later) + "00" + "ffff"))).isEqualTo(later); // no flag of task settings
   }
 
   /** The releases ignore what follows the nodes' lives if the level is above their own. */
@@ -141,12 +141,12 @@ class EarlierBuildTest {
   }
 
   @Test
-  void theMarkOfTaskSettingsEndsARingAndIsNotToldToAReleasedClient() {
-    Ring marked = busy(12).withTaskSettings();
-    Ring unmarked = busy(12).withEpoch(marked.epoch());
-    assertThat(hex(marked)).isEqualTo(hex(unmarked) + "01");
-    assertThat(hex(marked.forClient(11))).isEqualTo(hex(unmarked.forClient(11)));
-    for (Ring each : List.of(marked, ring(OLD.withFeatureLevel(12)).withTaskSettings().withRedundancy(1))) {
+  void theFlagOfTaskSettingsEndsARingAndIsNotToldToAReleasedClient() {
+    Ring flagged = busy(12).withTaskSettings();
+    Ring unflagged = busy(12).withEpoch(flagged.epoch());
+    assertThat(hex(flagged)).isEqualTo(hex(unflagged) + "01");
+    assertThat(hex(flagged.forClient(11))).isEqualTo(hex(unflagged.forClient(11)));
+    for (Ring each : List.of(flagged, ring(OLD.withFeatureLevel(12)).withTaskSettings().withRedundancy(1))) {
       assertThat(Ring.readStored(reader(hex(each)))).isEqualTo(each).returns(true, Ring::hasTaskSettings);
     }
   }

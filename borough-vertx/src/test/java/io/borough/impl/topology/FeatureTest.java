@@ -24,7 +24,7 @@ class FeatureTest {
   void aRefusedWriteIsNamedByItsLevel() {
     Map.of(FeatureLevel.ENTRY_KINDS, "a value with a time to live", FeatureLevel.TURNS, "a turn",
         FeatureLevel.TIMERS, "a timer", FeatureLevel.RANGES, "a transaction that has scanned",
-        FeatureLevel.LIVES, "the write", FeatureLevel.LEASES, "a lease",
+        FeatureLevel.LIVES, "the write", FeatureLevel.ANCHORS, "a lease",
         FeatureLevel.MESSAGES, "a message or a task").forEach((needed, name) -> {
           assertThatCode(() -> Feature.requireForWrite(needed, needed)).doesNotThrowAnyException();
           assertThatThrownBy(() -> Feature.requireForWrite(needed, needed - 1))

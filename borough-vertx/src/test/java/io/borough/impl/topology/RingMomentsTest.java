@@ -31,33 +31,33 @@ class RingMomentsTest {
 
   private static Ring complete(Ring ring, long number) {
     return RingMoments.end(ring, Outcome.complete(number, 5), 1,
-        List.of(new RingMoments.Mark(new UUID(7, 8), 9, List.of(NODE.nodeId()))));
+        List.of(new RingMoments.LogPosition(new UUID(7, 8), 9, List.of(NODE.nodeId()))));
   }
 
   private static Ring cutFirstShard(Ring ring, long index) {
     return RingMoments.end(ring, Outcome.complete(ring.lastAttempt(), 5), 1,
-        List.of(RingMoments.Mark.of(ring, ShardId.of(1), index)));
+        List.of(RingMoments.LogPosition.of(ring, ShardId.of(1), index)));
   }
 
   /** Returns a ring of some level that has committed a split after the cut of a log backup which still runs. */
   private static Ring splitAfterCut(int level) {
     Ring ring = cutFirstShard(beginBackup(PLAIN.withFeatureLevel(level, List.of(NODE)), 1), 9);
     ring = RingMoments.begin(ring.withBackups(ring.backups().end(Outcome.complete(1, 5))));
-    return cutFirstShard(RingMoments.markChild(ring.withSplit(SPLIT.ended("")), 20), 15);
+    return cutFirstShard(RingMoments.addChild(ring.withSplit(SPLIT.ended("")), 20), 15);
   }
 
   @Test
-  void fromLevelTwelveOnAChildHasAMarkAndTheChainContinues() {
+  void fromLevelTwelveOnAChildHasAPositionAndTheChainContinues() {
     Ring ring = splitAfterCut(12);
 
-    assertThat(ring.moments().marks()).map(RingMoments.Mark::index).containsExactly(15L, 20L);
+    assertThat(ring.moments().positions()).map(RingMoments.LogPosition::index).containsExactly(15L, 20L);
     assertThat(RingMoments.begin(ring).moments().hasChain()).isTrue();
     assertThat(beginBackup(ring, 3).moments().hasChain()).isTrue();
     assertThat(RingMoments.begin(splitAfterCut(11)).moments().hasChain()).isFalse();
   }
 
   @Test
-  void aShardIsAtRiskWhenOnlyOneOfItsReplicasHasTheEntriesAfterItsMark() {
+  void aShardIsAtRiskWhenOnlyOneOfItsReplicasHasTheEntriesAfterItsPosition() {
     Ring ring = splitAfterCut(12);
     List<RingShard> rows = new ArrayList<>(ring.shards());
     rows.set(2, rows.get(2).withReplicas(List.of(NODE.nodeId(), new NodeId("added"))));
@@ -80,7 +80,7 @@ class RingMomentsTest {
   }
 
   @Test
-  void noAttemptBeginsWhileASplitIsOpenAndOnlyAChildWithoutAMarkEndsTheChain() {
+  void noAttemptBeginsWhileASplitIsOpenAndOnlyAChildWithoutAPositionEndsTheChain() {
     Ring open = UPLOADING.withSplit(SPLIT);
     assertThatThrownBy(() -> RingMoments.begin(open)).hasMessageContaining("shard 1 is being split");
     assertThatThrownBy(() -> beginBackup(open, 2)).hasMessageContaining("shard 1 is being split");
@@ -111,9 +111,9 @@ class RingMomentsTest {
         00000018 0000000000000001 0000000000000005 00000000 00000000
         00000001 00000021 0000000000000007 0000000000000008 0000000000000009 00000001 00000001 6e
         0000000000000002""".replaceAll("\\s", ""));
-    assertThat(RecordCodec.of(RingMoments.Mark.class).read(new WireReader(
+    assertThat(RecordCodec.of(RingMoments.LogPosition.class).read(new WireReader(
         HexFormat.of().parseHex("0000000000000007" + "0000000000000008" + "0000000000000009"))))
-        .as("a mark of level 11").isEqualTo(new RingMoments.Mark(new UUID(7, 8), 9, List.of()));
+        .as("a log position of level 11").isEqualTo(new RingMoments.LogPosition(new UUID(7, 8), 9, List.of()));
     assertThatThrownBy(() -> RingMoments.begin(PLAIN.withFeatureLevel(10, List.of(NODE))))
         .hasMessageContaining("a backup of the log needs feature level 11");
   }

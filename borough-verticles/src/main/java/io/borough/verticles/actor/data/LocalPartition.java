@@ -7,7 +7,7 @@ import io.borough.impl.memory.ByteBudget;
 import java.util.function.Supplier;
 
 /**
- * A partition with what all its views use.
+ * A partition with what all its turns and reads use.
  *
  * @param calls reads the partition, and checks its writes
  * @param cluster the way to other partitions

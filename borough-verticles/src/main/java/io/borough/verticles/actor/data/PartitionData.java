@@ -9,7 +9,7 @@ import io.borough.verticles.actor.queue.TurnRequest;
 import io.vertx.core.Future;
 
 /**
- * Makes the views by which actors read and write one partition, with the shard's time and revision.
+ * Gives each turn and read of one partition its data, with the shard's time and revision.
  *
  * <p>Thread: the runner's context.
  */
@@ -19,9 +19,9 @@ public final class PartitionData {
   private final String name;
   private final VersionStamp stamp; // null when the actors have no version
   private final TurnCalls.Outlet outlet;
-  private Future<?> chainWrites = Future.succeededFuture(); // the last write of the current chain of turns
-  private LocalPartition partition; // null until a view needs it, which may refuse the name
-  private long begunMs; // the shard's time, as the last chain found it
+  private Future<?> pipelineWrites = Future.succeededFuture(); // the last write of the current pipeline of turns
+  private LocalPartition partition; // null until a call needs it, which may refuse the name
+  private long begunMs; // the shard's time, as the last pipeline found it
   private long begunNanos;
   private long clockLagMs;
   private long revision; // of the shard; every write to the partition up to it is applied
@@ -34,16 +34,18 @@ public final class PartitionData {
     this.outlet = outlet;
   }
 
-  /** Takes the time and the revision at which a chain of turns has begun. */
+  /** Takes the time and the revision at which a pipeline of turns has begun. */
   public void begun(TurnBegun start) {
     begunMs = start.nowMs();
     begunNanos = host.clock().nanos();
     clockLagMs = start.nowMs() - start.logMs();
     revision = start.revision();
-    chainWrites = Future.succeededFuture();
+    pipelineWrites = Future.succeededFuture();
   }
 
-  /** Takes a time that the shard has reached. The chain's own is behind by its rounding and its way to this thread. */
+  /**
+   * Takes a time that the shard has reached. The pipeline's own is behind by its rounding and its way to this thread.
+   */
   public void reached(long shardMs) {
     begunMs += Math.max(0, shardMs - nowMs());
   }
@@ -52,9 +54,9 @@ public final class PartitionData {
     return begunMs + (host.clock().nanos() - begunNanos) / 1_000_000;
   }
 
-  /** Takes a turn's write, which the next turns of the chain see before it is applied. */
+  /** Takes a turn's write, which the next turns of the pipeline see before it is applied. */
   public void proposed(Future<?> write) {
-    chainWrites = write;
+    pipelineWrites = write;
   }
 
   /** Takes the revision of a turn's write. */
@@ -62,9 +64,9 @@ public final class PartitionData {
     revision = Math.max(revision, written);
   }
 
-  /** Frees what an idle actor does not need. No chain of turns is open. */
+  /** Frees what an idle actor does not need. No pipeline of turns is open. */
   public void rest() {
-    chainWrites = Future.succeededFuture();
+    pipelineWrites = Future.succeededFuture();
     partition = null;
   }
 
@@ -79,20 +81,20 @@ public final class PartitionData {
     return dated(new ReadableData(partition(), leader, null, null, request.message(), pending));
   }
 
-  /** Returns a view of the applied state. */
+  /** Returns the applied data. */
   public ReadableData ofRead(LeaderHint leader, TurnRequest request, Payload payload) {
-    ReadableData view = dated(
+    ReadableData data = dated(
         new ReadableData(partition(), leader, payload, request.inbound(), request.message(), Overlay.NONE));
-    view.connect(outlet, Future.succeededFuture());
-    return view;
+    data.connect(outlet, Future.succeededFuture());
+    return data;
   }
 
-  /** Returns a view with the pending writes of former turns. */
+  /** Returns the data with the pending writes of former turns. */
   public TurnData ofTurn(LeaderHint leader, TurnRequest request, Payload payload, Overlay pending) {
     return dated(new TurnData(partition(), leader, payload, request.inbound(), request.message(), pending));
   }
 
-  /** Returns the view of a turn without a caller, which is to be {@link #dated} when its actor is called. */
+  /** Returns the data of a turn without a caller, which is to be {@link #dated} when its actor is called. */
   public TurnData ofTrigger(LeaderHint leader, Payload payload, TurnOrigin origin, Overlay pending) {
     return new TurnData(partition(), leader, payload, origin, pending);
   }
@@ -102,10 +104,10 @@ public final class PartitionData {
     return partition().calls().clusterWithCauses();
   }
 
-  public <V extends ReadableData> V dated(V view) {
-    view.begin(nowMs(), clockLagMs, revision);
-    view.connect(outlet, chainWrites);
-    return view;
+  public <D extends ReadableData> D dated(D data) {
+    data.begin(nowMs(), clockLagMs, revision);
+    data.connect(outlet, pipelineWrites);
+    return data;
   }
 
   private LocalPartition partition() {

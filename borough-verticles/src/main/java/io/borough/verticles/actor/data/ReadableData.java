@@ -56,7 +56,7 @@ import java.util.stream.LongStream;
  */
 public class ReadableData extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall {
   /** The most turns that wait for one another. */
-  static final int MAX_CHAIN = 32;
+  static final int MAX_CALL_DEPTH = 32;
 
   private static final long READ_MS = 10_000; // of one read of this node's own disk
   /** Of so many reads from the cache one completes later, because a loop of completed futures fills the stack. */
@@ -67,11 +67,11 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   private final PartitionCalls partition;
   private final Payload payload;
   private final List<Overlay> writes;
-  private final List<String> chain;
+  private final List<String> callPath;
   private final OpenOperations operations = new OpenOperations();
   private Consumer<Object> discard = unused -> { };
   private StoredReads storedReads; // null outside of the test kit
-  private HandlerRequest awaitedBy; // null when no caller waits for this view
+  private HandlerRequest awaitedBy; // null when no caller waits for this call
   private boolean holdsPartition = true;
   private TurnCalls.Outlet outlet;
   private Future<?> formerWrites;
@@ -92,7 +92,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   }
 
   /**
-   * Makes a view.
+   * Creates the data of one call.
    *
    * @param leader this node's leadership of the partition's shard
    * @param payload the request, or null while an actor is activated
@@ -105,11 +105,11 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     this(partition, leader, payload, inbound, request, List.of(before));
   }
 
-  /** Makes a view with several writes, the last ones first. */
+  /** Creates data with several writes, the last ones first. */
   public ReadableData(LocalPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, List<Overlay> writes) {
     super(partition.callers(), inbound, request);
-    this.chain = request == null ? List.of() : request.chain();
+    this.callPath = request == null ? List.of() : request.callPath();
     this.awaitedBy = request;
     this.cluster = partition.cluster();
     this.leader = leader;
@@ -118,10 +118,10 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     this.writes = writes;
   }
 
-  /** Creates a view with the call, the time and the revision of another one. */
+  /** Creates data with the call, the time and the revision of the model. */
   ReadableData(ReadableData model, Payload payload, List<Overlay> writes) {
     super(model);
-    this.chain = model.chain;
+    this.callPath = model.callPath;
     this.served = model.served;
     this.ownContext = model.ownContext == null ? null : Contexts.copy(model.ownContext);
     this.awaitedBy = model.awaitedBy;
@@ -136,14 +136,14 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   }
 
   /**
-   * Returns a second view of the same call, as it was before the actor was called, for the test kit. Its writes are
+   * Returns a copy of this call's data, as it was before the actor was called, for the test kit. Its writes are
    * never proposed. The caller ends it.
    */
   public ReadableData duplicate(Payload given) {
     return new ReadableData(this, given, writes);
   }
 
-  /** Returns a view from which a second actor is activated for a {@link #duplicate}. The caller ends it. */
+  /** Returns the data from which a second actor is activated for a {@link #duplicate}. The caller ends it. */
   public final ReadableData duplicateForActivation() {
     ReadableData state = new ReadableData(this, null, List.of(writesBefore()));
     state.use(new ValueCache()); // that actor reads the store, as after a fail-over
@@ -174,7 +174,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   /**
    * Sets the way of the calls to other partitions, before the actor is called.
    *
-   * @param writes completes when the writes of former turns that this view shows are applied
+   * @param writes completes when the writes of former turns that this data shows are applied
    */
   final void connect(TurnCalls.Outlet calls, Future<?> writes) {
     outlet = calls;
@@ -182,9 +182,9 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   }
 
   /**
-   * Notes that the view is a second actor's, which the partition's queue does not wait for.
+   * Notes that the data is a second actor's, which the partition's queue does not wait for.
    *
-   * @param caller the request that waits for the view; null for an activation
+   * @param caller the request that waits for that actor; null for an activation
    */
   public final void runBesideTurn(HandlerRequest caller) {
     holdsPartition = false;
@@ -212,7 +212,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     return hasEnded();
   }
 
-  /** Sets the values of the actor, before it is called or the view is read. */
+  /** Sets the values of the actor, before it is called or the data is read. */
   public final void use(ValueCache values) {
     cache = values;
   }
@@ -259,7 +259,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     return TurnOrigin.READ;
   }
 
-  /** Sets the call whose trace and headers go with what the view sends, before the actor is called. */
+  /** Sets the call whose trace and headers go with what the actor sends, before the actor is called. */
   public final void observe(ServedCall call) {
     served = call;
   }
@@ -341,10 +341,10 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   public Future<Payload> request(String otherPartition, Payload request, RequestOptions options) {
     List<String> waiting = new ArrayList<>();
     if (!hasEnded()) { // otherwise nothing waits any more, as when a turn's commit is told to others
-      waiting.addAll(chain);
+      waiting.addAll(callPath);
       waiting.add(partition.name());
     }
-    if (waiting.contains(otherPartition) || waiting.size() > MAX_CHAIN) {
+    if (waiting.contains(otherPartition) || waiting.size() > MAX_CALL_DEPTH) {
       return Future.failedFuture(SentStreams.unsent(request, ErrorCode.WOULD_DEADLOCK.failure("partition "
           + otherPartition + " is asked by turns that wait for one another: " + String.join(" -> ", waiting))));
     }
@@ -515,7 +515,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     return page.transform(done -> hasEnded() ? Future.failedFuture(isOver()) : page);
   }
 
-  /** Ends the call, and the scans that its reply does not keep. What the actor still does with this view fails. */
+  /** Ends the call, and the scans that its reply does not keep. What the actor still does with this data fails. */
   @Override
   public void end() {
     super.end();

@@ -25,11 +25,11 @@ import java.util.function.Supplier;
  *
  * <p>Thread: any.
  */
-public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, CallingTurn {
+public record TurnCalls(Source data, Outlet outlet) implements CallOrigin, CallingTurn {
   /** What the calls of all turns of a runner use. */
   public record Outlet(LocalReplicas replicas, DeadlockDetector deadlocks, Environment environment) {}
 
-  /** The view of the turn that calls. {@code ReadableData} explains each method. */
+  /** The data of the turn that calls. {@code ReadableData} explains each method. */
   interface Source extends ReadTurn {
     LeaderHint leader();
 
@@ -48,18 +48,18 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
 
   @Override
   public Principal principal() {
-    return view.principal();
+    return data.principal();
   }
 
   @Override
   public Future<Void> awaitClearance(long timeoutMs) {
-    if (view.isSettled()) {
+    if (data.isSettled()) {
       return Future.succeededFuture();
-    } else if (!view.origin().clearsCall()) {
+    } else if (!data.origin().clearsCall()) {
       return Future.failedFuture(ErrorCode.UNSUPPORTED.failure("the rehearsal of a migration changes no partition"));
     }
-    LeaderHint leader = view.leader();
-    Future<?> former = view.formerWrites();
+    LeaderHint leader = data.leader();
+    Future<?> former = data.formerWrites();
     return outlet.replicas().request(new ConfirmReads(leader.shard(), leader.term(), List.of()), timeoutMs)
         .compose(leads -> former.isComplete() ? former.<Void>mapEmpty()
             : outlet.environment().timeout(former, timeoutMs).<Void>mapEmpty())
@@ -87,26 +87,26 @@ public record TurnCalls(Source view, Outlet outlet) implements CallOrigin, Calli
 
   @Override
   public String partition() {
-    return view.partition();
+    return data.partition();
   }
 
   @Override
   public long begunMs() {
-    return view.now().toEpochMilli();
+    return data.now().toEpochMilli();
   }
 
   @Override
   public boolean hasEnded() {
-    return view.hasEnded();
+    return data.hasEnded();
   }
 
   @Override
   public HandlerRequest request() {
-    return view.awaitedBy();
+    return data.awaitedBy();
   }
 
   @Override
   public boolean holdsPartition() {
-    return view.holdsPartition();
+    return data.holdsPartition();
   }
 }

@@ -99,7 +99,7 @@ public final class TurnData extends ReadableData
   private HandlerException aborted; // null unless the actor has called abort
 
   /**
-   * Makes the view of a turn.
+   * Creates the data of a turn.
    *
    * @param leader this node's leadership in whose term the turn has begun
    * @param payload the request
@@ -112,7 +112,7 @@ public final class TurnData extends ReadableData
     this(partition, leader, payload, TurnOrigin.REQUEST, inbound, request, before, new Overlay());
   }
 
-  /** Makes the view of a turn without a caller. */
+  /** Creates the data of a turn without a caller. */
   TurnData(LocalPartition partition, LeaderHint leader, Payload payload, TurnOrigin origin, Overlay before) {
     this(partition, leader, payload, origin, null, null, before, new Overlay());
   }

@@ -51,7 +51,7 @@ public interface TurnOrigin {
     return null;
   }
 
-  /** Returns the cause of the stored work that the turn does, or null when the turn begins a chain of causes. */
+  /** Returns the cause of the stored work that the turn does, or null when the turn begins a sequence of causes. */
   default Cause cause() {
     return null;
   }

@@ -11,14 +11,14 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
-/** The reads of a view with typed keys and values. Thread: the actor's context. */
+/** Reads a partition's data with typed keys and values. Thread: the actor's context. */
 class TypedReadableData<K, V> implements TypedReadTurn<K, V> {
   final Codec<K> keys;
   final Codec<V> values;
-  private final ReadTurn view;
+  private final ReadTurn data;
 
-  TypedReadableData(ReadTurn view, Codec<K> keys, Codec<V> values) {
-    this.view = view;
+  TypedReadableData(ReadTurn data, Codec<K> keys, Codec<V> values) {
+    this.data = data;
     this.keys = Objects.requireNonNull(keys, "keys");
     this.values = Objects.requireNonNull(values, "values");
   }
@@ -26,12 +26,12 @@ class TypedReadableData<K, V> implements TypedReadTurn<K, V> {
   @Override
   public Future<V> get(K key) {
     Buffer stored = keys.encode(key);
-    return view.get(stored).map(value -> value == null ? null : decode(values, value, stored));
+    return data.get(stored).map(value -> value == null ? null : decode(values, value, stored));
   }
 
   @Override
   public Future<Listing<TypedEntry<K, V>>> list(ScanOptions options) {
-    return view.list(options).map(entries -> Listing.map(entries, entry ->
+    return data.list(options).map(entries -> Listing.map(entries, entry ->
         new TypedEntry<>(decode(keys, entry.key(), entry.key()), decode(values, entry.value(), entry.key()),
             entry.revision(), entry.expiresAt())));
   }

@@ -4,7 +4,7 @@ import io.borough.KeyRange;
 import io.borough.ReadTurn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.command.ClaimKeys;
+import io.borough.impl.command.AnchorKeys;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.probe.Probes;
 import io.vertx.core.Future;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  *
  * <p>The values follow every write of the actor's turns at once, and so are as current as its fields: a turn that has
  * written and does not take effect ends the activation, and so do a direct write and a new term. Only expiry changes a
- * partition otherwise, so no value is cached that has a time to live, or that a lease may remove.
+ * partition otherwise, so no value is cached that has a time to live, or that an anchor may remove.
  *
  * <p>Thread: any, because an actor may read and write on another thread than its context's.
  */
@@ -53,7 +53,7 @@ public final class ValueCache {
     this.node = null;
   }
 
-  /** Reads the values that an actor has declared, from the view of its activation. */
+  /** Reads the values that an actor has declared, from the data of its activation. */
   public Future<Void> declare(ReadTurn state, List<Buffer> keys) {
     return read(state, keys).map(stored -> {
       setDeclared(keys, stored);
@@ -169,7 +169,7 @@ public final class ValueCache {
   }
 
   private boolean admits(Buffer key, Buffer value) {
-    return open && bytesOf(key, value) <= node.shareBytes() / LARGEST_PART && !ClaimKeys.mayBeLeased(key);
+    return open && bytesOf(key, value) <= node.shareBytes() / LARGEST_PART && !AnchorKeys.mayBeAnchored(key);
   }
 
   /** Caches a value in place of the least recently used ones, unless other caches have all of the node's capacity. */

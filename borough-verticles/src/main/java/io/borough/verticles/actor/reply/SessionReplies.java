@@ -11,11 +11,11 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
 
 /**
- * Decides which replies of one runner's turns go into sessions, and makes the links of their chains.
+ * Decides which replies of one runner's turns go into sessions, and makes the links of their pipelines.
  *
- * <p>A caller may release its reply at any moment, so the next turn of a chain cannot depend on that reply. It depends
- * on a link: an empty reply in a session of the runner, which releases it when the link's write has ended. A write that
- * depends on the link has been proposed by then, and so precedes the release in the log.
+ * <p>A caller may release its reply at any moment, so the next turn of a pipeline cannot depend on that reply. It
+ * depends on a link: an empty reply in a session of the runner, which releases it when the link's write has ended. A
+ * write that depends on the link has been proposed by then, and so precedes the release in the log.
  *
  * <p>Thread: the runner's context.
  */

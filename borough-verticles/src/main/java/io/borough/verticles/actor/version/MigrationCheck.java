@@ -40,7 +40,7 @@ public final class MigrationCheck implements DecodedEntries {
   private static final int PAGE_ROWS = 1_000;
 
   private final OldForms forms;
-  private final TurnData view;
+  private final TurnData data;
   private final int originVersion;
   private final Set<String> touched = new TreeSet<>();
   private final Map<Buffer, List<Loss>> misread = new LinkedHashMap<>(); // by the entries' keys
@@ -55,12 +55,12 @@ public final class MigrationCheck implements DecodedEntries {
    * @param lastKeys up to which the tables are checked, by their prefixes; the check changes them
    * @param enough after which the check leaves further rows to the next run
    */
-  public MigrationCheck(OldForms forms, TurnData view, StoredVersion from, Map<Buffer, Buffer> lastKeys,
+  public MigrationCheck(OldForms forms, TurnData data, StoredVersion from, Map<Buffer, Buffer> lastKeys,
       Deadline enough) {
     this.lastKeys = lastKeys;
     this.enough = enough;
     this.forms = forms;
-    this.view = view;
+    this.data = data;
     this.originVersion = from.originVersion();
     touched.addAll(from.origin() == null ? Set.of() : from.origin().touched());
   }
@@ -116,7 +116,7 @@ public final class MigrationCheck implements DecodedEntries {
 
   private Map<Buffer, Buffer> puts() {
     Map<Buffer, Buffer> puts = new LinkedHashMap<>();
-    for (Mutation each : view.mutations()) {
+    for (Mutation each : data.mutations()) {
       if (each instanceof Mutation.Put put) {
         puts.put(put.key(), put.value());
       } else if (each instanceof Mutation.PutExpiring put) {
@@ -160,7 +160,7 @@ public final class MigrationCheck implements DecodedEntries {
   }
 
   private Future<List<Entry>> list(KeyRange range, int limit) {
-    return view.list(new ScanOptions().setRange(range).setLimit(limit))
+    return data.list(new ScanOptions().setRange(range).setLimit(limit))
         .recover(cause -> limit > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE
             ? list(range, limit / 10) : Future.failedFuture(cause));
   }

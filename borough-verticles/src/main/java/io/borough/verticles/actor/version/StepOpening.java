@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
  * <p>To learn whether the next step has them again, that step is run on the state that it will really meet, and broken
  * off when it asks for rows. Thread: the runner's context.
  *
- * @param view of a step that has succeeded, and has left rows
+ * @param data of a step that has succeeded, and has left rows
  * @param progress the migration's progress after the step, in which {@link #repeated} notes its finding
  */
-public record StepOpening(StepRehearsal.Actors actors, TurnData view, StepRows rows, Map<String, String> progress) {
+public record StepOpening(StepRehearsal.Actors actors, TurnData data, StepRows rows, Map<String, String> progress) {
   /** In the progress while each step of a walk has left something out. Other builds take it for an ended part. */
   private static final String REPEATS = "repeats";
 
@@ -34,7 +34,7 @@ public record StepOpening(StepRehearsal.Actors actors, TurnData view, StepRows r
     if (!unbroken || rows.opening().isEmpty()) {
       return Future.succeededFuture(write -> false);
     }
-    StepEffects whole = new StepEffects(view.command(1).mutations(), List.of());
+    StepEffects whole = new StepEffects(data.command(1).mutations(), List.of());
     StepEffects opening = new StepEffects(rows.opening(), List.of());
     Set<String> subjects = rows.opening().stream().map(StepEffects::subjectOf)
         .filter(subject -> whole.agreesOn(subject, opening)).collect(Collectors.toSet());
@@ -49,7 +49,7 @@ public record StepOpening(StepRehearsal.Actors actors, TurnData view, StepRows r
 
   private Future<StepEffects> nextOpening() {
     StepRows none = rows.none();
-    TurnData next = none.serve(view.rehearsal(none, true));
+    TurnData next = none.serve(data.rehearsal(none, true));
     return actors.migrate(next, none, new HashMap<>(progress)).transform(done -> {
       next.end();
       BoroughException failure = next.failureOf(done.succeeded() ? done.result() : done);

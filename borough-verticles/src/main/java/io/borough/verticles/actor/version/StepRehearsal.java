@@ -48,7 +48,7 @@ public final class StepRehearsal {
   }
 
   /** A run that has ended; one that has failed has no writes. */
-  private record Run(TurnData view, StepRows rows, Map<String, String> progress, List<Mutation> writes, boolean ended,
+  private record Run(TurnData data, StepRows rows, Map<String, String> progress, List<Mutation> writes, boolean ended,
       BoroughException failure) {}
 
   /**
@@ -57,11 +57,11 @@ public final class StepRehearsal {
    * @param begun the migration's progress before the step
    * @param reached its progress after the step
    */
-  public StepRehearsal(Actors actors, TurnData view, StepRows rows, Map<String, String> begun,
+  public StepRehearsal(Actors actors, TurnData data, StepRows rows, Map<String, String> begun,
       Map<String, String> reached) {
     this.actors = actors;
     this.begun = begun;
-    this.step = new Run(view, rows, reached, view.command(1).mutations(), false, null);
+    this.step = new Run(data, rows, reached, data.command(1).mutations(), false, null);
   }
 
   /**
@@ -88,27 +88,27 @@ public final class StepRehearsal {
   }
 
   private Future<Run> asOne(Run first, Run last) {
-    return run(step.view, false, first.rows.with(last.rows), begun);
+    return run(step.data, false, first.rows.with(last.rows), begun);
   }
 
   private Future<Run> lastAfter(Run first) {
-    return run(first.view, true, first.rows.last(first.writes), first.progress);
+    return run(first.data, true, first.rows.last(first.writes), first.progress);
   }
 
   private Future<Run> run(TurnData model, boolean follows, StepRows rows, Map<String, String> from) {
-    TurnData view = rows.serve(model.rehearsal(rows, follows));
+    TurnData data = rows.serve(model.rehearsal(rows, follows));
     Map<String, String> progress = new HashMap<>(from);
-    return actors.migrate(view, rows, progress).transform(done -> {
-      view.end();
-      BoroughException failure = view.abortOrFailureOf(done.succeeded() ? done.result() : done);
-      BoroughException smaller = done.failed() || view.isTooLarge() ? actors.shrink() : null;
+    return actors.migrate(data, rows, progress).transform(done -> {
+      data.end();
+      BoroughException failure = data.abortOrFailureOf(done.succeeded() ? done.result() : done);
+      BoroughException smaller = done.failed() || data.isTooLarge() ? actors.shrink() : null;
       if (smaller != null) {
         throw smaller;
       } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
         throw failure; // says nothing about the migration
       }
-      return Future.succeededFuture(failure != null ? new Run(view, rows, progress, List.of(), false, failure)
-          : new Run(view, rows, progress, view.command(1).mutations(), done.result().result(), null));
+      return Future.succeededFuture(failure != null ? new Run(data, rows, progress, List.of(), false, failure)
+          : new Run(data, rows, progress, data.command(1).mutations(), done.result().result(), null));
     });
   }
 
@@ -153,7 +153,7 @@ public final class StepRehearsal {
     if (found.isEmpty() || repetitions == 0) {
       return Future.succeededFuture(found);
     }
-    return run(step.view, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
+    return run(step.data, false, step.rows.repeated(), begun).compose(first -> lastAfter(first).compose(last ->
         differences(twice, effectsOf(first, omitted, last)).compose(random -> {
           found.keySet().removeAll(random.keySet());
           return found.isEmpty() ? Future.succeededFuture(random)
@@ -178,7 +178,7 @@ public final class StepRehearsal {
   }
 
   private Future<Map<String, String>> differences(StepEffects one, StepEffects other) {
-    return one.differencesTo(other, step.view::readUncached);
+    return one.differencesTo(other, step.data::readUncached);
   }
 
   private static BoroughException writtenAhead(Mutation write) {

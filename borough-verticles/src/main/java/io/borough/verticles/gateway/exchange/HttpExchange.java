@@ -207,7 +207,7 @@ public final class HttpExchange {
     if (ended || bytes < ByteBudget.COUNTED_BYTES || !UnreadBodyDrain.isUnread(request)) {
       return;
     }
-    readAhead = budget.tryLease(bytes);
+    readAhead = budget.tryReservation(bytes);
     if (readAhead == null) {
       throw ByteBudget.exhausted();
     }

@@ -145,8 +145,8 @@ public final class BodyReader {
       return Future.failedFuture(ErrorCode.PAYLOAD_TOO_LARGE.failure("this JSON would take about " + bytes
           + " bytes as objects, more than the node's heap has for requests: send it as application/octet-stream"));
     }
-    Reservation lease = budget.tryLease(bytes);
-    return lease == null ? Future.failedFuture(ByteBudget.exhausted()) : lease.releaseAfter(use);
+    Reservation reservation = budget.tryReservation(bytes);
+    return reservation == null ? Future.failedFuture(ByteBudget.exhausted()) : reservation.releaseAfter(use);
   }
 
   /**

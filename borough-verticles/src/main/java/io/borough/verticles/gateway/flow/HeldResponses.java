@@ -50,15 +50,15 @@ public final class HeldResponses {
       send(exchange, contentType, body.take());
       return;
     }
-    Reservation lease = budget.tryLease(sourceBytes + PIECE_BYTES);
-    if (lease == null) {
+    Reservation reservation = budget.tryReservation(sourceBytes + PIECE_BYTES);
+    if (reservation == null) {
       refuse(exchange, ByteBudget.exhausted());
       return;
     }
     sinceNanos.put(exchange, ticker.nanos());
     exchange.onEnd(() -> {
       sinceNanos.remove(exchange);
-      lease.release();
+      reservation.release();
     });
     exchange.response().putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
     writeNext(exchange, pieces);

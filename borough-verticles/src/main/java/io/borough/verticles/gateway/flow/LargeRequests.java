@@ -68,7 +68,7 @@ final class LargeRequests {
     if (unread.isEmpty() && isNext(exchange) || mayPass(exchange)) {
       return Future.succeededFuture();
     }
-    Reservation firstRead = budget.tryLease(ONE_READ_BYTES);
+    Reservation firstRead = budget.tryReservation(ONE_READ_BYTES);
     if (firstRead == null) {
       return Future.failedFuture(ByteBudget.exhausted());
     }

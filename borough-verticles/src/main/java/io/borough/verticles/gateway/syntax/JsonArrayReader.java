@@ -138,8 +138,8 @@ public final class JsonArrayReader {
         throw ErrorCode.BATCH_TOO_LARGE.failure(count + " items would take about " + bytes
             + " bytes, more than the node's heap has for requests: send fewer at once");
       }
-      Reservation lease = budget.tryLease(bytes);
-      return lease == null ? Future.failedFuture(ByteBudget.exhausted()) : lease.releaseAfter(parsed);
+      Reservation reservation = budget.tryReservation(bytes);
+      return reservation == null ? Future.failedFuture(ByteBudget.exhausted()) : reservation.releaseAfter(parsed);
     });
   }
 

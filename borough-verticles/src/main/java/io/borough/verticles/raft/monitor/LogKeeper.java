@@ -39,12 +39,13 @@ public final class LogKeeper implements GroupMonitor {
     }
     boolean keeps = maxBytes > 0 && Feature.MOMENTS.isAvailable(ring.featureLevel())
         && !isDiskNearlyFull.getAsBoolean();
-    Map<UUID, Long> marks = new HashMap<>();
-    ring.moments().marks().forEach(mark -> marks.put(mark.groupId(), mark.index()));
+    Map<UUID, Long> positions = new HashMap<>();
+    ring.moments().positions().forEach(position -> positions.put(position.groupId(), position.index()));
     for (HostedGroup group : open) {
       KeptLog kept = group.stateMachine().keptLog();
       if (kept.need(!keeps || group.shard().isSystem() ? KeptLog.Need.NOTHING
-          : new KeptLog.Need(marks.getOrDefault(group.groupId(), -1L), maxBytes, RingMoments.crossesSplits(ring)))) {
+          : new KeptLog.Need(positions.getOrDefault(group.groupId(), -1L), maxBytes,
+              RingMoments.crossesSplits(ring)))) {
         workers.execute(kept::trim);
       }
     }

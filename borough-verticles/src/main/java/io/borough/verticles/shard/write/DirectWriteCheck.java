@@ -2,7 +2,7 @@ package io.borough.verticles.shard.write;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.command.ClaimKeys;
+import io.borough.impl.command.AnchorKeys;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.OutboxChange;
@@ -12,7 +12,7 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * Refuses what no caller's write contains, unless the caller is hostile: a stored reply or a message, which only turns
- * write, a timer that could neither run nor be removed, and a lease of keys that actors cache. Thread: any.
+ * write, a timer that could neither run nor be removed, and an anchor of keys that actors cache. Thread: any.
  */
 record DirectWriteCheck(byte[] bytes, int maxTimerBytes, boolean isExactImport)
     implements EncodedCommand.Visitor<RuntimeException> {
@@ -73,16 +73,16 @@ record DirectWriteCheck(byte[] bytes, int maxTimerBytes, boolean isExactImport)
   }
 
   @Override
-  public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) {
-    if (!ClaimKeys.mayBeLeased(Buffer.buffer(keyLength).appendBytes(bytes, key, keyLength))) {
+  public void putAnchor(int key, int keyLength, int value, int valueLength, long ttlMs) {
+    if (!AnchorKeys.mayBeAnchored(Buffer.buffer(keyLength).appendBytes(bytes, key, keyLength))) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the write has a lease whose key is not that of a blob's chunks");
     }
   }
 
   @Override
-  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease) {
-    if (isLease) {
-      putLease(key, keyLength, value, valueLength, 0);
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor) {
+    if (isAnchor) {
+      putAnchor(key, keyLength, value, valueLength, 0);
     }
   }
 

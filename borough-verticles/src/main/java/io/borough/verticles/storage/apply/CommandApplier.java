@@ -164,7 +164,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   }
 
   private byte[] keyOf(Condition condition) {
-    return ImportFlag.isCondition(condition) ? KeyLayout.importMark(prefix) : KeyLayout.key(prefix, condition.key());
+    return ImportFlag.isCondition(condition) ? KeyLayout.importFlag(prefix) : KeyLayout.key(prefix, condition.key());
   }
 
   private boolean hasReply(Buffer requestId) throws RocksDBException {
@@ -364,16 +364,16 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   }
 
   @Override
-  public void putLease(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
+  public void putAnchor(int key, int keyLength, int value, int valueLength, long ttlMs) throws RocksDBException {
     putExpiring(key, keyLength, value, valueLength, KeyLayout.expiryAfter(timeMs, ttlMs), true);
   }
 
   @Override
-  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease)
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor)
       throws RocksDBException {
     if (expiresMs > timeMs) {
-      putExpiring(key, keyLength, value, valueLength, expiresMs, isLease);
-    } else if (isLease) {
+      putExpiring(key, keyLength, value, valueLength, expiresMs, isAnchor);
+    } else if (isAnchor) {
       byte[] first = stored(key, keyLength);
       clear(first, KeyLayout.afterAll(first));
     } else {
@@ -381,11 +381,11 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     }
   }
 
-  private void putExpiring(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease)
+  private void putExpiring(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor)
       throws RocksDBException {
     byte[] stored = stored(key, keyLength);
     expiries.removePointer(db, batch, stored); // so that a key that is written again and again has one pointer
-    expiries.add(batch, stored, expiresMs, isLease);
+    expiries.add(batch, stored, expiresMs, isAnchor);
     batch.beginPut();
     key(key, keyLength);
     int at = batch.keyOrValue(KeyLayout.EXPIRING_HEADER_BYTES + valueLength);

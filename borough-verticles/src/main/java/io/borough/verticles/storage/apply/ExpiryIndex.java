@@ -34,7 +34,7 @@ public final class ExpiryIndex {
   public static final long MAX_READ_BYTES = 4 << 20;
 
   private static final byte[] NOTHING = {};
-  private static final byte[] LEASE = {1};
+  private static final byte[] ANCHOR = {1};
 
   private final Expiring kind;
   private final ReadOptions uncached;
@@ -92,9 +92,9 @@ public final class ExpiryIndex {
     return nextMs;
   }
 
-  /** Returns whether the value of a pointer, which may be null, says that its entry is a lease. */
-  public static boolean isLease(byte[] pointerValue) {
-    return Arrays.equals(pointerValue, LEASE);
+  /** Returns whether the value of a pointer, which may be null, says that its entry is an anchor. */
+  public static boolean isAnchor(byte[] pointerValue) {
+    return Arrays.equals(pointerValue, ANCHOR);
   }
 
   /**
@@ -118,11 +118,11 @@ public final class ExpiryIndex {
   /**
    * Adds a pointer as above.
    *
-   * @param isLease whether the entry's expiry also removes the keys that begin with its key
+   * @param isAnchor whether the entry's expiry also removes the keys that begin with its key
    */
-  void add(RawWriteBatch changes, byte[] key, long expiresMs, boolean isLease) {
+  void add(RawWriteBatch changes, byte[] key, long expiresMs, boolean isAnchor) {
     byte[] pointer = kind.pointer(expiresMs, key);
-    changes.put(pointer, isLease ? LEASE : NOTHING);
+    changes.put(pointer, isAnchor ? ANCHOR : NOTHING);
     if (added != null) {
       added.stage(pointer);
     }
@@ -158,11 +158,11 @@ public final class ExpiryIndex {
         last = pointer;
         byte[] key = kind.pointedTo(pointer);
         if (!mayBeStale || expiryOf(db, key) == expiresMs) {
-          boolean isLease = isLease(pointers.value());
+          boolean isAnchor = isAnchor(pointers.value());
           if (recorded != null) {
-            recorded.expired(key, isLease);
+            recorded.expired(key, isAnchor);
           }
-          if (isLease) {
+          if (isAnchor) {
             changes.deleteRange(key, KeyLayout.afterAll(key));
           } else {
             changes.delete(key);

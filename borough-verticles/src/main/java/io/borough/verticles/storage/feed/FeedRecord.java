@@ -40,9 +40,9 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
   /**
    * A key that has expired.
    *
-   * @param isLease whether all keys that begin with it were removed too
+   * @param isAnchor whether all keys that begin with it were removed too
    */
-  public record Expired(String partition, Buffer key, boolean isLease) {}
+  public record Expired(String partition, Buffer key, boolean isAnchor) {}
 
   /** Returns whether a feed can have a change from this record. */
   public boolean hasChanges() {
@@ -68,7 +68,7 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     for (int number : writes) {
       wire.int32(number);
     }
-    return wire.list(expired, (out, each) -> out.text(each.partition()).bytes(each.key()).bool(each.isLease()))
+    return wire.list(expired, (out, each) -> out.text(each.partition()).bytes(each.key()).bool(each.isAnchor()))
         .takeBytes();
   }
 
@@ -158,8 +158,8 @@ public record FeedRecord(long term, long index, long timeMs, long timeOfDayMs, l
     }
 
     /** Notes the stored key of an entry that expires. */
-    public void expired(byte[] stored, boolean isLease) {
-      expired.add(new Expired(KeyLayout.partition(stored), KeyLayout.userKey(stored), isLease));
+    public void expired(byte[] stored, boolean isAnchor) {
+      expired.add(new Expired(KeyLayout.partition(stored), KeyLayout.userKey(stored), isAnchor));
     }
 
     /** Returns the record of an entry that has led to this state. */

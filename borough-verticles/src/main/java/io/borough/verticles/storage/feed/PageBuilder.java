@@ -109,7 +109,7 @@ final class PageBuilder implements EncodedCommand.Visitor<RuntimeException> {
       if (isWanted(expired.partition(), record.revision())) {
         byte[] name = expired.partition().getBytes(StandardCharsets.UTF_8);
         page.begin(record.revision(), record.timeOfDayMs(), name, 0, name.length);
-        expire(expired.key(), expired.isLease());
+        expire(expired.key(), expired.isAnchor());
         page.end(null);
       }
     }
@@ -135,8 +135,8 @@ final class PageBuilder implements EncodedCommand.Visitor<RuntimeException> {
         && (to == null || Arrays.compareUnsigned(bytes, key, key + length, to, 0, to.length) < 0);
   }
 
-  private void expire(Buffer key, boolean isLease) {
-    if (isLease) {
+  private void expire(Buffer key, boolean isAnchor) {
+    if (isAnchor) {
       clear(key, KeyRange.prefix(key).endExclusive());
     } else if (isWanted(key.getBytes(), 0, key.length())) {
       page.delete(key.getBytes(), 0, key.length(), true);
@@ -172,11 +172,11 @@ final class PageBuilder implements EncodedCommand.Visitor<RuntimeException> {
   }
 
   @Override
-  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease) {
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor) {
     if (expiresMs > timeMs) {
       addPut(key, keyLength, value, valueLength, expiresMs);
     } else {
-      expire(part(key, keyLength), isLease); // as the store does with what has expired before it is written
+      expire(part(key, keyLength), isAnchor); // as the store does with what has expired before it is written
     }
   }
 

@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
  * 0E and 0F                           erasures: see {@link ErasureLayout}
  * 10                                  changes of outboxes and tasks: see {@link JournalLayout}
  * 12 | int64 when it expires | NAME | key       -> nothing; since format 3
- *                                     or 01 when the entry is a lease; since feature level 9
+ *                                     or 01 when the entry is an anchor; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
  * </pre>
@@ -221,7 +221,7 @@ public final class KeyLayout {
   }
 
   /** Returns the stored key of a partition's {@link ImportFlag}. */
-  public static byte[] importMark(byte[] prefix) {
+  public static byte[] importFlag(byte[] prefix) {
     return timer(prefix, Buffer.buffer(ImportFlag.ID));
   }
 

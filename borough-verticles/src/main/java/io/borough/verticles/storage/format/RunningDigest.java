@@ -9,14 +9,14 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * A chain of digests of what a replica has applied: each entry's index, bytes and results are added to the digest
+ * The digest of what a replica has applied: each entry's index, bytes and results are added to the digest
  * before. Part of the data format: replicas of different versions must compute the same digests.
  *
  * <p>It keeps the digests at every {@value #EVERY}th index. These indexes are the same on every replica, even after
  * restarts and installed snapshots. Thread: changes come one at a time, questions from any thread.
  */
 public final class RunningDigest {
-  /** The digest of a state that is older than the chain. It is never compared. */
+  /** The digest of a state that is older than the running digest. It is never compared. */
   public static final long NONE = 0;
 
   /** The digest of a state before the first entry. */

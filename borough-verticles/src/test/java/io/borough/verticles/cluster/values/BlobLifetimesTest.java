@@ -110,9 +110,9 @@ public class BlobLifetimesTest {
     assertThat(entries(replaced)).hasSize(1 + 16);
   }
 
-  /** The head has the smaller key, so it expires first; and the lease comes before the key that a reader seeks. */
+  /** The head has the smaller key, so it expires first; and the anchor comes before the key that a reader seeks. */
   @Test
-  void theLeaseOfABlobHasItsHeadsTimeAndLiesBetweenHeadAndChunks() {
+  void theAnchorOfABlobHasItsHeadsTimeAndLiesBetweenHeadAndChunks() {
     assertThat(NODE.http().send("PUT", "/partitions/layout/blobs/film?ttlMs=3600000", "bytes").status()).isEqualTo(204);
     List<Entry> stored = entries(NODE.borough().partition("layout"));
     Buffer id = stored.get(0).value().getBuffer(1, 17);

@@ -150,7 +150,7 @@ public class CachedValuesTest {
   }
 
   @Test
-  void aTurnMissesWhatHasExpiredByItselfOrWithABlobsLease() {
+  void aTurnMissesWhatHasExpiredByItselfOrWithABlobsAnchor() {
     Buffer direct = Buffer.buffer("direct");
     Buffer blob = Buffer.buffer("blob");
     await(partition().put(direct, ONE, SOON));
@@ -170,7 +170,7 @@ public class CachedValuesTest {
 
   /** Its expiry would remove keys that actors cache. */
   @Test
-  void aLeaseThatIsNoBlobsIsNotImported() {
+  void anAnchorThatIsNoBlobsIsNotImported() {
     assertThat(failure(importLine("{\"type\":\"lease\",\"key\":\"k\",\"expires\":\"2100-01-01T00:00:00Z\"}")))
         .hasMessageContaining("a lease whose key is not that of a blob's chunks");
   }

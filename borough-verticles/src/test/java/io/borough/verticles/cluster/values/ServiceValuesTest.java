@@ -223,7 +223,7 @@ public class ServiceValuesTest {
 
   /** The class of such a view does not tell the type of its elements. */
   @Test
-  void theValuesOfAMapKeepTheirTypeMarks() {
+  void theValuesOfAMapKeepTheirTypeIds() {
     Event sale = new Sale(LONG_DECIMAL, 1);
     assertThat(await(desk.values(List.of(sale)))).containsExactly(sale);
     assertThat(await(desk.values(new TreeMap<>(Map.of(1, sale)).values()))).containsExactly(sale);

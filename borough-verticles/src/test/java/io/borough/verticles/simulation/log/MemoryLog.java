@@ -58,8 +58,8 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
   private final ReplicaFiles files;
   private final LogApplier applier;
   private final RaftMember member;
-  private final Lane submitting;
-  private final Lane applying;
+  private final LogThread submitting;
+  private final LogThread applying;
   private final int entriesPerSnapshot;
   private final AppendedEntries appended = new AppendedEntries();
   private final Queue<Pending> pending = new ArrayDeque<>(); // of the present leadership
@@ -80,8 +80,8 @@ final class MemoryLog implements ShardLog, RaftMember.StateMachine {
     this.random = group.random;
     this.files = files;
     this.entriesPerSnapshot = 100 << random.nextInt(6);
-    this.submitting = new Lane(group, host.life, () -> host.logs.submitDelay(config.nodeId()));
-    this.applying = new Lane(group, host.life, () -> host.logs.applyDelay(config.nodeId()));
+    this.submitting = new LogThread(group, host.life, () -> host.logs.submitDelay(config.nodeId()));
+    this.applying = new LogThread(group, host.life, () -> host.logs.applyDelay(config.nodeId()));
     this.applier = new LogApplier(new ReplicaClock(config.clock()), listener);
     applier.continueFrom(files.store);
     this.member = new RaftMember(group, config.peerId(), initialVoters, host.life, config.options(), this);

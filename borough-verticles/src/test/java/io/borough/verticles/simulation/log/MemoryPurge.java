@@ -108,8 +108,8 @@ final class MemoryPurge implements ShardStore.Purge {
     }
     boolean isKept = host.config.keptLogBytes() > 0 && !member.group.shard.isSystem()
         && (!patience.hasPassed() || RingMoments.crossesSplits(host.routes.ring()))
-        && host.routes.ring().moments().marks().stream()
-            .noneMatch(mark -> mark.groupId().equals(groupId) && mark.index() >= index);
+        && host.routes.ring().moments().positions().stream()
+            .noneMatch(position -> position.groupId().equals(groupId) && position.index() >= index);
     return isKept ? new PurgeWait(PurgeReason.KEPT_FOR_BACKUP) : null;
   }
 

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
 /**
  * Reads every byte of a data folder and reports what is wrong with it. Writes nothing. One thread; blocks on the disk.
  *
- * <p>Files that begin with a dot in {@code shards}, other than the marks of replicas, are left over from a deletion. So
- * are databases and parts of snapshots that are not in use. A node deletes them when it starts, and nothing here reads
- * them. Only a recovery reads the seeds of splits.
+ * <p>Files that begin with a dot in {@code shards}, other than the markers of replicas, are left over from a deletion.
+ * So are databases and parts of snapshots that are not in use. A node deletes them when it starts, and nothing here
+ * reads them. Only a recovery reads the seeds of splits.
  */
 public final class FolderVerifier {
   private static final Pattern GROUP = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");

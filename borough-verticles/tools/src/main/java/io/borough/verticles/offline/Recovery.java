@@ -56,7 +56,7 @@ public final class Recovery {
 
   private final RecoveryPlan plan;
   private final Integer redundancy;
-  private boolean hasTaskSettings; // whether a store has their entry, whose mark only the lost rings may have had
+  private boolean hasTaskSettings; // whether a store has their entry, whose flag only the lost rings may have had
 
   private Recovery(RecoveryPlan plan, Integer redundancy) {
     this.plan = plan;

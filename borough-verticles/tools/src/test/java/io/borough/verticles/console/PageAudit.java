@@ -37,12 +37,12 @@ public final class PageAudit {
       browser.resize(width, 900);
       for (boolean dark : List.of(true, false)) {
         browser.preferDark(dark);
-        String view = name + "-" + width + (dark ? "-dark" : "-light");
-        user.strings(FLAWS).forEach(flaw -> flaws.add(view + " " + flaw));
+        String variant = name + "-" + width + (dark ? "-dark" : "-light");
+        user.strings(FLAWS).forEach(flaw -> flaws.add(variant + " " + flaw));
         if (Boolean.getBoolean("borough.screenshots")) {
           browser.resize(width, browser.script("return document.body.scrollHeight", Long.class).intValue());
           browser.script("return new Promise(drawn => setTimeout(() => drawn(), 200))", Void.class);
-          browser.screenshot("console-" + view);
+          browser.screenshot("console-" + variant);
           browser.resize(width, 900);
         }
       }

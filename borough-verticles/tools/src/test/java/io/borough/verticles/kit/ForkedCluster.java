@@ -164,12 +164,12 @@ public final class ForkedCluster implements AutoCloseable {
       return this;
     } catch (ConditionTimeoutException e) {
       List<ForkedNode> alive = nodes.stream().filter(ForkedNode::isAlive).toList();
-      throw new AssertionError(Stream.concat(alive.stream().map(ForkedCluster::viewOf),
+      throw new AssertionError(Stream.concat(alive.stream().map(ForkedCluster::reportOf),
           alive.stream().map(ForkedCluster::lastLinesOf)).collect(Collectors.joining("\n", "not settled:\n", "")), e);
     }
   }
 
-  private static String viewOf(ForkedNode node) {
+  private static String reportOf(ForkedNode node) {
     RingInfo ring = node.api().ring();
     return node.nodeId() + " sees epoch " + ring.epoch() + ", "
         + ring.nodes().stream().map(each -> each.nodeId() + " " + each.state()).toList() + ", "

@@ -76,7 +76,7 @@ final class GatewayFacts {
       response.headers().firstValue("content-type").ifPresent(type -> fact.accept("type " + type.split(";")[0]));
       if (script.call().startsWith("GET /metrics?")) {
         describeMetrics(body, (name, text) -> {
-          if (script.marks().contains(name)) {
+          if (script.markers().contains(name)) {
             fact.accept(name + ": " + text);
           }
         });

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A line of {@code requests.txt} or {@code commands.txt}: a call, and after {@code " ~ "} marks that say how to read
+ * A line of {@code requests.txt} or {@code commands.txt}: a call, and after {@code " ~ "} markers that say how to read
  * its answer. A name in braces within the call is a placeholder ({@link ReleasedProgram}).
  *
  * <ul>
@@ -14,17 +14,18 @@ import java.util.Optional;
  *   <li>{@code until=TEXT}: as {@code events}, for a response without an end. It is read up to a line with the text.
  *   <li>{@code again}: the command is run until its answer is not {@code UNAVAILABLE}. A slow machine abandons splits.
  *   <li>After {@code GET /metrics?...}: the names of the metrics that are described.
- *   <li>Any other mark names a field of JSON whose value differs between runs. Only its presence is described.
+ *   <li>Any other marker names a field of JSON whose value differs between runs. Only its presence is described.
  * </ul>
  *
- * <p>{@link TableFacts} has the marks of {@code table-commands.txt}.
+ * <p>{@link TableFacts} has the markers of {@code table-commands.txt}.
  */
-record ScriptLine(String call, List<String> marks) {
+record ScriptLine(String call, List<String> markers) {
   private static final String UNTIL = "until=";
 
   static ScriptLine parse(String line) {
-    String[] callAndMarks = line.split(" ~ ", 2);
-    return new ScriptLine(callAndMarks[0], callAndMarks.length == 1 ? List.of() : List.of(callAndMarks[1].split(" ")));
+    String[] callAndMarkers = line.split(" ~ ", 2);
+    return new ScriptLine(callAndMarkers[0],
+        callAndMarkers.length == 1 ? List.of() : List.of(callAndMarkers[1].split(" ")));
   }
 
   /** Returns a part of a call with the texts of its placeholders. */
@@ -37,22 +38,23 @@ record ScriptLine(String call, List<String> marks) {
   }
 
   boolean describesBody() {
-    return !marks.contains("head") && !call.equals("GET /metrics");
+    return !markers.contains("head") && !call.equals("GET /metrics");
   }
 
   boolean awaitsCluster() {
-    return marks.contains("again");
+    return markers.contains("again");
   }
 
   boolean hasEvents() {
-    return marks.contains("events") || until().isPresent();
+    return markers.contains("events") || until().isPresent();
   }
 
   Optional<String> until() {
-    return marks.stream().filter(mark -> mark.startsWith(UNTIL)).map(mark -> mark.substring(UNTIL.length())).findAny();
+    return markers.stream().filter(marker -> marker.startsWith(UNTIL)).map(marker -> marker.substring(UNTIL.length()))
+        .findAny();
   }
 
   boolean varies(String field) {
-    return marks.contains(field);
+    return markers.contains(field);
   }
 }

@@ -59,7 +59,9 @@ public final class TaskLimitsClient {
     return partition.get(TaskSettings.key()).map(TaskSettings::of);
   }
 
-  /** Reads the settings, and has the ring marked if an import has brought some. The next read repeats a failed mark. */
+  /**
+   * Reads the settings, and sets the ring's flag if an import has brought some. If that fails, the next read sets it.
+   */
   public Future<TaskSettings> settingsToFollow() {
     return settings().andThen(read -> {
       if (read.succeeded() && !read.result().byName().isEmpty()) {

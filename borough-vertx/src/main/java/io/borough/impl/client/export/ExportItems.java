@@ -32,7 +32,7 @@ public final class ExportItems {
     }
     entries++;
     long expiresMs = item.expiresMs() == 0 ? 0 : item.expiresMs() + clockLagMs;
-    return kind == ExportItem.LEASE ? new ExportLine.Lease(key, expiresMs)
+    return kind == ExportItem.ANCHOR ? new ExportLine.Anchor(key, expiresMs)
         : new ExportLine.Entry(key, item.value(), expiresMs);
   }
 

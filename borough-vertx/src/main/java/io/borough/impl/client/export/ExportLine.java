@@ -32,7 +32,7 @@ public sealed interface ExportLine {
   /** The names of the kinds of a timer's body, at the numbers that {@link io.borough.codec.BodyCodec} gives them. */
   List<String> BODY_KINDS = List.of("none", "bytes", "text", "object", "array", "typed");
 
-  /** Returns the key of an entry, a lease or a task, or the id of a timer; empty for other lines. */
+  /** Returns the key of an entry, an anchor or a task, or the id of a timer; empty for other lines. */
   default Buffer key() {
     return Buffer.buffer(this instanceof Timer timer ? timer.id() : "");
   }
@@ -60,7 +60,7 @@ public sealed interface ExportLine {
   record Entry(Buffer key, Buffer value, long expiresMs) implements ExportLine {}
 
   /** An empty entry whose expiry also removes the keys that begin with its key, which are the chunks of a blob. */
-  record Lease(Buffer key, long expiresMs) implements ExportLine {}
+  record Anchor(Buffer key, long expiresMs) implements ExportLine {}
 
   /**
    * A timer.

@@ -116,7 +116,7 @@ public final class ExportReader {
       case "header" -> header(fields);
       case "task" -> task(fields);
       case "entry" -> entry(fields);
-      case "lease" -> new ExportLine.Lease(key(fields), fields.time("expires"));
+      case "lease" -> new ExportLine.Anchor(key(fields), fields.time("expires"));
       case "timer" -> timer(fields);
       case "end" -> end(fields);
       default -> throw new IllegalArgumentException("the type " + LineFields.shown(type) + " is unknown");
@@ -167,7 +167,7 @@ public final class ExportReader {
     return key;
   }
 
-  /** The order shows a key that occurs twice, and where the keys of a lease end, without any memory. */
+  /** The order shows a key that occurs twice, and where the keys of an anchor end, without any memory. */
   private void follow(String what, Buffer key) {
     byte[] bytes = key.getBytes();
     int order = lastKey == null ? 1 : Arrays.compareUnsigned(bytes, lastKey);

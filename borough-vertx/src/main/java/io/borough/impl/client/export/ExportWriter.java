@@ -51,10 +51,10 @@ public final class ExportWriter {
       bytes(out, "key", entry.key());
       bytes(out, "value", entry.value());
       time(out, "expires", entry.expiresMs());
-    } else if (line instanceof ExportLine.Lease lease) {
+    } else if (line instanceof ExportLine.Anchor anchor) {
       out.appendString("{\"type\":\"lease\"");
-      bytes(out, "key", lease.key());
-      time(out, "expires", lease.expiresMs());
+      bytes(out, "key", anchor.key());
+      time(out, "expires", anchor.expiresMs());
     } else if (line instanceof ExportLine.Timer timer) {
       timer(out.appendString("{\"type\":\"timer\""), timer);
       if (version >= ExportLine.EXACT_VERSION && timer.stored() != null) {

@@ -86,7 +86,7 @@ public final class ImportDifference {
     }
     endDeletes();
     if (!wanted.equals(now) || now instanceof ExportLine.End
-        || now instanceof ExportLine.Timer timer && timer.id().equals(ImportFlag.ID)) { // a mark may replace it
+        || now instanceof ExportLine.Timer timer && timer.id().equals(ImportFlag.ID)) { // a flag may replace it
       writes.add(wanted, wantedNumber);
     }
     wanted = null;

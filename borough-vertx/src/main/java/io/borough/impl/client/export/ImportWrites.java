@@ -43,7 +43,7 @@ final class ImportWrites {
   private final long clockLagMs;
   private final boolean wasEmpty;
   private final int nameBytes;
-  private final Deque<ExportLine.Lease> openLeases = new ArrayDeque<>(); // each key is a prefix of the one above it
+  private final Deque<ExportLine.Anchor> openAnchors = new ArrayDeque<>(); // each key is a prefix of the one above it
   private final Queue<Waiting> waiting = new ArrayDeque<>(); // of the last line
   private EncodedMutations batch = new EncodedMutations();
   private long batchBytes;
@@ -51,8 +51,8 @@ final class ImportWrites {
   private Command.Condition unchanged; // of an ImportGuard; null without one
   private ImportGuard guard; // of an exact export whose caller has named no state; null otherwise
   private Runnable permit; // null unless the export is exact, so that only its differences are added
-  private Waiting timerWithMarksId; // its change; null for none
-  private long markRevision; // 0 until the first of several commands is written
+  private Waiting timerWithFlagsId; // its change; null for none
+  private long flagRevision; // 0 until the first of several commands is written
   private boolean several; // the export needs more than one command
   private boolean inDoubt; // the outcome of the last command is unknown
   private long batchLine; // the last line that is in a batch
@@ -111,18 +111,18 @@ final class ImportWrites {
   void remove(Mutation removal, int bytes) {
     Waiting next = new Waiting(removal, bytes, 0);
     if (removal instanceof Mutation.RemoveTimer timer && timer.id().toString().equals(ImportFlag.ID)) {
-      timerWithMarksId = next;
+      timerWithFlagsId = next;
     } else {
       waiting.add(next);
     }
   }
 
-  /** Takes a line. A lease is written after its keys, so that its expiry finds all of them. */
+  /** Takes a line. An anchor is written after its keys, so that its expiry finds all of them. */
   void add(ExportLine line, long number) {
     Buffer key = line instanceof ExportLine.Entry entry ? entry.key()
-        : line instanceof ExportLine.Lease lease ? lease.key() : null;
-    while (!openLeases.isEmpty() && !begins(key, openLeases.peek().key())) {
-      ExportLine.Lease ended = openLeases.pop();
+        : line instanceof ExportLine.Anchor anchor ? anchor.key() : null;
+    while (!openAnchors.isEmpty() && !begins(key, openAnchors.peek().key())) {
+      ExportLine.Anchor ended = openAnchors.pop();
       waiting.add(new Waiting(new Mutation.PutUntil(ended.key(), Buffer.buffer(), byLog(ended.expiresMs()), true),
           ended.key().length(), number - 1));
     }
@@ -130,8 +130,8 @@ final class ImportWrites {
       Mutation put = entry.expiresMs() == 0 ? new Mutation.Put(key, entry.value())
           : new Mutation.PutUntil(key, entry.value(), byLog(entry.expiresMs()), false);
       waiting.add(new Waiting(put, key.length() + entry.value().length(), number));
-    } else if (line instanceof ExportLine.Lease lease) {
-      openLeases.push(lease);
+    } else if (line instanceof ExportLine.Anchor anchor) {
+      openAnchors.push(anchor);
     } else if (line instanceof ExportLine.Timer timer) {
       if (timer.stored() != null) {
         permit.run();
@@ -145,12 +145,12 @@ final class ImportWrites {
       Mutation.SetTimer set = new Mutation.SetTimer(timer.key(), stored, timer.nextMs(), byCron);
       Waiting next = new Waiting(set, set.id().length() + counted.length(), number);
       if (timer.id().equals(ImportFlag.ID)) {
-        timerWithMarksId = next;
+        timerWithFlagsId = next;
       } else {
         waiting.add(next);
       }
-    } else if (line instanceof ExportLine.End && timerWithMarksId != null) { // the last command alone may set it
-      waiting.add(timerWithMarksId);
+    } else if (line instanceof ExportLine.End && timerWithFlagsId != null) { // the last command alone may set it
+      waiting.add(timerWithFlagsId);
     }
   }
 
@@ -169,7 +169,7 @@ final class ImportWrites {
       long bytes = waiting.peek().bytes() + MUTATION_BYTES;
       bytes = Math.max(bytes, (bytes + 2L * (nameBytes + STORED_CHANGE_BYTES)) / 8 + 1);
       if (batch.count() > 0
-          && batchBytes + bytes > (markRevision == 0 ? maxBytes : Math.min(maxBytes, LATER_BATCH_BYTES))) {
+          && batchBytes + bytes > (flagRevision == 0 ? maxBytes : Math.min(maxBytes, LATER_BATCH_BYTES))) {
         return false;
       }
       batchBytes += bytes;
@@ -182,35 +182,35 @@ final class ImportWrites {
   /** Writes a batch that is not the last. */
   Future<Void> writeBatch() {
     several = true;
-    if (markRevision != 0) {
-      return write(List.of(ImportFlag.hasRevision(markRevision)), List.of()).mapEmpty();
+    if (flagRevision != 0) {
+      return write(List.of(ImportFlag.hasRevision(flagRevision)), List.of()).mapEmpty();
     } else if (!wasEmpty && unchanged == null) {
       return Future.failedFuture(notEmpty());
     }
-    Mutation mark =
+    Mutation flag =
         new Mutation.SetTimer(Buffer.buffer(ImportFlag.ID), StoredTimer.of(null, 0).toBuffer(), ImportFlag.AT_MS);
-    Future<Long> first = unchanged != null ? writeFirst(List.of(mark))
+    Future<Long> first = unchanged != null ? writeFirst(List.of(flag))
         : write(List.of(new RangeCondition(Buffer.buffer(), null, 0, 0).toCondition(), ImportFlag.hasRevision(0)),
-            List.of(mark));
+            List.of(flag));
     return first.map(revision -> {
-      markRevision = revision;
+      flagRevision = revision;
       return null;
     });
   }
 
   /** Writes the last batch, when the whole export was read and checked. */
   Future<Void> writeLast() {
-    return (markRevision == 0 ? writeFirst(List.of())
-        : write(List.of(ImportFlag.hasRevision(markRevision)),
+    return (flagRevision == 0 ? writeFirst(List.of())
+        : write(List.of(ImportFlag.hasRevision(flagRevision)),
             List.of(new Mutation.RemoveTimer(Buffer.buffer(ImportFlag.ID), 0)))).mapEmpty();
   }
 
   /** Writes the first command of an import that replaces the partition. */
-  private Future<Long> writeFirst(List<Mutation> marks) {
+  private Future<Long> writeFirst(List<Mutation> flags) {
     List<Command.Condition> conditions = unchanged == null ? List.of()
         : isRewindOfEmpty() ? List.of(unchanged, ImportFlag.NO_OPEN_ERASURE) : List.of(unchanged);
     List<Mutation> first =
-        permit != null ? marks : Stream.concat(Stream.of(new Mutation.Drop()), marks.stream()).toList();
+        permit != null ? flags : Stream.concat(Stream.of(new Mutation.Drop()), flags.stream()).toList();
     return guard == null ? write(conditions, first) : guard.checkRest().compose(same -> write(conditions, first));
   }
 
@@ -226,7 +226,7 @@ final class ImportWrites {
       if (written.failed()) {
         inDoubt = several && written.cause() instanceof UnknownOutcomeException;
         return Future.failedFuture(Failures.of(written.cause()).code() != ErrorCode.REVISION_MISMATCH ? written.cause()
-            : markRevision != 0 ? ErrorCode.REVISION_MISMATCH.failure("the partition was dropped or replaced meanwhile")
+            : flagRevision != 0 ? ErrorCode.REVISION_MISMATCH.failure("the partition was dropped or replaced meanwhile")
             : unchanged == null ? notEmpty() : ImportGuard.changed(partition.name()));
       }
       writtenLine = batchLine;
@@ -254,7 +254,7 @@ final class ImportWrites {
 
   /** Returns the failure of the import: its cause, unless the partition has a part of the import, or may have one. */
   Throwable failureOf(Throwable cause) {
-    if (markRevision == 0 && !inDoubt) {
+    if (flagRevision == 0 && !inDoubt) {
       return cause;
     }
     String why = (cause instanceof BoroughException known ? known.code() + ": " : "") + Failures.messageOf(cause);

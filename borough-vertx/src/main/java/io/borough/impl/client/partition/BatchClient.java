@@ -68,9 +68,9 @@ public final class BatchClient implements WriteBatch {
         bad != null ? 0 : key.length() + value.length());
   }
 
-  /** Writes a lease on the keys that begin with a prefix: see {@link Mutation.PutLease}. */
-  WriteBatch putLease(Buffer prefix, long ttlMs) {
-    return add(new Mutation.PutLease(prefix, Buffer.buffer(), ttlMs), prefix.length());
+  /** Writes an anchor on the keys that begin with a prefix: see {@link Mutation.PutAnchor}. */
+  WriteBatch putAnchor(Buffer prefix, long ttlMs) {
+    return add(new Mutation.PutAnchor(prefix, Buffer.buffer(), ttlMs), prefix.length());
   }
 
   @Override

@@ -37,14 +37,14 @@ import java.util.function.LongPredicate;
  *
  * <p>The key's value is a {@link BlobHead}. The chunks are the values of the keys that follow it: the key, a zero byte,
  * the blob's id and the chunk's number (4 bytes).
- * Until the head is written, the chunks have an {@link UploadClaim}, so that they go when their writer has died. An id
- * begins with the time at which it was made, so that chunks without a lease are found and removed too: by the next
+ * Until the head is written, the chunks have an {@link UploadAnchor}, so that they go when their writer has died. An id
+ * begins with the time at which it was made, so that chunks without an anchor are found and removed too: by the next
  * change of the same blob, a day later.
  *
- * <p>A blob with a time to live has a head that expires, and a lease with the same time under the key, a zero byte and
- * the first 15 bytes of the id. Entries of one time expire in the order of their keys, so the head goes first. The key
- * differs from that of the upload's lease, which a late renewal could shorten, and readers seek past it. {@code
- * ClaimKeys} relies on the form of both keys.
+ * <p>A blob with a time to live has a head that expires, and an anchor with the same time under the key, a zero byte
+ * and the first 15 bytes of the id. Entries of one time expire in the order of their keys, so the head goes first. The
+ * key differs from that of the upload's anchor, which a late renewal could shorten, and readers seek past it. {@code
+ * AnchorKeys} relies on the form of both keys.
  *
  * <p>Thread: the one that uses the stream, and the caller's context after its end.
  */
@@ -56,7 +56,7 @@ final class BlobClient {
   private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
 
   private final Partition partition;
-  private final Function<Buffer, UploadClaim> leases; // by the prefix of the chunks
+  private final Function<Buffer, UploadAnchor> anchors; // by the prefix of the chunks
   private final Context context; // the caller's
   private final SizeLimits limits;
   private final Buffer key;
@@ -64,10 +64,10 @@ final class BlobClient {
   private final Environment environment;
   private LongPredicate condition = revision -> true;
 
-  BlobClient(Partition partition, Function<Buffer, UploadClaim> leases, Context context, SizeLimits limits,
+  BlobClient(Partition partition, Function<Buffer, UploadAnchor> anchors, Context context, SizeLimits limits,
       Buffer key, NodeClock clock, Environment environment) {
     this.partition = partition;
-    this.leases = leases;
+    this.anchors = anchors;
     this.context = context;
     this.limits = limits;
     this.clock = clock;
@@ -89,7 +89,7 @@ final class BlobClient {
     return BlobHead.chunksOf(key, id);
   }
 
-  /** Returns the key of the lease that removes the chunks of a blob with a time to live; a prefix of their keys. */
+  /** Returns the key of the anchor that removes the chunks of a blob with a time to live; a prefix of their keys. */
   private Buffer expiryOf(Buffer id) {
     return chunksOf(id.getBuffer(0, id.length() - 1));
   }
@@ -157,7 +157,7 @@ final class BlobClient {
   private final class Writer {
     private final long beganMs = clock.wallMs();
     private final Buffer id = Buffer.buffer().appendLong(beganMs).appendLong(environment.random().nextLong());
-    private final UploadClaim lease = leases.apply(chunksOf(id));
+    private final UploadAnchor anchor = anchors.apply(chunksOf(id));
     private final int chunkBytes = Math.min(CHUNK_BYTES, limits.maxValueBytes());
     private final int batchBytes = Math.max(chunkBytes, Math.min(BATCH_BYTES, limits.maxBatchBytes() / 2));
     private final List<Buffer> waiting = new ArrayList<>(); // the chunks of the next batch; the last may not be full
@@ -173,7 +173,7 @@ final class BlobClient {
 
     Future<Long> write(ReadStream<Buffer> stream) {
       Promise<Void> read = Promise.promise();
-      lease.lost().onSuccess(code -> read.tryFail(code == ErrorCode.STOPPED
+      anchor.lost().onSuccess(code -> read.tryFail(code == ErrorCode.STOPPED
           ? code.failure("the node was stopped during the upload; nothing has changed") : partsRemoved()));
       call(read, () -> {
         Sources.take(stream);
@@ -184,7 +184,7 @@ final class BlobClient {
       });
       return read.future()
           .compose(ended -> waiting.isEmpty() ? written : writeWaiting())
-          .andThen(ended -> lease.stop()) // it outlasts the transaction, which a renewal would make run again
+          .andThen(ended -> anchor.stop()) // it outlasts the transaction, which a renewal would make run again
           .compose(revision -> partition.transact(this::publish))
           .recover(cause -> {
             call(read, stream::pause);
@@ -241,13 +241,13 @@ final class BlobClient {
     /** Writes the waiting chunks after the batches before them. */
     private Future<Long> writeWaiting() {
       if (chunks == 0) {
-        written = lease.acquire().recover(Writer::partFailure);
+        written = anchor.acquire().recover(Writer::partFailure);
       }
       WriteBatch batch = partition.batch();
       waiting.forEach(chunk -> batch.put(chunksOf(id).appendInt(chunks++), chunk));
       waiting.clear();
       unsent.add(batch);
-      written = written.compose(former -> lease.guard(unsent.remove()).write().recover(Writer::partFailure));
+      written = written.compose(former -> anchor.guard(unsent.remove()).write().recover(Writer::partFailure));
       return written;
     }
 
@@ -278,12 +278,12 @@ final class BlobClient {
     }
 
     private Future<Long> publish(Transaction transaction) {
-      Buffer firstKey = lease.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
+      Buffer firstKey = anchor.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
       return replaced(transaction).compose(former -> transaction.get(firstKey).map(first -> {
         if (first == null && chunks > 0) {
           throw partsRemoved();
         }
-        if (lease.isAcquired()) {
+        if (anchor.isAcquired()) {
           transaction.delete(firstKey);
         }
         clearFormer(transaction, former, beganMs);
@@ -292,7 +292,7 @@ final class BlobClient {
           transaction.put(key, head);
         } else {
           transaction.put(key, head, ttl);
-          ((TransactionClient) transaction).putLease(expiryOf(id), SizeLimits.ttlMs(ttl));
+          ((TransactionClient) transaction).putAnchor(expiryOf(id), SizeLimits.ttlMs(ttl));
         }
         return bytes;
       }));

@@ -199,16 +199,16 @@ public final class PartitionClient implements Partition {
     BoroughException bad = BlobClient.refusal(calls.limits(), key);
     try {
       return bad != null ? calls.failed(bad)
-          : use.apply(new BlobClient(this, this::lease, CallerContext.of(calls.vertx()), calls.limits(), key,
+          : use.apply(new BlobClient(this, this::anchor, CallerContext.of(calls.vertx()), calls.limits(), key,
           calls.clock(), calls.environment()));
     } catch (BoroughException e) { // not started, or stopped
       return calls.failed(e);
     }
   }
 
-  /** Returns a lease, not acquired yet, on the keys that begin with a prefix. */
-  UploadClaim lease(Buffer prefix) {
-    return new UploadClaim(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs());
+  /** Returns an anchor, not acquired yet, on the keys that begin with a prefix. */
+  UploadAnchor anchor(Buffer prefix) {
+    return new UploadAnchor(calls, CallerContext.of(calls.vertx()), prefix, calls.timeoutMs());
   }
 
   @Override

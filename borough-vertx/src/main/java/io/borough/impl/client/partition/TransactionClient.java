@@ -192,9 +192,9 @@ final class TransactionClient implements Transaction {
     return noted(() -> own.put(ownKey, ownValue));
   }
 
-  /** Writes a lease on the keys that begin with a prefix, as {@link BatchClient#putLease} does. */
-  void putLease(Buffer prefix, long ttlMs) {
-    batch.putLease(prefix, ttlMs);
+  /** Writes an anchor on the keys that begin with a prefix, as {@link BatchClient#putAnchor} does. */
+  void putAnchor(Buffer prefix, long ttlMs) {
+    batch.putAnchor(prefix, ttlMs);
     noted(() -> own.put(prefix, Buffer.buffer()));
   }
 

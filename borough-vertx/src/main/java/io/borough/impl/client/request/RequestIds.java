@@ -26,7 +26,7 @@ public final class RequestIds {
    */
   public static String ofKey(String key, int featureLevel) {
     String bare = bare(key);
-    if (featureLevel < FeatureLevel.LEASES && !bare.isEmpty() && isValid(key)) {
+    if (featureLevel < FeatureLevel.ANCHORS && !bare.isEmpty() && isValid(key)) {
       return key;
     }
     return isValid(bare) ? bare

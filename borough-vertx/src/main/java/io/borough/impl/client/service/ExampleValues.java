@@ -110,25 +110,25 @@ final class ExampleValues {
       return valueOf(only.getType());
     }
     BeanDescription bean = mapper.getDeserializationConfig().introspect(type);
-    JsonTypeInfo marks = bean.getClassAnnotations().get(JsonTypeInfo.class);
-    if (marks != null && marks.use() != JsonTypeInfo.Id.NONE) {
-      return markedOf(bean, marks);
+    JsonTypeInfo typeIds = bean.getClassAnnotations().get(JsonTypeInfo.class);
+    if (typeIds != null && typeIds.use() != JsonTypeInfo.Id.NONE) {
+      return subtypeOf(bean, typeIds);
     }
     return type.isAbstract() ? null : addFields(new JsonObject(), bean);
   }
 
   /** Returns an object of the first class that a type permits, if its values name their class in a field. */
-  private JsonObject markedOf(BeanDescription declared, JsonTypeInfo marks) {
+  private JsonObject subtypeOf(BeanDescription declared, JsonTypeInfo typeIds) {
     DeserializationConfig config = mapper.getDeserializationConfig();
     NamedType first = mapper.getSubtypeResolver().collectAndResolveSubtypesByTypeId(config, declared.getClassInfo())
         .stream().filter(each -> each.hasName() && !Modifier.isAbstract(each.getType().getModifiers()))
         .min(Comparator.comparing(NamedType::getName)).orElse(null);
     boolean inField =
-        marks.include() == JsonTypeInfo.As.PROPERTY || marks.include() == JsonTypeInfo.As.EXISTING_PROPERTY;
-    if (first == null || marks.use() != JsonTypeInfo.Id.NAME || !inField) {
+        typeIds.include() == JsonTypeInfo.As.PROPERTY || typeIds.include() == JsonTypeInfo.As.EXISTING_PROPERTY;
+    if (first == null || typeIds.use() != JsonTypeInfo.Id.NAME || !inField) {
       return null;
     }
-    String field = marks.property().isEmpty() ? marks.use().getDefaultPropertyName() : marks.property();
+    String field = typeIds.property().isEmpty() ? typeIds.use().getDefaultPropertyName() : typeIds.property();
     return addFields(new JsonObject().put(field, first.getName()),
         config.introspect(mapper.constructType(first.getType())));
   }

@@ -49,7 +49,7 @@ class ExportFormatTest {
       new ExportLine.Header("cart/ada", 2, 1),
       new ExportLine.Entry(Buffer.buffer(), Buffer.buffer("grüß 😀\t\"\\\r\n"), 0),
       new ExportLine.Entry(Buffer.buffer("a"), Buffer.buffer(new byte[] {0, -1}), AT_MS + 1),
-      new ExportLine.Lease(Buffer.buffer("a\0"), AT_MS),
+      new ExportLine.Anchor(Buffer.buffer("a\0"), AT_MS),
       timer(0, 0, "", ""), timer(1, 100, "", "\0"),
       timer(2, 0, "", "", new PayloadHeader("a", "1"), new PayloadHeader("a", "2")),
       timer(3, 0, "", "{\"n\": 1.50}"), timer(4, 0, "", "[]"), timer(5, 0, "shop.Item", "tea"),

@@ -34,9 +34,9 @@ class ClearBytesTest {
   void theClearsOfFormerTurnsCountWithTheirBounds() {
     Overlay turn = new Overlay();
     turn.clear(RANGE);
-    Overlay chain = new Overlay();
-    chain.add(turn);
-    assertThat(chain.bytes()).isEqualTo(2 * BOUND_BYTES);
+    Overlay pipeline = new Overlay();
+    pipeline.add(turn);
+    assertThat(pipeline.bytes()).isEqualTo(2 * BOUND_BYTES);
   }
 
   /** A batch counts no bounds for such a range. */

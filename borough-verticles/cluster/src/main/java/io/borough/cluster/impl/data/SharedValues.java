@@ -38,7 +38,7 @@ public final class SharedValues {
   private final Context context;
   private final RecentKeys recentKeys = new RecentKeys();
   private final Set<Class<?>> keyClasses = ConcurrentHashMap.newKeySet(); // the checked ones of the allowed classes
-  private final CallWarnings refusals = new CallWarnings();
+  private final CallWarnings warnings = new CallWarnings();
   private final Map<String, CounterWriter> writers = new HashMap<>(); // of the busy counters; belongs to the context
   private volatile boolean closed;
 
@@ -90,7 +90,7 @@ public final class SharedValues {
   <T> Future<T> call(Partition map, Supplier<Future<T>> work) {
     return call(() -> Future.succeededFuture().compose(none -> work.get()).andThen(result -> {
       if (result.cause() instanceof RejectedException refusal) {
-        refusals.warn("A call of the shared map " + map.name(), refusal);
+        warnings.warn("A call of the shared map " + map.name(), refusal);
       }
     }));
   }
@@ -100,7 +100,7 @@ public final class SharedValues {
     String field = key.comparable() != null && keyClasses.add(key.comparable().getClass())
         ? IgnoredFields.find(key, format) : null;
     if (field != null) {
-      refusals.warn("Equal keys of the class " + key.comparable().getClass().getTypeName(), "may differ in the field "
+      warnings.warn("Equal keys of the class " + key.comparable().getClass().getTypeName(), "may differ in the field "
           + field + ", and then get two entries of a shared map. Let keys hold only what their equals compares");
     }
   }

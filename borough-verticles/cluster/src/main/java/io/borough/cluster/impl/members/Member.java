@@ -114,7 +114,7 @@ public final class Member {
     routes.reportChanges();
     return registration.localOnly() ? Future.succeededFuture() : own.write(registration).onFailure(failure -> {
       directory.unregister(registration);
-      own.mark(registration);
+      own.markChanged(registration);
       routes.reportChanges();
     });
   }

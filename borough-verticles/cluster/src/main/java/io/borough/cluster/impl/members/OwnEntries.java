@@ -68,13 +68,13 @@ final class OwnEntries {
 
   /** Stores or deletes a registration. After a failure it is still written, with a later renewal. */
   Future<Void> write(RegistrationInfo registration) {
-    Future<Void> written = mark(registration).future();
+    Future<Void> written = markChanged(registration).future();
     flush();
     return written;
   }
 
   /** Notes that a registration is to be stored or deleted by the next write. */
-  Promise<Void> mark(RegistrationInfo registration) {
+  Promise<Void> markChanged(RegistrationInfo registration) {
     return unwritten.computeIfAbsent(registration, any -> Promise.promise());
   }
 
@@ -115,7 +115,7 @@ final class OwnEntries {
         takenRenewal.complete();
         taken.values().forEach(Promise::complete);
       } else {
-        taken.forEach((registration, promise) -> mark(registration).future().onComplete(promise));
+        taken.forEach((registration, promise) -> markChanged(registration).future().onComplete(promise));
         renew().onComplete(takenRenewal);
         if (closed != null || !mayRepeat(written.cause())) {
           attempts = 0;
@@ -155,7 +155,7 @@ final class OwnEntries {
       long current = rejected.currentRevision().orElse(0);
       // a higher revision is that of an own write whose outcome was unknown
       if (current < revision) {
-        directory.allOf(self).keySet().stream().filter(each -> !each.localOnly()).forEach(this::mark);
+        directory.allOf(self).keySet().stream().filter(each -> !each.localOnly()).forEach(this::markChanged);
       }
       revision = current;
     } else if (!(failure instanceof UnknownOutcomeException)) {

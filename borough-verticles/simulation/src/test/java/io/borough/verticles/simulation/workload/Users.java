@@ -208,7 +208,7 @@ public final class Users {
     }
 
     private void scheduleNext() {
-      boolean burst = random.nextBoolean() && meanPauseMs < CALM_MS; // so that calls share chains and log entries
+      boolean burst = random.nextBoolean() && meanPauseMs < CALM_MS; // so that calls share pipelines and log entries
       int maxMs = burst ? 2 : meanPauseMs < CALM_MS ? 4 * meanPauseMs : 2 * meanPauseMs;
       within(maxMs, () -> {
         call();

@@ -22,7 +22,7 @@ public record PartitionState(Path file, boolean isPartial, boolean isEmpty, bool
     try (ExportFile in = new ExportFile(export)) {
       in.next();
       for (ExportLine line = in.next(); !(line instanceof ExportLine.End); line = in.next()) {
-        if (line instanceof ExportLine.Timer timer && RewindPlan.isImportMark(timer)) {
+        if (line instanceof ExportLine.Timer timer && RewindPlan.isImportFlag(timer)) {
           return new PartitionState(export, true, false, hasEntries);
         }
         isEmpty &= line instanceof ExportLine.Task;

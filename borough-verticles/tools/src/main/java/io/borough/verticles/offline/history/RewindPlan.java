@@ -94,7 +94,7 @@ public final class RewindPlan {
       ExportLine header = in.next();
       out.write(ExportWriter.bytesOf(header, in.namesTasks() ? ExportLine.TASKS_VERSION : version));
       long count = 0;
-      KeyRange leased = null; // by the last lease that has expired
+      KeyRange anchored = null; // by the last anchor that has expired
       for (ExportLine line = in.next(); !(line instanceof ExportLine.End); line = in.next()) {
         if (line instanceof ExportLine.Timer timer) {
           requireNoImport(timer);
@@ -102,11 +102,11 @@ public final class RewindPlan {
             omitted.add(new Event(Kind.OMITTED_TIMER).timer(timer));
             continue;
           }
-        } else if (leased != null && leased.contains(line.key())) {
+        } else if (anchored != null && anchored.contains(line.key())) {
           continue;
         } else if (expiryOf(line) != 0 && expiryOf(line) <= nowMs) {
           omitted.add(new Event(Kind.EXPIRED_ENTRY).key("key", line.key()).time("at", expiryOf(line)));
-          leased = line instanceof ExportLine.Lease ? KeyRange.prefix(line.key()) : null;
+          anchored = line instanceof ExportLine.Anchor ? KeyRange.prefix(line.key()) : null;
           continue;
         }
         out.write(ExportWriter.bytesOf(line, version));
@@ -116,12 +116,12 @@ public final class RewindPlan {
     }
   }
 
-  static boolean isImportMark(ExportLine.Timer timer) {
+  static boolean isImportFlag(ExportLine.Timer timer) {
     return timer.id().equals(ImportFlag.ID) && timer.dueMs() == ImportFlag.AT_MS;
   }
 
   private static void requireNoImport(ExportLine.Timer timer) {
-    if (isImportMark(timer)) {
+    if (isImportFlag(timer)) {
       throw ErrorCode.INVALID_ARGUMENT.failure("at that time the partition had only a part of an import or a rewind");
     }
   }
@@ -165,7 +165,7 @@ public final class RewindPlan {
   }
 
   private static boolean hasRevision(ExportLine line) {
-    return line instanceof ExportLine.Entry || line instanceof ExportLine.Lease;
+    return line instanceof ExportLine.Entry || line instanceof ExportLine.Anchor;
   }
 
   private String fateOfOpenTasks(ExportFile wanted) {
@@ -219,7 +219,7 @@ public final class RewindPlan {
 
   private static long expiryOf(ExportLine line) {
     return line instanceof ExportLine.Entry entry ? entry.expiresMs()
-        : line instanceof ExportLine.Lease lease ? lease.expiresMs() : 0;
+        : line instanceof ExportLine.Anchor anchor ? anchor.expiresMs() : 0;
   }
 
   public boolean hasChanges() {

@@ -84,7 +84,7 @@ public final class WriteEvents implements EncodedCommand.Visitor<RuntimeExceptio
   }
 
   @Override
-  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isLease) {
+  public void putUntil(int key, int keyLength, int value, int valueLength, long expiresMs, boolean isAnchor) {
     putExpiring(key, keyLength, value, valueLength, expiresMs - write.logTimeMs());
   }
 

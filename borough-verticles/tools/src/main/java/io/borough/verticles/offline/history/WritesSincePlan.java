@@ -38,19 +38,19 @@ public final class WritesSincePlan implements ReplayOfMany.Reader {
 
     private void add(AppliedWrite write) {
       Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-      Set<Kind> ofMark = EnumSet.noneOf(Kind.class);
+      Set<Kind> ofFlag = EnumSet.noneOf(Kind.class);
       WriteEvents.of(write,
-          event -> (ImportFlag.ID.equals(event.toJson().getValue("id")) ? ofMark : kinds).add(event.kind()));
+          event -> (ImportFlag.ID.equals(event.toJson().getValue("id")) ? ofFlag : kinds).add(event.kind()));
       List<Condition> conditions = write.command().conditions();
-      if (kinds.isEmpty() && ofMark.isEmpty()) {
+      if (kinds.isEmpty() && ofFlag.isEmpty()) {
         return;
       } else if (!conditions.contains(ImportFlag.EXACT)) {
         hasOthers = true;
         othersFollowErasure = isErased && !kinds.contains(Kind.ERASE);
         importFollowsErasure &= !kinds.contains(Kind.ERASE);
         isErased |= kinds.contains(Kind.ERASE);
-      } else if (conditions.stream().anyMatch(ImportFlag::isCondition) ? ofMark.contains(Kind.CANCEL_TIMER)
-          : !ofMark.contains(Kind.SET_TIMER)) { // the last write of its import
+      } else if (conditions.stream().anyMatch(ImportFlag::isCondition) ? ofFlag.contains(Kind.CANCEL_TIMER)
+          : !ofFlag.contains(Kind.SET_TIMER)) { // the last write of its import
         imports++;
         importFollowsErasure = isErased;
         othersPrecedeRewind |= hasOthers && imports == 1;

@@ -61,7 +61,7 @@ class RecoverCommandTest {
     try {
       cluster.start(3);
       Partition settings = cluster.node(0).partition(TaskSettings.PARTITION);
-      await(settings.put(TaskSettings.key(), TaskSettings.NONE.toBuffer())); // without their mark in the ring
+      await(settings.put(TaskSettings.key(), TaskSettings.NONE.toBuffer())); // without their flag in the ring
       Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() ->
           await(settings.get(TaskSettings.key(), LOCAL)) != null);
       write(cluster.node(0), 0);
@@ -161,12 +161,12 @@ class RecoverCommandTest {
 
   /** Otherwise the recovered node would run paused tasks until it has read the settings. */
   @Test
-  void theRingGetsTheMarkOfTheTasksSettingsThatOnlyTheLostCopiesKnew() throws IOException {
-    Path unmarked = folder.resolve("unmarked");
-    copy(early, unmarked);
-    assertThat(Run.of("recover", "--data", unmarked.toString(), "--yes").err()).isEmpty();
+  void theRingGetsTheFlagOfTheTasksSettingsThatOnlyTheLostCopiesKnew() throws IOException {
+    Path unflagged = folder.resolve("unflagged");
+    copy(early, unflagged);
+    assertThat(Run.of("recover", "--data", unflagged.toString(), "--yes").err()).isEmpty();
 
-    try (StoppedFolder stopped = StoppedFolder.open(unmarked)) {
+    try (StoppedFolder stopped = StoppedFolder.open(unflagged)) {
       assertThat(stopped.ring(problem -> { }).hasTaskSettings()).isTrue();
     }
   }

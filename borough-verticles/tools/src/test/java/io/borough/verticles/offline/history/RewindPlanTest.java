@@ -93,7 +93,7 @@ class RewindPlanTest {
 
   @Test
   void whatHasExpiredIsLeftOutAndWhatIsEqualIsNoChange() throws IOException {
-    Path past = export("past", entry("a", 1_000), new ExportLine.Lease(buffer("b"), 2_000), entry("b1", 0),
+    Path past = export("past", entry("a", 1_000), new ExportLine.Anchor(buffer("b"), 2_000), entry("b1", 0),
         entry("c", 9_000), entry("ä", 0), timer("a"));
     Path selected = folder.resolve("selected");
     RewindPlan plan = new RewindPlan(20, true);

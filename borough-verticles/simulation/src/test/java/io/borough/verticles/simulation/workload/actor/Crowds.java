@@ -147,7 +147,7 @@ public final class Crowds implements Workload {
         .as("the revisions of the turns").isSorted();
   }
 
-  /** No turn lasts long enough for a second actor, and together they last much longer than a chain. */
+  /** No turn lasts long enough for a second actor, and together they last much longer than a pipeline. */
   private void readsAndDirectWritesPassABusyPartition(ActorDrill drill) {
     List<Future<String>> turns = IntStream.range(1, MAX_QUEUED).mapToObj(each -> drill.turn(slow(45, set("" + each))))
         .toList();

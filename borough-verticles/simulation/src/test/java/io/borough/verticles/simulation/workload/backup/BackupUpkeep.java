@@ -103,10 +103,10 @@ record BackupUpkeep(Users users, BackupHistory history, BackupOptions options) {
       assertThat(history.everBackups).as("the backups without a schedule").hasSize((int) backups);
     }
     if (options.getLogEveryMs() > 0) {
-      assertThat(ring().moments().marks()).as("how far the replicas may purge their logs")
+      assertThat(ring().moments().positions()).as("how far the replicas may purge their logs")
           .usingRecursiveFieldByFieldElementComparatorIgnoringFields("replicas") // leaders may have been reordered
           .isEqualTo(history.everMoments.get(ring().moments().complete().number()).cuts().stream()
-              .map(cut -> RingMoments.Mark.of(ring(), cut.shard(), cut.index())).toList());
+              .map(cut -> RingMoments.LogPosition.of(ring(), cut.shard(), cut.index())).toList());
     }
     assertThat(users.cluster().world().runUntil(this::isReleased, Duration.ofMillis(WORK_MS)))
         .as("whether all holds have ended").isTrue();

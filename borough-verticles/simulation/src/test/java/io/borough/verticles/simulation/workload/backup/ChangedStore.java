@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A view of a store that can only be read, and in which some objects differ.
+ * A wrapper of a store that can only be read, and in which some objects differ.
  *
  * @param changes the bytes of those objects by their names; null for one that is missing
  */

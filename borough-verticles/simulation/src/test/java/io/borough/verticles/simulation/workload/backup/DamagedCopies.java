@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * Does what {@code borough backup verify} does, to a target and to views of it in which one object is damaged or
+ * Does what {@code borough backup verify} does, to a target and to copies of it in which one object is damaged or
  * missing. The intact target has no problem, each damage is named, and no restore passes over one.
  */
 final class DamagedCopies {

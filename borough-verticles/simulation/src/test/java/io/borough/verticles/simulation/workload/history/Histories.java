@@ -39,25 +39,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Two partitions are written by turns and batches. Each write also puts a mark that stays, so the marks' revisions tell
- * which writes took effect, in which order. {@code borough history} lists exactly those of a span of the log, with
+ * Two partitions are written by turns and batches. Each write also puts a marker that stays, so the markers' revisions
+ * tell which writes took effect, in which order. {@code borough history} lists exactly those of a span of the log, with
  * their events and their times. {@code borough export --at} gives the state after the writes
  * that the history lists up to that millisecond. A history fails across a gap.
  */
 public final class Histories implements Workload {
   private static final String PREFIX = "history";
   private static final List<String> PARTITIONS = List.of(PREFIX + "/a", PREFIX + "/b");
-  private static final String MARK = "mark/";
+  private static final String MARKER = "mark/";
   private static final String BRIEF = "brief/"; // of keys that expire
   private static final long CLOCK_ERROR_MS = 1_000;
   private static final long UNKNOWN_MS = Long.MAX_VALUE / 2;
 
-  private final Map<String, Write> writes = new HashMap<>(); // by mark
-  private final Map<String, Long> acknowledgedMs = new TreeMap<>(); // by mark
+  private final Map<String, Write> writes = new HashMap<>(); // by marker
+  private final Map<String, Long> acknowledgedMs = new TreeMap<>(); // by marker
   private Users users;
 
-  /** A write that may take effect. Its steps include the put of its mark. */
-  private record Write(String mark, List<Step> steps, long sentMs) {}
+  /** A write that may take effect. Its steps include the put of its marker. */
+  private record Write(String marker, List<Step> steps, long sentMs) {}
 
   /** A line of a history. */
   private record Listed(long timeMs, long revision, List<Step> steps) {
@@ -89,9 +89,9 @@ public final class Histories implements Workload {
   @Override
   public void start(Users same) {
     Diaries.backUpLog(users);
-    users.repeat("diary", 300, (node, id) -> write(node, pick(PARTITIONS), MARK + id));
+    users.repeat("diary", 300, (node, id) -> write(node, pick(PARTITIONS), MARKER + id));
     users.repeat("refused batch", 2_000, (node, id) -> node.partition(pick(PARTITIONS)).batch()
-        .expect(Buffer.buffer("absent"), 1).put(Buffer.buffer(MARK + id), Buffer.buffer()).write()
+        .expect(Buffer.buffer("absent"), 1).put(Buffer.buffer(MARKER + id), Buffer.buffer()).write()
         .recover(cause -> Failures.of(cause).code() == ErrorCode.REVISION_MISMATCH ? Future.succeededFuture()
             : Future.failedFuture(cause)));
   }
@@ -104,26 +104,26 @@ public final class Histories implements Workload {
     return Life.EPOCH.toEpochMilli() + users.nowMs();
   }
 
-  private Future<?> write(Borough node, String partition, String mark) {
+  private Future<?> write(Borough node, String partition, String marker) {
     String key = "key/" + users.random().nextInt(4);
-    String next = mark + "/next"; // the mark of the turn that this one causes
+    String next = marker + "/next"; // the marker of the turn that this one causes
     int ms = 1 + users.random().nextInt(1_500);
     Step step = switch (users.random().nextInt(10)) {
       case 0 -> Step.of("delete", key, "");
       case 1 -> Step.of("clear", key, pick(List.of(key + "0", "key/9")));
-      case 2 -> new Step("put", BRIEF + mark, mark, ms);
+      case 2 -> new Step("put", BRIEF + marker, marker, ms);
       case 3 -> pick(List.of(new Step("set-timer", "far", next, Diaries.FAR_MS), Step.of("cancel-timer", "far", "")));
-      case 4 -> causing(new Step("set-timer", mark, next, ms), Step.of("end-timer", mark, ""));
-      case 5 -> causing(new Step("start-task", mark, next, ms), Step.of("end-task", mark, ""));
+      case 4 -> causing(new Step("set-timer", marker, next, ms), Step.of("end-timer", marker, ""));
+      case 5 -> causing(new Step("start-task", marker, next, ms), Step.of("end-task", marker, ""));
       case 6 -> causing(Step.of("send", pick(PARTITIONS), next), Step.of("receive", partition, ""));
-      default -> Step.of("put", key, mark);
+      default -> Step.of("put", key, marker);
     };
-    List<Step> steps = expect(mark, step);
+    List<Step> steps = expect(marker, step);
     Future<?> written = step.subject().equals(key) && step.kind().equals("put") && users.random().nextBoolean()
-        ? node.partition(partition).batch().put(Buffer.buffer(key), Buffer.buffer(mark))
-            .put(Buffer.buffer(mark), Buffer.buffer(Diaries.NOBODY)).write()
+        ? node.partition(partition).batch().put(Buffer.buffer(key), Buffer.buffer(marker))
+            .put(Buffer.buffer(marker), Buffer.buffer(Diaries.NOBODY)).write()
         : Diaries.request(node, partition, steps, users.deadline());
-    return written.onSuccess(done -> acknowledgedMs.put(mark, nowMs())).map(step.kind() + " in " + partition);
+    return written.onSuccess(done -> acknowledgedMs.put(marker, nowMs())).map(step.kind() + " in " + partition);
   }
 
   private Step causing(Step cause, Step effect) {
@@ -131,15 +131,15 @@ public final class Histories implements Workload {
     return cause;
   }
 
-  private List<Step> expect(String mark, Step step) {
-    List<Step> steps = List.of(step, Step.of("put", mark, Diaries.NOBODY));
-    writes.put(mark, new Write(mark, steps, nowMs()));
+  private List<Step> expect(String marker, Step step) {
+    List<Step> steps = List.of(step, Step.of("put", marker, Diaries.NOBODY));
+    writes.put(marker, new Write(marker, steps, nowMs()));
     return steps;
   }
 
   @Override
   public String verify(Users same) {
-    List<Step> last = expect(MARK + "last", Step.of("cancel-timer", "far", ""));
+    List<Step> last = expect(MARKER + "last", Step.of("cancel-timer", "far", ""));
     PARTITIONS.forEach(partition -> users.await(node -> Diaries.request(node, partition, last,
         new RequestOptions().setRequestId("last").setTimeoutMs(60_000))));
     users.awaitIdle(PREFIX + "/*");
@@ -147,7 +147,7 @@ public final class Histories implements Workload {
     String partition = pick(PARTITIONS);
     users.eventually(() -> assertThat(list(partition, BRIEF)).as("entries that must expire").isEmpty());
     NavigableMap<Long, Write> truth = new TreeMap<>(); // by revision
-    list(partition, MARK).forEach(entry -> truth.put(entry.revision(), writes.get(entry.key().toString())));
+    list(partition, MARKER).forEach(entry -> truth.put(entry.revision(), writes.get(entry.key().toString())));
     assertThat(truth.values()).as("the writes that took effect").doesNotContainNull();
     Diaries.backUpLog(users);
 
@@ -218,9 +218,9 @@ public final class Histories implements Workload {
         .containsExactlyElementsOf(required);
     for (Listed each : listed) {
       Write write = truth.get(each.revision());
-      assertThat(each.steps()).as("the events of %s", write.mark())
+      assertThat(each.steps()).as("the events of %s", write.marker())
           .containsExactlyInAnyOrderElementsOf(write.steps().stream().map(Step::withoutTime).toList());
-      assertThat(each.timeMs()).as("the time of %s", write.mark())
+      assertThat(each.timeMs()).as("the time of %s", write.marker())
           .isBetween(earliestMs(write), latestMs(write));
     }
     List<String> expired = keysOf(all, "expire");
@@ -232,12 +232,12 @@ public final class Histories implements Workload {
 
   private long earliestMs(Write write) {
     return write.sentMs() - BackupHistory.earlyMs(users.cluster(), BackupHistory.worldMs(write.sentMs()),
-        BackupHistory.worldMs(acknowledgedMs.getOrDefault(write.mark(), nowMs())));
+        BackupHistory.worldMs(acknowledgedMs.getOrDefault(write.marker(), nowMs())));
   }
 
   /** The times of a history do not go back within a log backup, so one late date makes the next writes late. */
   private long latestMs(Write write) {
-    long endMs = acknowledgedMs.getOrDefault(write.mark(), nowMs());
+    long endMs = acknowledgedMs.getOrDefault(write.marker(), nowMs());
     return users.cluster().logs().hasMisdatedEntry(0, BackupHistory.worldMs(endMs)) ? Long.MAX_VALUE
         : endMs + CLOCK_ERROR_MS;
   }

@@ -78,7 +78,7 @@ public final class Programs implements Workload {
     }, ErrorCode.TURN_FAILED, ErrorCode.ACTIVATION_FAILED);
   }
 
-  /** Calls a program. Several of them at once form chains of turns, and share entries of the log. */
+  /** Calls a program. Several of them at once form pipelines of turns, and share entries of the log. */
   private Future<?> callAny(Borough node, ProgramHistory history, int turnsInTen, Map<String, Long> revisions) {
     if (random.nextInt(10) < turnsInTen) {
       Ending ending = random.nextInt(6) > 0 ? Ending.REPLY : Ending.values()[random.nextInt(Ending.values().length)];

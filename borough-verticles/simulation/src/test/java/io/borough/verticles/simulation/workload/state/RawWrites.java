@@ -32,8 +32,8 @@ import java.util.List;
 public final class RawWrites implements Workload {
   private static final String REFUSED = "raw/refused";
   private static final Buffer KEY = Buffer.buffer("k");
-  private static final Buffer LEASE = Buffer.buffer("k").appendBytes(new byte[16]);
-  private static final Buffer PART = LEASE.copy().appendInt(1);
+  private static final Buffer ANCHOR = Buffer.buffer("k").appendBytes(new byte[16]);
+  private static final Buffer PART = ANCHOR.copy().appendInt(1);
   private static final long FUTURE_MS = Instant.parse("2200-01-01T00:00:00Z").toEpochMilli();
 
   private final List<Refusal> refusals = refusals();
@@ -48,7 +48,7 @@ public final class RawWrites implements Workload {
         new Refusal(FORBIDDEN, new Mutation.StoreReply(KEY, KEY, 1_000)),
         new Refusal(FORBIDDEN, new OutboxChange.SetMark("sender", 1)),
         new Refusal(FORBIDDEN, new TaskChange.Start("key", "name", KEY)),
-        new Refusal(INVALID_ARGUMENT, new Mutation.PutLease(KEY, KEY, 1_000)),
+        new Refusal(INVALID_ARGUMENT, new Mutation.PutAnchor(KEY, KEY, 1_000)),
         new Refusal(INVALID_ARGUMENT, new Mutation.PutUntil(KEY, KEY, FUTURE_MS, true)),
         new Refusal(INVALID_ARGUMENT, new Mutation.SetTimer(KEY, KEY, FUTURE_MS)),
         new Refusal(INVALID_ARGUMENT, new Mutation.SetTimer(KEY, once, 0)),
@@ -78,14 +78,14 @@ public final class RawWrites implements Workload {
         putUntil(node, "raw/" + id, users.random().nextBoolean(), users.random().nextBoolean()));
   }
 
-  private static Future<?> putUntil(Borough node, String partition, boolean isLease, boolean hasPassed) {
+  private static Future<?> putUntil(Borough node, String partition, boolean isAnchor, boolean hasPassed) {
     Instant time = Instant.ofEpochMilli(hasPassed ? 1 : FUTURE_MS);
-    return write(node, partition, new Mutation.Put(LEASE, KEY), new Mutation.Put(PART, KEY),
-        new Mutation.PutUntil(LEASE, PART, time.toEpochMilli(), isLease))
+    return write(node, partition, new Mutation.Put(ANCHOR, KEY), new Mutation.Put(PART, KEY),
+        new Mutation.PutUntil(ANCHOR, PART, time.toEpochMilli(), isAnchor))
         .compose(revision -> node.partition(partition).list(new ScanOptions()).map(entries -> {
           Entry part = new Entry(PART, KEY, revision);
           assertThat(entries).as("the entries of %s", partition).isEqualTo(!hasPassed
-              ? List.of(new Entry(LEASE, PART, revision, time), part) : isLease ? List.of() : List.of(part));
+              ? List.of(new Entry(ANCHOR, PART, revision, time), part) : isAnchor ? List.of() : List.of(part));
           return entries.size();
         }));
   }

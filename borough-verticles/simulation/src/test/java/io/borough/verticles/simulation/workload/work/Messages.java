@@ -209,7 +209,7 @@ public final class Messages implements Workload {
     } else if (!fails || plan.failures == ALWAYS || plan.script % 3 == 0) {
       return log.fail(turn, "of a message", !fails);
     }
-    // Only the log finds this failure. The turn is so slow that the sender's next message begins a new chain.
+    // Only the log finds this failure. The turn is so slow that the sender's next message begins a new pipeline.
     Scripts.flood(turn, 2 * MAX_OUTBOX + 1);
     return log.note(turn, null).compose(done -> Vertx.currentContext().owner().timer(260));
   }

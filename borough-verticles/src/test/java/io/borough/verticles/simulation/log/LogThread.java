@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Stands for one thread of a log: runs its tasks in their order, each after a delay that the seed chooses. */
-final class Lane implements Executor {
+final class LogThread implements Executor {
   private static final long USUAL_NANOS = 300_000;
 
   private final RaftGroup group;
@@ -17,7 +17,7 @@ final class Lane implements Executor {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private long freeNanos;
 
-  Lane(RaftGroup group, Life life, Supplier<Duration> extra) {
+  LogThread(RaftGroup group, Life life, Supplier<Duration> extra) {
     this.group = group;
     this.life = life;
     this.extra = extra;

@@ -16,13 +16,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the parts of one upload in their partition for as long as their writer lives. The lease is an entry under the
+ * Keeps the parts of one upload in their partition for as long as their writer lives. The anchor is an entry under the
  * parts' common prefix, which the writer renews. When it expires, the shard removes it together with the parts,
- * whatever has become of the writer. Below the level of {@link Feature#LEASES} there is no lease.
+ * whatever has become of the writer. Below the level of {@link Feature#ANCHORS} there is no anchor.
  *
  * <p>Thread: any.
  */
-final class UploadClaim {
+final class UploadAnchor {
   private static final int TIMEOUTS_OF_SLACK = 5;
   private static final long MIN_SLACK_MS = 5_000; // outlasts an election
   private static final long MAX_SLACK_MS = 60_000;
@@ -40,12 +40,12 @@ final class UploadClaim {
   private volatile Deadline silence;
 
   /**
-   * Makes a lease that is not acquired.
+   * Makes an anchor that is not acquired.
    *
    * @param context the writer's: the renewals end when its verticle is undeployed
    * @param timeoutMs how long a write may take, and therefore a renewal
    */
-  UploadClaim(PartitionCalls partition, Context context, Buffer prefix, long timeoutMs) {
+  UploadAnchor(PartitionCalls partition, Context context, Buffer prefix, long timeoutMs) {
     this.partition = partition;
     this.context = context;
     this.prefix = prefix;
@@ -54,12 +54,12 @@ final class UploadClaim {
     this.ttlMs = timeoutMs + slackMs;
   }
 
-  /** Writes the lease and renews it until {@link #stop}. Succeeds without a lease where the shard has none yet. */
+  /** Writes the anchor and renews it until {@link #stop}. Succeeds without an anchor where the shard has none yet. */
   Future<Long> acquire() {
-    if (!Feature.LEASES.isAvailable(partition.featureLevel())) {
+    if (!Feature.ANCHORS.isAvailable(partition.featureLevel())) {
       return Future.succeededFuture();
     }
-    return new BatchClient(partition).putLease(prefix, ttlMs).write()
+    return new BatchClient(partition).putAnchor(prefix, ttlMs).write()
         .map(revision -> {
           acquired = true;
           renewLater();
@@ -69,7 +69,7 @@ final class UploadClaim {
             ? Future.succeededFuture() : Future.failedFuture(cause));
   }
 
-  /** Completes when the lease has ended before {@link #stop}, with {@code STOPPED} if this node's stop is why. */
+  /** Completes when the anchor has ended before {@link #stop}, with {@code STOPPED} if this node's stop is why. */
   Future<ErrorCode> lost() {
     return lost.future();
   }
@@ -78,13 +78,13 @@ final class UploadClaim {
     return acquired;
   }
 
-  /** Returns the write of a part, which fails with {@code REVISION_MISMATCH} when the lease has ended. */
+  /** Returns the write of a part, which fails with {@code REVISION_MISMATCH} when the anchor has ended. */
   WriteBatch guard(WriteBatch part) {
     silence = partition.deadlineAfter(MAX_SILENCE_MS);
     return acquired ? part.expect(prefix, Partition.PRESENT) : part;
   }
 
-  /** Ends the renewals. One that is on its way does not bring a deleted lease back. */
+  /** Ends the renewals. One that is on its way does not bring a deleted anchor back. */
   void stop() {
     stopped = true;
   }
@@ -109,7 +109,8 @@ final class UploadClaim {
       after(ttlMs, () -> lost.complete(ErrorCode.UNAVAILABLE));
       return;
     }
-    new BatchClient(partition).expect(prefix, Partition.PRESENT).putLease(prefix, ttlMs).write().onComplete(renewed -> {
+    WriteBatch renewal = new BatchClient(partition).expect(prefix, Partition.PRESENT).putAnchor(prefix, ttlMs);
+    renewal.write().onComplete(renewed -> {
       ErrorCode code = renewed.succeeded() ? null : Failures.of(renewed.cause()).code();
       if (code != ErrorCode.REVISION_MISMATCH && code != ErrorCode.STOPPED) {
         renewLater();
