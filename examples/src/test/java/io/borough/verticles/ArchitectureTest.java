@@ -13,6 +13,10 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.flatMapping;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -33,8 +37,15 @@ import io.borough.verticles.bus.OwnVertx;
 import io.borough.verticles.cli.BoroughCommand;
 import io.vertx.core.VerticleBase;
 import java.nio.channels.FileChannel;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -278,6 +289,45 @@ class ArchitectureTest {
             "io.borough.codec", "io.borough.info", "io.borough.web", "io.borough.impl..", "java..", "javax..",
             "io.vertx..", "io.netty..", "com.fasterxml.jackson..")
         .check(classes);
+  }
+
+  /** What only a data node needs belongs in borough-verticles. Each class named here says why it stays. */
+  @Test
+  void theApiReachesEveryClassOfItsJar() {
+    Map<String, Set<String>> unreached = importsWithinTheApiJar();
+    Deque<String> reached = unreached.keySet().stream().filter(name -> !name.startsWith("impl."))
+        .collect(toCollection(ArrayDeque::new));
+    while (!reached.isEmpty()) {
+      reached.addAll(Objects.requireNonNullElse(unreached.remove(reached.pop()), Set.of()));
+    }
+    assertThat(unreached.keySet()).filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
+        .containsExactlyInAnyOrder(
+            "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
+            "impl.message.ChangeWriter", // it shares a private format with ChangeReader
+            "impl.http.StateResponse", // it shares the private framing of feeds
+            "impl.view.ErasedRows"); // it shares the private layout of views
+  }
+
+  /** Returns what each top-level class of borough-vertx uses there, by the names below {@code io.borough}. */
+  private static Map<String, Set<String>> importsWithinTheApiJar() {
+    Pattern ofJar = Pattern.compile("io\\.borough(\\.(options|error|codec|info|web|impl\\..*))?");
+    Predicate<JavaClass> isOfJar = type -> ofJar.matcher(type.getPackageName()).matches();
+    return classes.stream().filter(isOfJar).filter(type -> !type.getSimpleName().equals("package-info"))
+        .collect(groupingBy(ArchitectureTest::topLevelName, TreeMap::new, flatMapping(
+            type -> type.getDirectDependenciesFromSelf().stream()
+                .map(use -> use.getTargetClass().getBaseComponentType()).distinct().filter(isOfJar)
+                .map(ArchitectureTest::topLevelName), toSet())));
+  }
+
+  private static String topLevelName(JavaClass type) {
+    return type.getName().substring("io.borough.".length()).split("\\$")[0];
+  }
+
+  /** A name in a log line, a stack trace or a page then means one class. */
+  @Test
+  void noTwoClassesShareASimpleName() {
+    assertThat(classes.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName)
+        .filter(name -> !name.equals("package-info"))).doesNotHaveDuplicates();
   }
 
   @Test

@@ -1,15 +1,15 @@
 package io.borough.junit5;
 
 import io.borough.Borough;
-import io.borough.impl.schema.AppSchema;
 import io.borough.impl.schema.Difference;
 import io.borough.impl.schema.Difference.Kind;
-import io.borough.impl.schema.SchemaComparison;
-import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.text.Escapes;
-import io.borough.impl.text.SettingsJson;
 import io.borough.impl.text.TextFiles;
 import io.borough.verticles.logging.EscapingLogger;
+import io.borough.verticles.schema.AppSchema;
+import io.borough.verticles.schema.SchemaComparison;
+import io.borough.verticles.schema.SchemaJson;
+import io.borough.verticles.settings.SettingsJson;
 import io.vertx.core.Future;
 import io.vertx.core.json.DecodeException;
 import java.io.IOException;

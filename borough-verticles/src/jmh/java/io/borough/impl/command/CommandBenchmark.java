@@ -2,6 +2,8 @@ package io.borough.impl.command;
 
 import io.borough.verticles.bench.micro.MicroBenchmark;
 import io.borough.verticles.bench.micro.Samples;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.LogEntry;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;

@@ -1,11 +1,11 @@
 package io.borough.verticles.storage;
 
-import io.borough.impl.command.CommandBatch;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.verticles.bench.micro.Samples;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.format.KeyLayout;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.borough.verticles.storage;
 
-import io.borough.impl.command.CommandResult;
 import io.borough.verticles.bench.micro.MicroBenchmark;
+import io.borough.verticles.entry.CommandResult;
 import java.io.IOException;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -10,7 +10,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.client.request.TaskOutcome;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.TaskCondition;
@@ -25,6 +24,7 @@ import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.data.TurnOrigin;
 import io.borough.verticles.actor.queue.RequestQueue;
 import io.borough.verticles.actor.queue.TurnRequest;
+import io.borough.verticles.attempt.TaskOutcome;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 

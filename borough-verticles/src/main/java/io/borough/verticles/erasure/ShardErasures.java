@@ -1,6 +1,5 @@
 package io.borough.verticles.erasure;
 
-import io.borough.impl.async.Chore;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.ErasureStep;
@@ -11,6 +10,7 @@ import io.borough.impl.message.ErasureMessages.LogSearchArc;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.ErasureLedger;
+import io.borough.verticles.chore.Chore;
 import io.borough.verticles.erasure.ErasurePlan.Step;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;

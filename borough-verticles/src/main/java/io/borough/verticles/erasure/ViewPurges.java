@@ -1,9 +1,9 @@
 package io.borough.verticles.erasure;
 
-import io.borough.impl.async.Chore;
 import io.borough.impl.client.admin.ErasureClient;
 import io.borough.impl.command.OpenErasure;
 import io.borough.info.ErasureInfo;
+import io.borough.verticles.chore.Chore;
 import io.borough.verticles.erasure.ErasurePlan.ViewStage;
 import io.vertx.core.Future;
 import java.util.HashMap;

@@ -2,7 +2,6 @@ package io.borough.verticles.gateway;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.IntendedPath;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.access.AccessControl;
 import io.borough.verticles.access.AuditLog;
@@ -16,6 +15,7 @@ import io.borough.verticles.gateway.route.ConsoleRoutes;
 import io.borough.verticles.gateway.route.HeaderRules;
 import io.borough.verticles.gateway.route.OperatorRoutes;
 import io.borough.verticles.gateway.route.PartitionRoutes;
+import io.borough.verticles.gateway.syntax.IntendedPath;
 import io.borough.verticles.gateway.syntax.RawPath;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;

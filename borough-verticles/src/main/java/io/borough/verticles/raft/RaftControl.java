@@ -1,7 +1,7 @@
 package io.borough.verticles.raft;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.server.RatisServer;
 import io.borough.verticles.shard.ShardService;

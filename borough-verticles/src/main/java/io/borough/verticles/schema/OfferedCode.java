@@ -2,7 +2,6 @@ package io.borough.verticles.schema;
 
 import io.borough.ActorCalls.DeclaredState;
 import io.borough.impl.schema.ActorSchema;
-import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.stream.Digests;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.vertx.core.buffer.Buffer;

@@ -1,7 +1,6 @@
 package io.borough.verticles.schema;
 
 import io.borough.impl.schema.ActorSchema;
-import io.borough.impl.schema.SchemaJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

@@ -6,7 +6,6 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.OldForms;
-import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.Consistency;

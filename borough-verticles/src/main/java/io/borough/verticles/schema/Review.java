@@ -4,8 +4,6 @@ import io.borough.impl.schema.ActorSchema;
 import io.borough.impl.schema.Difference;
 import io.borough.impl.schema.Hazard;
 import io.borough.impl.schema.Hazards;
-import io.borough.impl.schema.SchemaComparison;
-import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.topology.NamePattern;
 import io.borough.info.PendingWork;
 import io.borough.verticles.logging.EscapingLogger;

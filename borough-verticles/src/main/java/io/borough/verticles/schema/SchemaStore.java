@@ -5,7 +5,6 @@ import io.borough.ScanOptions;
 import io.borough.WriteBatch;
 import io.borough.error.Failures;
 import io.borough.impl.schema.ActorSchema;
-import io.borough.impl.schema.SchemaJson;
 import io.borough.impl.topology.NamePattern;
 import io.borough.options.Consistency;
 import io.borough.options.ReadOptions;

@@ -2,7 +2,6 @@ package io.borough.verticles.shard;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.ErasureMessages.LogErasureStep;
@@ -15,6 +14,7 @@ import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.BusyPartitions.Work;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;

@@ -1,12 +1,13 @@
 package io.borough.verticles.statemachine;
 
 import io.borough.error.StorageException;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.entry.CommandResult;
+import io.borough.verticles.entry.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -52,7 +53,7 @@ public interface ShardStore {
    * <p>Deterministic: reads only the entry and the store. An index at or below {@link #appliedIndex} changes nothing
    * and returns no results, if its term does not show that the store has applied another entry there.
    *
-   * @param entry an encoded {@link io.borough.impl.command.LogEntry}
+   * @param entry an encoded {@link LogEntry}
    * @return a result for each command, in order; empty for a replay
    * @throws StorageException when the entry was not applied; the store applies nothing more after that
    */
@@ -107,7 +108,7 @@ public interface ShardStore {
   long nextExpiryMs();
 
   /**
-   * Returns when the next timer is due, by the time that {@link io.borough.impl.command.LogEntry#timersMs} returns, or
+   * Returns when the next timer is due, by the time that {@link LogEntry#timersMs} returns, or
    * {@link #NEVER}. The timer may have been removed since.
    */
   long nextTimerMs();

@@ -1,7 +1,7 @@
 package io.borough.verticles.raft;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.shard.time.LedShard;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.borough.verticles.raft;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.StorageException;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.Arc;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.QueueChanges;

@@ -1,6 +1,6 @@
 package io.borough.verticles.simulation;
 
-import io.borough.impl.async.Chores;
+import io.borough.verticles.chore.Chores;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.Field;

@@ -11,14 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandBatch;
-import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.CommandResult.Status;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.CommandResult;
+import io.borough.verticles.entry.CommandResult.Status;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.format.KeyLayout;
 import java.nio.file.Path;

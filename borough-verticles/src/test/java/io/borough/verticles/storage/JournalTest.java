@@ -5,8 +5,6 @@ import static io.borough.verticles.storage.OutboxStoreTest.problemsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandBatch;
-import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.command.TaskChange;
@@ -16,6 +14,8 @@ import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.vertx.core.buffer.Buffer;

@@ -1,8 +1,8 @@
 package io.borough.verticles.storage;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.entry.CommandResult;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

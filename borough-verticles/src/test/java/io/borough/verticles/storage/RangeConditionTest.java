@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.CommandResult.Status;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

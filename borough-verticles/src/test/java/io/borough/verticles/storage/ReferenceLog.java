@@ -1,13 +1,13 @@
 package io.borough.verticles.storage;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandBatch;
-import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.CommandResult;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.apply.SessionTable;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.RunningDigest;

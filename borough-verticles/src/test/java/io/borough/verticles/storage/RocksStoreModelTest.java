@@ -4,7 +4,6 @@ import static io.borough.testing.Ids.busId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
@@ -15,6 +14,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;

@@ -5,11 +5,11 @@ import static io.borough.verticles.storage.StoreFixture.putIf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandBatch;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.topology.ShardId;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.RunningDigest;
 import io.vertx.core.buffer.Buffer;

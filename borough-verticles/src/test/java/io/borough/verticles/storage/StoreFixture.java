@@ -4,7 +4,6 @@ import static io.borough.testing.Ids.busId;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandBatch;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanNext;
@@ -12,6 +11,7 @@ import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
+import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
@@ -13,6 +12,7 @@ import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.FeedOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.history.FeedLog;

@@ -2,13 +2,13 @@ package io.borough.verticles.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireWriter;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.vertx.core.buffer.Buffer;
 import java.util.HexFormat;

@@ -307,7 +307,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
      *
      * @param id 1 to 64 bytes
      * @param timer what the timer is for, encoded
-     * @param atMs when it is due, by the time that {@link LogEntry#timersMs} returns; when negative, so many
+     * @param atMs when it is due, by the time that {@code LogEntry.timersMs} returns; when negative, so many
      *     milliseconds after the entry that applies the write
      * @param byCron whether a caller sets a timer by cron: then one with the same id and schedule only takes the
      *     payload, and keeps its time and its failures

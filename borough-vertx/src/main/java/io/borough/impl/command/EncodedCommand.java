@@ -46,7 +46,7 @@ public final class EncodedCommand {
    *
    * @param level the feature level by whose rules the command is applied
    */
-  EncodedCommand(byte[] bytes, int from, int length, WriteId idBeside, int level) {
+  public EncodedCommand(byte[] bytes, int from, int length, WriteId idBeside, int level) {
     this(bytes, from, length, idBeside, level, Integer.MAX_VALUE); // what is in a log must stay readable
   }
 
@@ -77,7 +77,7 @@ public final class EncodedCommand {
   }
 
   /** Returns what stands in an entry for a command that cannot be read: it has the write's id, and no changes. */
-  static EncodedCommand malformed(WriteId id) {
+  public static EncodedCommand malformed(WriteId id) {
     byte[] nothing = new Command("?", 0, List.of(), List.of()).toBytes();
     EncodedCommand standIn = new EncodedCommand(nothing, 0, nothing.length, id, FeatureLevel.BASE);
     standIn.malformed = true;
@@ -174,12 +174,12 @@ public final class EncodedCommand {
   }
 
   /** Returns whether the id stands inside the command, as in logs of former versions. */
-  boolean holdsId() {
+  public boolean holdsId() {
     return (bytes[start + 1] & Command.FLAG_ID) != 0;
   }
 
   /** Throws {@code NAME_INVALID} when the partition's name is none. */
-  void checkName() {
+  public void checkName() {
     EncodedName.check(bytes, nameAt, nameLength);
   }
 

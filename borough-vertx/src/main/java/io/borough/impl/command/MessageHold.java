@@ -28,7 +28,7 @@ public record MessageHold(long token, int step, int forMs) implements RecordMess
   /**
    * Where a store was right after a step.
    *
-   * @param timeMs the {@link EntryDate} of the step
+   * @param timeMs the {@code EntryDate} of the step
    * @param changedIndex after this entry the store has applied nothing but steps of holds
    */
   public record Position(long term, long index, long revision, long digest, long timeMs, long changedIndex) {}

@@ -9,7 +9,7 @@ import io.borough.impl.wire.RecordMessage;
  * @param drops false when it only purges what the partition has deleted, as for the rows of a view
  * @param revision of the write that began it
  * @param index of that write's log entry
- * @param timeMs the {@link EntryDate} of that entry
+ * @param timeMs the {@code EntryDate} of that entry
  * @param purgeIndex the log index from which the store has no live record with the erased data, so that replicas can
  *     purge its bytes; 0 until a sweep has ended
  */

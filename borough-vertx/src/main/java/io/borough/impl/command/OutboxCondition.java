@@ -50,7 +50,7 @@ public sealed interface OutboxCondition {
 
   /**
    * The partition's outbox must not have more messages than this, with the delayed ones and the dead letters.
-   * Otherwise the command's result is {@link CommandResult.Status#OUTBOX_FULL}.
+   * Otherwise the command's result is {@code CommandResult.Status.OUTBOX_FULL}.
    */
   record HoldsAtMost(long messages) implements OutboxCondition {
     @Override

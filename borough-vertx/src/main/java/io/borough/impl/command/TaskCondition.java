@@ -42,7 +42,7 @@ public sealed interface TaskCondition {
 
   /**
    * The partition must not have more than so many tasks beside those that the command replaces or cancels. Otherwise
-   * the command's result is {@link CommandResult.Status#TASKS_FULL}.
+   * the command's result is {@code CommandResult.Status.TASKS_FULL}.
    *
    * @param changed the distinct keys of the tasks that the command starts or cancels
    */

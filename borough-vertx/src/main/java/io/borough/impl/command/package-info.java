@@ -1,8 +1,7 @@
 /**
- * The entries of the Raft log. Their encoding stays readable for ever; tests pin it with literal bytes.
+ * The commands that callers send and the Raft log stores. Each is one atomic write to one partition. Their encoding
+ * stays readable for ever; tests pin it with literal bytes. The log entries around them are in {@code verticles.entry}.
  *
- * <p>Start with {@link io.borough.impl.command.LogEntry}. A {@link io.borough.impl.command.CommandBatch} groups the
- * {@link io.borough.impl.command.Command}s that gathered while the entry before was in flight; each command is one
- * atomic write to one partition. Values without threads.
+ * <p>Start reading at {@link io.borough.impl.command.Command}. Threads: any.
  */
 package io.borough.impl.command;

@@ -52,7 +52,7 @@ public record Hazard(String pattern, Holder holder, String name, Evidence eviden
   }
 
   /** Returns the verdict of a check that has no data, and assumes that there is some. */
-  Difference withoutData() {
+  public Difference withoutData() {
     Kind kind = evidence == Evidence.BYTES || evidence == Evidence.NONE ? Kind.WARNING
         : isOfState() ? Kind.MISREADS_STATE : Kind.MISREADS_CALLS;
     return new Difference(kind, pattern, isOfState() ? null : name, place, problem, remedy);

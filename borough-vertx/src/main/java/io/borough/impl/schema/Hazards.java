@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Finds the {@link Hazard hazards} among the changes that {@link SchemaComparison} lets pass. Pure. */
+/** Finds the {@link Hazard hazards} among the changes that {@code SchemaComparison} lets pass. Pure. */
 public final class Hazards {
   private static final String OR_MIGRATE = ". Or raise ActorOptions.setVersion and convert it in migrateState";
   private static final String UNTIL_RUNS_END = " until the workflow runs that have stored it have ended";

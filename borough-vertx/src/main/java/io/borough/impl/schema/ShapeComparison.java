@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds what happens when data of one shape is read as another. {@link SchemaComparison} judges the findings. */
-final class ShapeComparison {
+/** Finds what happens when data of one shape is read as another. {@code SchemaComparison} judges the findings. */
+public final class ShapeComparison {
   /** What a change does to data. */
-  enum Effect {
+  public enum Effect {
     /** A field is gone and another one is new, which is taken for a renaming. */
     RENAMED,
     /** Old data is read as something else, without a failure. */
@@ -46,10 +46,10 @@ final class ShapeComparison {
    * @param heirs the fields that may have taken its place
    * @param hidden whether old data may be read as something else, and looks like new data
    */
-  record Finding(Effect effect, String path, String lostField, Set<String> heirs, boolean hidden, String problem,
+  public record Finding(Effect effect, String path, String lostField, Set<String> heirs, boolean hidden, String problem,
       String remedy) {
     /** Returns whether old data is misread, or not read. */
-    boolean isHarmful() {
+    public boolean isHarmful() {
       return List.of(Effect.RENAMED, Effect.MISREAD, Effect.MERGED, Effect.UNREADABLE).contains(effect);
     }
   }
@@ -80,7 +80,7 @@ final class ShapeComparison {
   }
 
   /** Compares a shape of one schema with a shape of a newer one. A type that occurs twice is reported once. */
-  static List<Finding> of(ActorSchema older, Shape written, ActorSchema newer, Shape read) {
+  public static List<Finding> of(ActorSchema older, Shape written, ActorSchema newer, Shape read) {
     ShapeComparison comparison = new ShapeComparison(older, newer, is(written, Container.ORDERED));
     comparison.compare(written, read, "");
     return comparison.findings;

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The unsafe changes of state that {@link SchemaComparison} lets pass, because a migration may convert them. Values and
+ * The unsafe changes of state that {@code SchemaComparison} lets pass, because a migration may convert them. Values and
  * tables are named by their stored keys, {@code :NAME} and {@code :NAME/}. Pure.
  */
 public final class WaivedChanges {

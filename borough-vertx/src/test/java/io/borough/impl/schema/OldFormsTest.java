@@ -10,9 +10,14 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.borough.ActorCalls;
 import io.borough.Entry;
+import io.borough.PartitionActor;
+import io.borough.Payload;
+import io.borough.Turn;
 import io.borough.codec.Codec;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.testing.UnitTest;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
@@ -39,11 +44,11 @@ class OldFormsTest {
   /** Returns the forms of the last type, where each type is the next version and has a migration. */
   private static OldForms formsOf(Class<?>... types) {
     List<ActorSchema> history = IntStream.range(0, types.length).mapToObj(version -> {
-      ActorSchema schema = Declaring.valueOf(types[version]);
+      ActorSchema schema = new Holder().value(types[version]).schema();
       return new ActorSchema(version, version > 0, schema.values(), Map.of(), Map.of(), schema.types());
     }).toList();
     return new OldForms(history, history.get(types.length - 1),
-        ActorCalls.stateOf(new Declaring().value("v", Codec.of(types[types.length - 1]))), true);
+        ActorCalls.stateOf(new Holder().value(types[types.length - 1])), true);
   }
 
   private static Entry entry(String json) {
@@ -126,9 +131,9 @@ class OldFormsTest {
 
   @Test
   void aKeyThatKeepsItsBytesNeedsNoRewrite() {
-    ActorSchema was = new Declaring().table("t", Long.class, Price.class).schema();
+    ActorSchema was = new Holder().table(Long.class, Price.class).schema();
     Function<Class<?>, List<WaivedChanges.Rewrite>> rewrites = keys -> {
-      ActorSchema now = new Declaring().table("t", keys, Price.class).schema();
+      ActorSchema now = new Holder().table(keys, Price.class).schema();
       return new WaivedChanges(List.of(was), new ActorSchema(1, true, Map.of(), now.tables(), Map.of(), now.types()),
           List.of()).rewrites(0);
     };
@@ -190,5 +195,27 @@ class OldFormsTest {
 
     assertThat(version.toBuffer()).hasToString(stored);
     assertThat(StoredVersion.of(Buffer.buffer(stored))).isEqualTo(version);
+  }
+
+  /** An actor with the value "v" or the table "t". */
+  private static final class Holder extends PartitionActor {
+    Holder value(Class<?> type) {
+      declareValue("v", Codec.of(type), null);
+      return this;
+    }
+
+    Holder table(Class<?> keys, Class<?> values) {
+      declareTable("t", keys, values);
+      return this;
+    }
+
+    ActorSchema schema() {
+      return ActorSchemas.of(this, new DeploymentOptions());
+    }
+
+    @Override
+    public Future<Payload> turn(Turn turn) {
+      throw new AssertionError("a schema calls no actor");
+    }
   }
 }

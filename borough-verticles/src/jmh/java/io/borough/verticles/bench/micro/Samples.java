@@ -2,8 +2,8 @@ package io.borough.verticles.bench.micro;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.WriteId;
+import io.borough.verticles.entry.CommandBatch;
 import io.vertx.core.buffer.Buffer;
 import java.util.Random;
 import java.util.UUID;

@@ -38,7 +38,7 @@ public final class LogFile {
   /**
    * An entry of the log.
    *
-   * @param commands an encoded {@link io.borough.impl.command.LogEntry}; null for an entry of Raft's own
+   * @param commands an encoded {@link io.borough.verticles.entry.LogEntry}; null for an entry of Raft's own
    */
   public record Entry(long term, long index, byte[] commands) {}
 

@@ -1,7 +1,6 @@
 package io.borough.verticles.gateway.syntax;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.IntendedPath;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

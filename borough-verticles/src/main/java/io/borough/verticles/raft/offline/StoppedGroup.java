@@ -1,8 +1,8 @@
 package io.borough.verticles.raft.offline;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.wire.WireFormatException;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.io.GuardedFile;

@@ -1,10 +1,8 @@
 package io.borough.verticles.shard.monitor;
 
 import io.borough.error.Failures;
-import io.borough.impl.async.Chores;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.PurgeMessages.PurgeRequest;
@@ -17,6 +15,8 @@ import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.Messenger;
+import io.borough.verticles.chore.Chores;
+import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.metrics.LastFailures;
 import io.borough.verticles.shard.replica.PeerDirectory;

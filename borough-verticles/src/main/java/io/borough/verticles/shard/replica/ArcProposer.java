@@ -1,12 +1,12 @@
 package io.borough.verticles.shard.replica;
 
-import io.borough.impl.async.Chores;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
+import io.borough.verticles.chore.Chores;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import org.slf4j.Logger;

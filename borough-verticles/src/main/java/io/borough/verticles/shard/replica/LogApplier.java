@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.replica;
 
 import io.borough.error.StorageException;
-import io.borough.impl.command.CommandResult;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.shard.time.ReplicaClock;
 import io.borough.verticles.statemachine.ShardStore;

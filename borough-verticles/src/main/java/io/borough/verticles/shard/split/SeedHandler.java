@@ -2,7 +2,6 @@ package io.borough.verticles.shard.split;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.impl.async.Chore;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.SplitMessages.CheckRoom;
@@ -11,6 +10,7 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.chore.Chore;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.shard.read.RaftReplica;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;

@@ -1,8 +1,8 @@
 package io.borough.verticles.shard.time;
 
-import io.borough.impl.async.Chores;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.chore.Chores;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Future;
 import org.slf4j.Logger;

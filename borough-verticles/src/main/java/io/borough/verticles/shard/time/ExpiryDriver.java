@@ -1,9 +1,9 @@
 package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.Scheduler;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.LinkedHashSet;
 import java.util.Set;

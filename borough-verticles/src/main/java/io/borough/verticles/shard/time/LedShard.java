@@ -1,7 +1,7 @@
 package io.borough.verticles.shard.time;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.entry.LogEntry;
 import java.util.function.LongFunction;
 
 /** A shard to whose log this node may add entries of its own, as long as it leads the shard. Thread: the event loop. */

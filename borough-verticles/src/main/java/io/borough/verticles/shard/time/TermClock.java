@@ -1,8 +1,8 @@
 package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.NodeClock;
-import io.borough.impl.command.EntryDate;
-import io.borough.impl.command.LogEntry;
+import io.borough.verticles.entry.EntryDate;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.shard.time.ReplicaClock.Reading;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  *       it had been down, the clock is behind by as much: what expires lives longer.
  *   <li>Only a replica that has applied no entry since it was opened asks for the time of day, as after a night
  *       without a cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock
- *       was behind that median ({@link io.borough.impl.command.LogEntry.SetClockLag}), so that this error is not
+ *       was behind that median ({@link io.borough.verticles.entry.LogEntry.SetClockLag}), so that this error is not
  *       taken for time that has passed. Neither the lag nor the median is exact, so the leader withholds up to
  *       {@link #START_ERROR_MS} if an entry could otherwise expire early.
  *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives

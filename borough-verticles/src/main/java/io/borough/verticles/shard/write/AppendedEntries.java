@@ -1,6 +1,6 @@
 package io.borough.verticles.shard.write;
 
-import io.borough.impl.command.CommandResult;
+import io.borough.verticles.entry.CommandResult;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -2,12 +2,12 @@ package io.borough.verticles.shard.write;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.client.request.StoredTimer;
-import io.borough.impl.command.AnchorKeys;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.ImportFlag;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.entry.AnchorKeys;
 import io.vertx.core.buffer.Buffer;
 
 /**

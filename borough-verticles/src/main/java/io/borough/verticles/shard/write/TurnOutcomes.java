@@ -1,11 +1,11 @@
 package io.borough.verticles.shard.write;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.RaftMessages.TurnOutcomeRequest;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.entry.CommandResult;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

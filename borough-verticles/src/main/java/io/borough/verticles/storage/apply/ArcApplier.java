@@ -1,10 +1,10 @@
 package io.borough.verticles.storage.apply;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;

@@ -2,7 +2,6 @@ package io.borough.verticles.storage.apply;
 
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Condition;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.ImportFlag;
@@ -14,6 +13,7 @@ import io.borough.impl.command.TaskCondition;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;

@@ -156,7 +156,7 @@ public final class ErasureTable {
     changed = true;
   }
 
-  /** Applies an entry of the kind {@link io.borough.impl.command.LogEntry.Erasure}. */
+  /** Applies an entry of the kind {@link io.borough.verticles.entry.LogEntry.Erasure}. */
   void apply(RocksDB db, RawWriteBatch batch, ExpiryIndex.All indexes, ErasureStep step) throws RocksDBException {
     if (step.completed().isEmpty()) {
       sweep(db, batch, indexes);

@@ -1,9 +1,9 @@
 package io.borough.verticles.storage.apply;
 
-import io.borough.impl.command.CommandResult.Status;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;

@@ -1,8 +1,8 @@
 package io.borough.verticles.storage.apply;
 
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.probe.Probes;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;

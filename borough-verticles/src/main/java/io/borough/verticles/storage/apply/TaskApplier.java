@@ -1,10 +1,10 @@
 package io.borough.verticles.storage.apply;
 
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.KeyLayout;

@@ -1,10 +1,10 @@
 package io.borough.verticles.storage.apply;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.entry.CommandResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.borough.verticles.storage.format;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.command.EntryDate;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireMessage;
 import io.borough.impl.wire.WireReader;
 import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.entry.EntryDate;
 
 /**
  * How much of the log a store has applied, written in the same batch as the changes.

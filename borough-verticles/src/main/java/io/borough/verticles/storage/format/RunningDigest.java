@@ -1,9 +1,9 @@
 package io.borough.verticles.storage.format;
 
-import io.borough.impl.command.CommandResult;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.PartitionHash;
+import io.borough.verticles.entry.CommandResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.borough.verticles.shard.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.FakeLedShard;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.borough.verticles.shard.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.FakeLedShard;
 import io.borough.verticles.statemachine.ShardStore;
 import java.util.ArrayList;

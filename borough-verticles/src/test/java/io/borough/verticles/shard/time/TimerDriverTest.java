@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
@@ -15,6 +14,7 @@ import io.borough.impl.message.StorageMessages.TimerRange;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.FakeLedShard;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;

@@ -2,9 +2,9 @@ package io.borough.verticles.storage.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.command.CommandResult;
-import io.borough.impl.command.CommandResult.Status;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.CommandResult;
+import io.borough.verticles.entry.CommandResult.Status;
 import io.vertx.core.buffer.Buffer;
 import java.util.HexFormat;
 import java.util.UUID;

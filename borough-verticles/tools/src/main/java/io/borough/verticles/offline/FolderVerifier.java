@@ -1,10 +1,10 @@
 package io.borough.verticles.offline;
 
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardId;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.raft.offline.StoppedGroup;

@@ -3,9 +3,7 @@ package io.borough.verticles.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.command.Command;
-import io.borough.impl.command.CommandBatch;
 import io.borough.impl.command.ErasureStep;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.BackupMessages.BackupFile;
 import io.borough.impl.message.BackupMessages.Checkpointed;
@@ -21,6 +19,8 @@ import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.backup.store.Moment;
+import io.borough.verticles.entry.CommandBatch;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.StoreSeed;
 import java.io.ByteArrayInputStream;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
@@ -16,6 +15,7 @@ import io.borough.verticles.backup.store.Chain;
 import io.borough.verticles.backup.store.ChainVerifier;
 import io.borough.verticles.backup.store.Moment;
 import io.borough.verticles.cli.Run;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.ring.StoppedFolder;
 import io.borough.verticles.storage.StoreSeed;
 import io.borough.verticles.storage.StoreVerifier;

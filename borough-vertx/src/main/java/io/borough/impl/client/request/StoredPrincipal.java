@@ -12,7 +12,7 @@ import io.borough.impl.wire.WireWriter;
  *
  * <p>Thread: any.
  */
-final class StoredPrincipal {
+public final class StoredPrincipal {
   private StoredPrincipal() {}
 
   static WireWriter write(WireWriter wire, Principal principal) {
@@ -24,7 +24,7 @@ final class StoredPrincipal {
     return wire.nullableText(principal == null ? null : principal.name());
   }
 
-  static Principal read(WireReader wire) {
+  public static Principal read(WireReader wire) {
     String name = wire.remaining() == 0 ? null : wire.nullableText();
     return name == null ? null : HandlerRequest.principalOf(name, "{}");
   }

@@ -41,7 +41,7 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
   }
 
   /** Returns the callback that an outcome still needs. */
-  TaskCallbacks after(boolean succeeded) {
+  public TaskCallbacks after(boolean succeeded) {
     return succeeded ? new TaskCallbacks(onSuccess, null) : new TaskCallbacks(null, onFailure);
   }
 
@@ -84,7 +84,7 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
   }
 
   /** Writes the end of an input or an outcome: a principal and callbacks, each of which may be null. */
-  static WireWriter write(WireWriter wire, Principal principal, TaskCallbacks callbacks) {
+  public static WireWriter write(WireWriter wire, Principal principal, TaskCallbacks callbacks) {
     return callbacks == null ? StoredPrincipal.write(wire, principal)
         : write(write(StoredPrincipal.writeBeforeMore(wire, principal), callbacks.onSuccess), callbacks.onFailure);
   }
@@ -95,7 +95,7 @@ public record TaskCallbacks(Callback onSuccess, Callback onFailure) {
   }
 
   /** Reads what follows the principal. Returns null for a task that is not of an interface. */
-  static TaskCallbacks readFrom(WireReader wire) {
+  public static TaskCallbacks readFrom(WireReader wire) {
     return wire.remaining() == 0 ? null : new TaskCallbacks(read(wire), read(wire));
   }
 

@@ -106,7 +106,7 @@ public final class TaskRules {
     return PayloadParts.readFrom(wire);
   }
 
-  static PayloadParts partsOf(Payload given, String role) {
+  public static PayloadParts partsOf(Payload given, String role) {
     Payload payload = given == null ? Payload.of(null) : given;
     if (!payload.streamNames().isEmpty()) {
       throw ErrorCode.INVALID_ARGUMENT.failure("the " + role + " of a task has no streams");

@@ -83,11 +83,8 @@ class PrincipalTest {
   }
 
   @Test
-  void aTaskAndItsOutcomeEndWithTheName() {
+  void aTaskEndsWithTheName() {
     Buffer input = followed(TaskRules.encodeInput(null, null), NAME);
     assertThat(TaskRules.encodeInput(null, ADA)).isEqualTo(input);
-    Buffer outcome = followed(TaskOutcome.ofResult(1, null).toBuffer(), "00000000" + NAME);
-    assertThat(TaskOutcome.ofResult(1, null).inheriting(input).toBuffer()).isEqualTo(outcome);
-    assertThat(TaskOutcome.of(outcome).principal()).isEqualTo(Principal.of("ada"));
   }
 }

@@ -31,13 +31,4 @@ class TaskCallbacksTest {
         .isEqualTo("0000000161" + "0000000170" + "01" + "000000035b375d" + "0000000166" + "00" + "00000000");
     assertThat(TaskRules.callbacksOf(BARE)).isNull();
   }
-
-  @Test
-  void anOutcomeKeepsOnlyItsOwnCallback() {
-    Buffer input = TaskRules.withCallbacks(BARE, null, BOTH);
-    assertThat(TaskOutcome.of(TaskOutcome.ofResult(1, null).inheriting(input).toBuffer()).callbacks())
-        .isEqualTo(new TaskCallbacks(PAID, null));
-    assertThat(TaskOutcome.of(TaskOutcome.ofFailure(1, "NO", "no").inheriting(input).toBuffer()).callbacks())
-        .isEqualTo(new TaskCallbacks(null, FAILED));
-  }
 }

@@ -4,7 +4,6 @@ import static io.borough.verticles.metrics.MetricValues.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Timer;
-import io.borough.impl.command.LogEntry;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
@@ -14,6 +13,7 @@ import io.borough.impl.message.StorageMessages.TimerRange;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.ManualTicker;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.raft.FakeLedShard;
 import io.borough.verticles.simulation.loop.World;
 import io.borough.verticles.statemachine.ShardStore;

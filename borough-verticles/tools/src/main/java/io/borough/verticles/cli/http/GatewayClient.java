@@ -1,9 +1,9 @@
 package io.borough.verticles.cli.http;
 
 import io.borough.error.ErrorCode;
-import io.borough.impl.http.IntendedPath;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
+import io.borough.verticles.gateway.syntax.IntendedPath;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

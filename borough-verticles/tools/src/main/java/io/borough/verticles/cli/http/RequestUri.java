@@ -2,7 +2,7 @@ package io.borough.verticles.cli.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.borough.impl.http.IntendedPath;
+import io.borough.verticles.gateway.syntax.IntendedPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
-import io.borough.impl.command.CommandBatch;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.StorageOptions;
 import io.borough.testing.ProcessTest;
+import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.kit.PowerCutDisk;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.RocksStores;
