@@ -46,7 +46,9 @@ import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -111,65 +113,75 @@ public final class BoroughCommand implements Supplier<Console> {
     return execute(console, parser(console, arguments), arguments);
   }
 
-  /** Returns the command with the subcommands that the arguments need: all of them if there are no arguments. */
+  /**
+   * Returns the command with the subcommands that the arguments need. Reading the annotations of all of them slows the
+   * start, so the others are added only for the help, or to find out whether one of them has an environment variable.
+   */
   static CommandLine parser(Console console, String... arguments) {
-    CommandLine command = new CommandLine(new BoroughCommand(console))
-        .addSubcommand(new NodeCommand(console, Borough::create));
-    // Reading the annotations of all commands slows a node's start. It needs them only to know their variables.
-    boolean isNode = arguments.length > 0 && arguments[0].equals("node");
-    if (!isNode || !new EnvironmentDefaults(console.environment()).unknown(command).isEmpty()) {
-      addOtherCommands(command, console);
+    CommandLine command = new CommandLine(new BoroughCommand(console));
+    Map<String, Supplier<CommandLine>> others = subcommands(console);
+    String named = arguments.length == 0 ? "" : arguments[0];
+    if (others.containsKey(named) && !named.equals("archive")) { // the archive gets the classes of all commands
+      command.addSubcommand(others.remove(named).get());
+      if (new EnvironmentDefaults(console.environment()).unknown(command).isEmpty()) {
+        return command;
+      }
     }
+    others.values().forEach(other -> command.addSubcommand(other.get()));
     return command;
   }
 
-  private static void addOtherCommands(CommandLine command, Console console) {
-    command
-        .addSubcommand(new EntryCommands.Get())
-        .addSubcommand(new EntryCommands.Put())
-        .addSubcommand(new EntryCommands.Delete())
-        .addSubcommand(new ScanCommand())
-        .addSubcommand(new WatchCommand())
-        .addSubcommand(new ViewCommand())
-        .addSubcommand(new EntryCommands.Batch())
-        .addSubcommand(new ClusterCommands.Info())
-        .addSubcommand(new RequestCommand())
-        .addSubcommand(new OpenApiCommand(console))
-        .addSubcommand(new ListCommands.Timers())
-        .addSubcommand(new TasksCommand())
-        .addSubcommand(new TaskLimitsCommand())
-        .addSubcommand(new StepsCommand())
-        .addSubcommand(new SchedulesCommand())
-        .addSubcommand(new PatternCommands.Pending())
-        .addSubcommand(new PatternCommands.Migrate())
-        .addSubcommand(new ListCommands.AllPartitions())
-        .addSubcommand(new OutboxCommand())
-        .addSubcommand(new ListCommands.Drop())
-        .addSubcommand(new ErasureCommands.Erase())
-        .addSubcommand(new ErasureCommands.Erasures())
-        .addSubcommand(new ExportCommands.Export())
-        .addSubcommand(new ExportCommands.Import())
-        .addSubcommand(new HistoryCommand())
-        .addSubcommand(new RewindCommand())
-        .addSubcommand(RewindsCommand.group(console))
-        .addSubcommand(new ClusterCommands.Ring())
-        .addSubcommand(new ClusterCommands.Nodes())
-        .addSubcommand(new ClusterCommands.Shards())
-        .addSubcommand(new ClusterCommands.Status())
-        .addSubcommand(new ClusterCommands.Hot())
-        .addSubcommand(new ClusterCommands.Split())
-        .addSubcommand(new ClusterCommands.Leave())
-        .addSubcommand(new CommandLine(new TokenCommand()).addSubcommand(new TokenCommand.New(console)))
-        .addSubcommand(new CommandLine(new BackupCommands.Backup()).addSubcommand(new BackupVerifyCommand(console)))
-        .addSubcommand(new BackupCommands.Backups())
-        .addSubcommand(new RestoreCommand(console))
-        .addSubcommand(new BackupCommands.Resume())
-        .addSubcommand(new BenchCommand(console))
-        .addSubcommand(new VerifyCommand(console))
-        .addSubcommand(new AdoptCommand(console))
-        .addSubcommand(new RecoverCommand(console))
-        .addSubcommand(CaCommand.with(console))
-        .addSubcommand(new ArchiveCommand());
+  /** Returns the subcommands by their names, in the order of the help. */
+  private static Map<String, Supplier<CommandLine>> subcommands(Console console) {
+    Map<String, Supplier<CommandLine>> all = new LinkedHashMap<>();
+    all.put("node", () -> new CommandLine(new NodeCommand(console, Borough::create)));
+    all.put("get", () -> new CommandLine(new EntryCommands.Get()));
+    all.put("put", () -> new CommandLine(new EntryCommands.Put()));
+    all.put("del", () -> new CommandLine(new EntryCommands.Delete()));
+    all.put("scan", () -> new CommandLine(new ScanCommand()));
+    all.put("watch", () -> new CommandLine(new WatchCommand()));
+    all.put("view", () -> new CommandLine(new ViewCommand()));
+    all.put("batch", () -> new CommandLine(new EntryCommands.Batch()));
+    all.put("info", () -> new CommandLine(new ClusterCommands.Info()));
+    all.put("request", () -> new CommandLine(new RequestCommand()));
+    all.put("openapi", () -> new CommandLine(new OpenApiCommand(console)));
+    all.put("timers", () -> new CommandLine(new ListCommands.Timers()));
+    all.put("tasks", () -> new CommandLine(new TasksCommand()));
+    all.put("task-limits", () -> new CommandLine(new TaskLimitsCommand()));
+    all.put("steps", () -> new CommandLine(new StepsCommand()));
+    all.put("schedules", () -> new CommandLine(new SchedulesCommand()));
+    all.put("pending", () -> new CommandLine(new PatternCommands.Pending()));
+    all.put("migrate", () -> new CommandLine(new PatternCommands.Migrate()));
+    all.put("partitions", () -> new CommandLine(new ListCommands.AllPartitions()));
+    all.put("outbox", () -> new CommandLine(new OutboxCommand()));
+    all.put("drop", () -> new CommandLine(new ListCommands.Drop()));
+    all.put("erase", () -> new CommandLine(new ErasureCommands.Erase()));
+    all.put("erasures", () -> new CommandLine(new ErasureCommands.Erasures()));
+    all.put("export", () -> new CommandLine(new ExportCommands.Export()));
+    all.put("import", () -> new CommandLine(new ExportCommands.Import()));
+    all.put("history", () -> new CommandLine(new HistoryCommand()));
+    all.put("rewind", () -> new CommandLine(new RewindCommand()));
+    all.put("rewinds", () -> RewindsCommand.group(console));
+    all.put("ring", () -> new CommandLine(new ClusterCommands.Ring()));
+    all.put("nodes", () -> new CommandLine(new ClusterCommands.Nodes()));
+    all.put("shards", () -> new CommandLine(new ClusterCommands.Shards()));
+    all.put("status", () -> new CommandLine(new ClusterCommands.Status()));
+    all.put("hot", () -> new CommandLine(new ClusterCommands.Hot()));
+    all.put("split", () -> new CommandLine(new ClusterCommands.Split()));
+    all.put("leave", () -> new CommandLine(new ClusterCommands.Leave()));
+    all.put("token", () -> new CommandLine(new TokenCommand()).addSubcommand(new TokenCommand.New(console)));
+    all.put("backup",
+        () -> new CommandLine(new BackupCommands.Backup()).addSubcommand(new BackupVerifyCommand(console)));
+    all.put("backups", () -> new CommandLine(new BackupCommands.Backups()));
+    all.put("restore", () -> new CommandLine(new RestoreCommand(console)));
+    all.put("resume", () -> new CommandLine(new BackupCommands.Resume()));
+    all.put("bench", () -> new CommandLine(new BenchCommand(console)));
+    all.put("verify", () -> new CommandLine(new VerifyCommand(console)));
+    all.put("adopt", () -> new CommandLine(new AdoptCommand(console)));
+    all.put("recover", () -> new CommandLine(new RecoverCommand(console)));
+    all.put("ca", () -> CaCommand.with(console));
+    all.put("archive", () -> new CommandLine(new ArchiveCommand()));
+    return all;
   }
 
   /** Runs a command with the rules that all share: arguments are taken literally, and a failure is one line. */
