@@ -82,10 +82,13 @@ final class LeaderBalance {
     int[] leaders = new int[rows.size()];
     for (int size = ArcSizes.WIDEST; size > 0; size /= 2) {
       int unit = size;
+      int[] equal = IntStream.range(0, rows.size()).filter(row -> sizes[row] == unit).toArray();
+      if (equal.length == 0) {
+        continue;
+      }
       NodeLoads loads = new NodeLoads(nodes);
       IntStream.range(0, rows.size()).filter(row -> sizes[row] > unit && leaders[row] != NONE)
           .forEach(row -> loads.add(leaders[row], sizes[row] / unit));
-      int[] equal = IntStream.range(0, rows.size()).filter(row -> sizes[row] == unit).toArray();
       LoadBalancer balancer = new LoadBalancer(nodes, loads, rows.size());
       IntStream.of(equal).filter(row -> present[row] != NONE).forEach(row -> balancer.assign(row, present[row]));
       IntStream.of(equal).filter(row -> present[row] == NONE).forEach(row ->

@@ -7,6 +7,7 @@ import io.borough.impl.topology.RingShard;
 import io.borough.impl.topology.ShardMove;
 import io.borough.info.NodeState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -90,6 +91,9 @@ final class ReplicaRemovals {
    */
   private List<NodeId> replicasToRemove(RingShard row) {
     boolean tooMany = row.replicas().size() > planner.redundancy() + 1;
+    if (!tooMany && Collections.disjoint(vacating, row.replicas())) {
+      return List.of();
+    }
     int[] replicas = nodes.of(row.replicas());
     List<NodeId> ordered = row.replicas().stream().filter(nodeId -> tooMany || vacating.contains(nodeId))
         .sorted(Comparator.<NodeId>comparingInt(nodeId -> nodes.isLive(nodeId) ? 1 : 0)
