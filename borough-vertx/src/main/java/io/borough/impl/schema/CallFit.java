@@ -31,8 +31,6 @@ import java.util.stream.IntStream;
  * constructor or the format of a date, counts as fitting. Pure.
  */
 public final class CallFit {
-  private static final String INNER_FIELD = "the field ";
-  private static final String OUTER_FIELD = "the outer field ";
   private static final Set<String> PRIMITIVES =
       Set.of("byte", "short", "int", "long", "float", "double", "boolean", "char");
   private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,1000})(\\.0*)?");
@@ -114,12 +112,12 @@ public final class CallFit {
 
   static Subtype subtypeOf(Cases shape, JsonNode value, JsonNode parent) {
     String discriminator = shape.discriminator();
-    if (discriminator.startsWith(OUTER_FIELD)) {
-      return named(shape, parent.path(discriminator.substring(OUTER_FIELD.length())).asText(), value);
+    if (discriminator.startsWith(Cases.OUTER_FIELD)) {
+      return named(shape, parent.path(discriminator.substring(Cases.OUTER_FIELD.length())).asText(), value);
     } else if (value.isArray()) { // Jackson also wraps a subtype that is no object in this way
       return named(shape, value.path(0).asText(), value.path(1));
-    } else if (discriminator.startsWith(INNER_FIELD)) {
-      return named(shape, value.path(discriminator.substring(INNER_FIELD.length())).asText(), value);
+    } else if (discriminator.startsWith(Cases.INNER_FIELD)) {
+      return named(shape, value.path(discriminator.substring(Cases.INNER_FIELD.length())).asText(), value);
     }
     return value.properties().stream().map(only -> named(shape, only.getKey(), only.getValue())).findFirst()
         .orElse(new Subtype(null, value));

@@ -352,8 +352,8 @@ final class JsonShapes {
       return Shape.CUSTOM; // the subtype is deduced from the fields
     }
     String discriminator = switch (typeIds.getTypeInclusion()) {
-      case PROPERTY, EXISTING_PROPERTY -> "the field " + typeIds.getPropertyName();
-      case EXTERNAL_PROPERTY -> "the outer field " + typeIds.getPropertyName();
+      case PROPERTY, EXISTING_PROPERTY -> Cases.INNER_FIELD + typeIds.getPropertyName();
+      case EXTERNAL_PROPERTY -> Cases.OUTER_FIELD + typeIds.getPropertyName();
       default -> typeIds.getTypeInclusion().name();
     };
     Map<String, Class<?>> subtypes = subtypesOf(type, typeIds, field);

@@ -75,5 +75,9 @@ public sealed interface Shape {
    */
   record Cases(String discriminator, Map<String, Shape> cases) implements Shape {
     public static final String UNMARKED = "(default)";
+    /** Precedes the name of the value's own field that names the subtype. Stored schemas have these words. */
+    public static final String INNER_FIELD = "the field ";
+    /** Likewise precedes the name of a field of the enclosing object. */
+    public static final String OUTER_FIELD = "the outer field ";
   }
 }

@@ -106,8 +106,8 @@ public final class ShapeComparison {
     } else if (was instanceof Cases before && now instanceof Cases after
         && before.discriminator().equals(after.discriminator())) {
       compareCases(before, after, path);
-    } else if (was instanceof Fields && now instanceof Cases after && after.discriminator().startsWith("the field")
-        && after.cases().containsKey(Cases.UNMARKED)) {
+    } else if (was instanceof Fields && now instanceof Cases after
+        && after.discriminator().startsWith(Cases.INNER_FIELD) && after.cases().containsKey(Cases.UNMARKED)) {
       compare(written, after.cases().get(Cases.UNMARKED), path);
     } else if (was instanceof MapOf before && now instanceof MapOf after) {
       compare(before.keys(), after.keys(), path + "[key]");

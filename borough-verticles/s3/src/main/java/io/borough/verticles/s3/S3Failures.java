@@ -1,5 +1,6 @@
 package io.borough.verticles.s3;
 
+import io.borough.verticles.backup.store.BackupStore;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.NoSuchFileException;
@@ -72,7 +73,7 @@ final class S3Failures {
         case 401, 403 -> "access is denied: the credentials lack a permission for the bucket " + location.bucket();
         case 412 -> "the object was replaced while it was read";
         case 429, 503 -> "the server is overloaded or unavailable";
-        case 507 -> "the server is full";
+        case 507 -> BackupStore.SERVER_IS_FULL;
         default -> refusal.statusCode() >= 500 ? "the server has failed" : "the server has refused the request";
       };
     };

@@ -12,6 +12,9 @@ import java.util.function.Predicate;
  * the cause in an operator's words, and has no secret. {@code toString} names the store, also without secrets.
  */
 public interface BackupStore extends AutoCloseable {
+  /** What a failure says of a server without space. Only its message reaches the node that cleans up the target. */
+  String SERVER_IS_FULL = "the server is full";
+
   /** The bytes of an object, which may be read more than once. */
   @FunctionalInterface
   interface Content {

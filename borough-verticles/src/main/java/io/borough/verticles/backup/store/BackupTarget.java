@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 public final class BackupTarget implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int DELETIONS_AT_ONCE = 8;
-  private static final Pattern FULL = Pattern.compile("(?i)quota ?exceeded|the server is full");
+  private static final Pattern FULL = Pattern.compile("(?i)quota ?exceeded|" + BackupStore.SERVER_IS_FULL);
 
   private final BackupStore store;
 

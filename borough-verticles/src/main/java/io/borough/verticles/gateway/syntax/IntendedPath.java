@@ -9,7 +9,7 @@ public final class IntendedPath {
   /** Released gateways ignore this name; they would refuse {@code Borough-}, and pass {@code X-} to handlers. */
   public static final String HEADER = "Intended-Path";
 
-  /** What the user is told. */
+  /** What the user is told. The command line of every release recognizes a gateway's refusal by this whole text. */
   public static final String CHANGED = "a proxy changes the paths of requests, or the URL has a wrong prefix. "
       + "Nothing was done, because the request could reach another partition or key; see docs/operating/proxy.md";
 
