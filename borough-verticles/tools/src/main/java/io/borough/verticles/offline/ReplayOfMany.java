@@ -2,8 +2,10 @@ package io.borough.verticles.offline;
 
 import io.borough.impl.async.Environment;
 import io.borough.impl.topology.Arc;
+import io.borough.impl.topology.ShardId;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.LogFile;
 import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.AppliedWrite;
@@ -24,6 +26,7 @@ public final class ReplayOfMany {
   private final Path scratch;
   private final LongConsumer progress;
   private int folders;
+  private long reachedMs;
 
   /** Chooses the partitions, and takes their writes. */
   public interface Reader {
@@ -32,13 +35,26 @@ public final class ReplayOfMany {
 
     boolean isChosen(String partition);
 
-    /** Takes a write that is no expiry. */
-    void add(String partition, AppliedWrite write);
+    /**
+     * Takes a write that is no expiry.
+     *
+     * @param atMs the earliest time up to which a replay has the write, also where the clock was set back before it
+     */
+    void add(String partition, AppliedWrite write, long atMs);
+
+    /** Takes an expiry, as {@link #add} takes other writes. */
+    default void addExpiry(String partition, AppliedWrite expiry, long atMs) {}
+
+    /** Returns whether {@link #end} reads the past, which takes a second store. */
+    default boolean readsPast() {
+      return false;
+    }
 
     /**
      * Takes the stores of each needed arc once, after its last write.
      *
-     * @param past has the arc's partitions at the time that {@link ReplayOfMany#read} was given; null without a time
+     * @param past has the arc's partitions at the time that {@link ReplayOfMany#read} was given; null without a time,
+     *     and unless the reader {@link #readsPast}
      */
     default void end(Arc arc, StoreSeed past, StoreSeed present) throws IOException {}
   }
@@ -61,20 +77,32 @@ public final class ReplayOfMany {
   public void read(Long sinceMs, Reader reader) throws IOException {
     for (Manifest.Shard shard : route.base().shards()) {
       if (reader.needs(route.base().arcOf(shard))) {
-        read(ShardReplay.Start.download(target, route, shard, newFolder(), progress), sinceMs, null, reader);
-        for (Path folder : DurableFiles.list(scratch)) {
-          DurableFiles.delete(folder);
-        }
+        read(shard, sinceMs, PartitionReplay.END, reader);
       }
     }
+  }
+
+  /** Passes on the writes between two times of one shard of the backup, and of the shards that were split off it. */
+  void read(Manifest.Shard shard, Long sinceMs, long untilMs, Reader reader) throws IOException {
+    replay(ShardReplay.Start.download(target, route, shard, newFolder(), progress), sinceMs, untilMs, null, reader);
+    for (Path folder : DurableFiles.list(scratch)) {
+      DurableFiles.delete(folder);
+    }
+  }
+
+  /** Returns the latest time that the replay of any shard has reached. */
+  long reachedMs() {
+    return reachedMs;
   }
 
   /**
    * Replays a shard, and then its children.
    *
+   * @param sinceMs null if the reader takes all writes from the start, as of a shard that was split off after the time
    * @param parentsPast the store at the time, if the shard was split off after that; otherwise null
    */
-  private void read(ShardReplay.Start start, Long sinceMs, StoreSeed parentsPast, Reader reader) throws IOException {
+  private void replay(ShardReplay.Start start, Long sinceMs, long untilMs, StoreSeed parentsPast, Reader reader)
+      throws IOException {
     List<ShardReplay.Start> children = new ArrayList<>();
     ShardReplay.SplitListener seedsChild = (parent, split) -> {
       children.add(parent.seed(split, newFolder()));
@@ -84,24 +112,21 @@ public final class ReplayOfMany {
     int earlyChildren = 0;
     Path folder = newFolder();
     try {
-      try (ShardReplay replay = new ShardReplay(target, start, folder, seedsChild, progress, Environment.SYSTEM)) {
-        if (sinceMs != null && past == null) {
-          replay.advance(sinceMs);
+      try (ShardReplay shard = new ShardReplay(target, start, folder, seedsChild, progress, Environment.SYSTEM)) {
+        if (sinceMs != null) {
+          shard.advance(sinceMs);
           earlyChildren = children.size();
-          Path snapshot = newFolder();
-          replay.store().snapshot(snapshot);
-          past = StoreSeed.make(start.shard(), newFolder(), snapshot, false);
+          past = reader.readsPast() ? copy(start.shard(), shard.store()) : null;
         }
-        replay.advance(PartitionReplay.END, entry -> replay.store()
-            .apply(entry.term(), entry.index(), entry.commands(), reader::isChosen)
-            .stream().filter(write -> write.command() != null)
-            .forEach(write -> reader.add(write.command().partition(), write)));
-        reader.end(replay.arc(), past, replay.store());
+        shard.advance(untilMs, entry -> apply(shard, entry, reader));
+        reachedMs = Math.max(reachedMs, shard.timeMs());
+        reader.end(shard.arc(), past, shard.store());
       }
       DurableFiles.delete(folder);
       for (int i = 0; i < children.size(); i++) {
+        boolean isEarly = i < earlyChildren;
         if (reader.needs(children.get(i).arc())) {
-          read(children.get(i), sinceMs, i < earlyChildren ? null : past, reader);
+          replay(children.get(i), isEarly ? sinceMs : null, untilMs, isEarly ? null : past, reader);
         }
       }
     } finally {
@@ -109,6 +134,23 @@ public final class ReplayOfMany {
         past.close();
       }
     }
+  }
+
+  private static void apply(ShardReplay shard, LogFile.Entry entry, Reader reader) {
+    for (AppliedWrite write : shard.store().apply(entry.term(), entry.index(), entry.commands(), reader::isChosen)) {
+      String partition = write.partition();
+      if (write.command() != null) {
+        reader.add(partition, write, shard.timeMs());
+      } else if (shard.arc().contains(partition)) { // an untrimmed half of a split also expires the other half's keys
+        reader.addExpiry(partition, write, shard.timeMs());
+      }
+    }
+  }
+
+  private StoreSeed copy(ShardId shard, StoreSeed store) throws IOException {
+    Path snapshot = newFolder();
+    store.snapshot(snapshot);
+    return StoreSeed.make(shard, newFolder(), snapshot, false);
   }
 
   private Path newFolder() {

@@ -82,13 +82,18 @@ public final class RewindsPlanner implements ReplayOfMany.Reader {
   }
 
   @Override
-  public void add(String partition, AppliedWrite write) {
+  public void add(String partition, AppliedWrite write, long atMs) {
     WriteEvents.of(write,
         event -> open.computeIfAbsent(partition, name -> EnumSet.noneOf(Kind.class)).add(event.kind()));
     if (judged + open.size() > PlanFolder.MAX_PARTITIONS) {
       throw ErrorCode.INVALID_ARGUMENT.failure("more than " + PlanFolder.MAX_PARTITIONS + " partitions of "
           + request.pattern() + " were written since then; give a longer pattern, or a part of them as --list");
     }
+  }
+
+  @Override
+  public boolean readsPast() {
+    return true;
   }
 
   @Override

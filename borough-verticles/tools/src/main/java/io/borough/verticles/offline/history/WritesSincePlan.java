@@ -110,7 +110,7 @@ public final class WritesSincePlan implements ReplayOfMany.Reader {
   }
 
   @Override
-  public void add(String partition, AppliedWrite write) {
+  public void add(String partition, AppliedWrite write, long atMs) {
     Writes writes = partitions.get(partition);
     if (write.revision() > writes.afterRevision) {
       writes.add(write);
