@@ -13,6 +13,7 @@ import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.EnvironmentDefaults;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
+import io.borough.verticles.cli.shell.ScratchFlag;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.offline.PartitionReplay;

@@ -10,6 +10,7 @@ import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.ProgressLines;
+import io.borough.verticles.cli.shell.ScratchFlag;
 import io.borough.verticles.offline.ReplayOfMany;
 import io.borough.verticles.offline.ScratchFolder;
 import java.io.IOException;

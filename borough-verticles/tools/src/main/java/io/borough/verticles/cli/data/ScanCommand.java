@@ -20,6 +20,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Reads a range of keys in order. */
@@ -29,17 +30,8 @@ import picocli.CommandLine.Option;
   "With -o json a line is {\"key\",\"value\",\"revision\"}. Exit code 0 means that the range is complete."
 })
 public final class ScanCommand extends PartitionCommand {
-  @Option(names = "--gt", paramLabel = "KEY", description = "Only keys after this one.")
-  private String gt;
-
-  @Option(names = "--gte", paramLabel = "KEY", description = "Only this key and keys after it; overrides --gt.")
-  private String gte;
-
-  @Option(names = "--lt", paramLabel = "KEY", description = "Only keys before this one.")
-  private String lt;
-
-  @Option(names = "--lte", paramLabel = "KEY", description = "Only this key and keys before it; overrides --lt.")
-  private String lte;
+  @Mixin
+  private RangeFlags range;
 
   @Option(names = "--prefix", paramLabel = "BYTES", description = "Only keys with this prefix.")
   private String prefix;
@@ -63,8 +55,7 @@ public final class ScanCommand extends PartitionCommand {
 
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
-    RequestUri uri = partition().segment("entries".getBytes(US_ASCII))
-        .parameter("gt", gt).parameter("gte", gte).parameter("lt", lt).parameter("lte", lte)
+    RequestUri uri = range.addTo(partition().segment("entries".getBytes(US_ASCII)))
         .parameter("prefix", prefix)
         .parameter("reverse", reverse ? true : null)
         .parameter("limit", isLimited() ? Long.valueOf(limit + 1) : limit) // one more tells whether the list is cut

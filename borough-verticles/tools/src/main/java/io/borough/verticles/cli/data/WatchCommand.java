@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -61,17 +62,8 @@ public final class WatchCommand extends ClientCommand {
   @Option(names = "--start-over", description = "Prints a new snapshot when the history no longer has the cursor.")
   private boolean startOver;
 
-  @Option(names = "--gt", paramLabel = "KEY", description = "Only keys after this one.")
-  private String gt;
-
-  @Option(names = "--gte", paramLabel = "KEY", description = "Only this key and keys after it; overrides --gt.")
-  private String gte;
-
-  @Option(names = "--lt", paramLabel = "KEY", description = "Only keys before this one.")
-  private String lt;
-
-  @Option(names = "--lte", paramLabel = "KEY", description = "Only this key and keys before it; overrides --lt.")
-  private String lte;
+  @Mixin
+  private RangeFlags range;
 
   @Option(names = "--key-prefix", paramLabel = "BYTES", description = "Only keys with this prefix.")
   private String keyPrefix;
@@ -127,10 +119,10 @@ public final class WatchCommand extends ClientCommand {
         ? RequestUri.of("/changes").parameter("prefix", prefix).parameter("keyPrefix", keyPrefix)
         : RequestUri.ofPartition(partition).segment("changes".getBytes(UTF_8))
             .parameter("prefix", prefix == null ? keyPrefix : prefix);
-    return withTimeout(uri.parameter("after", after)
+    uri = uri.parameter("after", after)
         .parameter("snapshot", snapshot ? true : null)
-        .parameter("startOver", startOver ? true : null)
-        .parameter("gt", gt).parameter("gte", gte).parameter("lt", lt).parameter("lte", lte)
+        .parameter("startOver", startOver ? true : null);
+    return withTimeout(range.addTo(uri)
         .parameter("values", keysOnly ? false : null)
         .parameter("encoding", encoding.parameter()));
   }

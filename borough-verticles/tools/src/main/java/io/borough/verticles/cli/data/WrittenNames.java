@@ -5,6 +5,7 @@ import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ProgressLines;
+import io.borough.verticles.cli.shell.ScratchFlag;
 import io.borough.verticles.cli.shell.TimeFlag;
 import io.borough.verticles.offline.ScratchFolder;
 import io.borough.verticles.offline.WriteSearch;

@@ -16,12 +16,12 @@ import io.borough.verticles.cli.shell.Console;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.borough.verticles.cli.shell.Output;
 import io.borough.verticles.cli.shell.ProgressLines;
+import io.borough.verticles.cli.shell.ScratchFlag;
 import io.borough.verticles.cli.shell.TextTable;
 import io.borough.verticles.offline.BackupVerifier;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -54,10 +54,8 @@ public final class BackupVerifyCommand implements Callable<Integer> {
   @Mixin
   private BackupChoice choice;
 
-  @Option(names = "--scratch", paramLabel = "FOLDER", description = {
-    "A folder with space for the largest shard, which is copied there; the temporary folder by default."
-  })
-  private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
+  @Mixin
+  private ScratchFlag scratch;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
   private Output output = Output.TEXT;
@@ -93,10 +91,10 @@ public final class BackupVerifyCommand implements Callable<Integer> {
 
   private List<BackupVerifier.Found> verify(BackupTarget target, Manifest backup) throws CommandException {
     try {
-      return new BackupVerifier(target, scratch,
+      return new BackupVerifier(target, scratch.folder(),
           new ProgressLines(console).adding("verifying " + backup.id(), backup.info().bytes())).verify(backup);
     } catch (IOException e) {
-      throw new CommandException(ExitCodes.FAILED, "--scratch: " + scratch + " cannot be used: " + e, e);
+      throw scratch.unusable(e);
     }
   }
 

@@ -1,23 +1,22 @@
-package io.borough.verticles.cli.data;
+package io.borough.verticles.cli.shell;
 
-import io.borough.verticles.cli.shell.CommandException;
-import io.borough.verticles.cli.shell.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /** The flag of the commands that copy a shard from a backup to read it. */
-final class ScratchFlag {
+public final class ScratchFlag {
   @Option(names = "--scratch", paramLabel = "FOLDER", description = {
     "A folder with space for the largest shard, which is copied there; the temporary folder by default."
   })
   private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
-  Path folder() {
+  public Path folder() {
     return folder;
   }
 
-  CommandException unusable(IOException cause) {
+  /** Returns the failure of a command that cannot use the folder. */
+  public CommandException unusable(IOException cause) {
     return new CommandException(ExitCodes.FAILED, "--scratch: " + folder + " cannot be used: " + cause, cause);
   }
 }
