@@ -144,7 +144,7 @@ class ArchitectureTest {
         "Contexts", "ContextInternals", "Strands", "ServiceCallContext", // contexts
         "VertxCloseHook", "VerticleHooks", // close hooks
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
-        "WatchedFuture", "AwaitedFuture", "LockWait", // the listeners of futures
+        "DerivingFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
@@ -214,8 +214,8 @@ class ArchitectureTest {
   @Test
   void simulatedCodeSetsNoTimeoutOnAThreadOfNetty() {
     simulatedCodeAvoids("io.vertx.*Future.*\\.timeout",
-        "ClusterSurvey", "ErasureVerticle", "WatchedFuture", // their futures have a context
-        "AwaitedFuture", "LockWait", // they pass the application's call on
+        "ClusterSurvey", "ErasureVerticle", // their futures have a context
+        "DerivingFuture", "LockWait", // they pass the application's call on
         "Candidate", // the simulation's singletons have a stop timeout that no run reaches
         "VertxCloseHook"); // the simulation closes no Vert.x under a running node
   }

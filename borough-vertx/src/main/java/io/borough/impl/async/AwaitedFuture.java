@@ -1,31 +1,24 @@
 package io.borough.impl.async;
 
 import io.borough.error.BoroughException;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
-import io.vertx.core.Expectation;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.impl.future.FutureBase;
-import io.vertx.core.impl.future.FutureImpl;
-import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * A future for a caller that may block. Its {@code await} throws a failure with the stack trace of the awaiting thread,
  * and so do the futures that are derived from it. No stack is read until then.
  *
- * <p>Vert.x rethrows a failure as it is, and composes only futures of its own classes. Thread: any.
+ * <p>Vert.x rethrows a failure as it is. Thread: any.
  */
-final class AwaitedFuture<T> extends FutureImpl<T> implements Promise<T> {
+final class AwaitedFuture<T> extends DerivingFuture<T> implements Promise<T> {
   private final Context lent; // null unless the caller has no context of its own
 
   private AwaitedFuture(Context own, Context lent) {
-    super((ContextInternal) own);
+    super(own);
     this.lent = lent;
   }
 
@@ -45,7 +38,7 @@ final class AwaitedFuture<T> extends FutureImpl<T> implements Promise<T> {
   /** Returns a future for a thread without a context that completes as another one does, on the same context. */
   static <T> Future<T> of(Future<T> source) {
     return source instanceof AwaitedFuture ? source
-        : AwaitedFuture.<T>onLent(((FutureBase<T>) source).context()).follow(source);
+        : AwaitedFuture.<T>onLent(contextOf(source)).follow(source);
   }
 
   private Future<T> follow(Future<T> source) {
@@ -57,8 +50,9 @@ final class AwaitedFuture<T> extends FutureImpl<T> implements Promise<T> {
     return this;
   }
 
-  private <U> Future<U> derive(Future<U> derived) {
-    return derived == this ? derived : new AwaitedFuture<U>(context, lent).follow(derived);
+  @Override
+  <U> Future<U> wrap(Future<U> derived) {
+    return new AwaitedFuture<U>(contextOf(this), lent).follow(derived);
   }
 
   @Override
@@ -93,50 +87,5 @@ final class AwaitedFuture<T> extends FutureImpl<T> implements Promise<T> {
       e.fillInStackTrace();
       throw e;
     }
-  }
-
-  @Override
-  public <U> Future<U> compose(Function<? super T, Future<U>> success, Function<Throwable, Future<U>> failure) {
-    return derive(super.compose(success, failure));
-  }
-
-  @Override
-  public <U> Future<U> transform(Function<AsyncResult<T>, Future<U>> mapper) {
-    return derive(super.transform(mapper));
-  }
-
-  @Override
-  public <U> Future<T> eventually(Supplier<Future<U>> action) {
-    return derive(super.eventually(action));
-  }
-
-  @Override
-  public <U> Future<U> map(Function<? super T, U> mapper) {
-    return derive(super.map(mapper));
-  }
-
-  @Override
-  public <U> Future<U> map(U value) {
-    return derive(super.map(value));
-  }
-
-  @Override
-  public Future<T> otherwise(Function<Throwable, T> mapper) {
-    return derive(super.otherwise(mapper));
-  }
-
-  @Override
-  public Future<T> otherwise(T value) {
-    return derive(super.otherwise(value));
-  }
-
-  @Override
-  public Future<T> expecting(Expectation<? super T> expectation) {
-    return derive(super.expecting(expectation));
-  }
-
-  @Override
-  public Future<T> timeout(long delay, TimeUnit unit) {
-    return derive(super.timeout(delay, unit));
   }
 }

@@ -2,24 +2,18 @@ package io.borough.impl.async;
 
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
-import io.vertx.core.Expectation;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.impl.future.FutureBase;
-import io.vertx.core.impl.future.FutureImpl;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * A future that tells its {@link OpenOperations} what its handlers throw, and whether its failure is handled. A failure
  * is handled when a derived future takes it over, which is watched too, or when a listener gets it while the code can
  * still make it its result.
  *
- * <p>Vert.x's public interfaces do not show a future's listeners, and it composes only futures of its own classes.
- * Thread: any.
+ * <p>Vert.x's public interfaces do not show a future's listeners. Thread: any.
  */
-final class WatchedFuture<T> extends FutureImpl<T> {
+final class WatchedFuture<T> extends DerivingFuture<T> {
   private static final int MAX_NESTING = 64; // a long chain of futures would fill the stack
 
   private final OpenOperations operations;
@@ -27,7 +21,7 @@ final class WatchedFuture<T> extends FutureImpl<T> {
   private volatile boolean handled;
 
   private WatchedFuture(OpenOperations operations, Future<T> source) {
-    super(((FutureBase<T>) source).context());
+    super(contextOf(source));
     this.operations = operations;
   }
 
@@ -49,8 +43,8 @@ final class WatchedFuture<T> extends FutureImpl<T> {
       if (!awaited) {
         operations.begin(); // a handler may complete the code's future and then throw
       }
-      if (operations.nesting.get() < MAX_NESTING || future.context == null
-          || !CallerContext.runLater(future.context, () -> future.takeAndEnd(done))) {
+      if (operations.nesting.get() < MAX_NESTING || contextOf(future) == null
+          || !CallerContext.runLater(contextOf(future), () -> future.takeAndEnd(done))) {
         future.takeAndEnd(done);
       }
     });
@@ -95,10 +89,8 @@ final class WatchedFuture<T> extends FutureImpl<T> {
     return this;
   }
 
-  private <U> Future<U> derive(Future<U> derived) {
-    if (derived == this) {
-      return derived;
-    }
+  @Override
+  <U> Future<U> wrap(Future<U> derived) {
     passOn();
     return of(operations, derived, false);
   }
@@ -155,46 +147,11 @@ final class WatchedFuture<T> extends FutureImpl<T> {
 
   @Override
   public <U> Future<U> compose(Function<? super T, Future<U>> success, Function<Throwable, Future<U>> failure) {
-    return derive(super.compose(success.andThen(this::takeOver), failure.andThen(this::takeOver)));
+    return super.compose(success.andThen(this::takeOver), failure.andThen(this::takeOver));
   }
 
   @Override
   public <U> Future<U> transform(Function<AsyncResult<T>, Future<U>> mapper) {
-    return derive(super.transform(mapper.andThen(this::takeOver)));
-  }
-
-  @Override
-  public <U> Future<T> eventually(Supplier<Future<U>> action) {
-    return derive(super.eventually(action));
-  }
-
-  @Override
-  public <U> Future<U> map(Function<? super T, U> mapper) {
-    return derive(super.map(mapper));
-  }
-
-  @Override
-  public <U> Future<U> map(U value) {
-    return derive(super.map(value));
-  }
-
-  @Override
-  public Future<T> otherwise(Function<Throwable, T> mapper) {
-    return derive(super.otherwise(mapper));
-  }
-
-  @Override
-  public Future<T> otherwise(T value) {
-    return derive(super.otherwise(value));
-  }
-
-  @Override
-  public Future<T> expecting(Expectation<? super T> expectation) {
-    return derive(super.expecting(expectation));
-  }
-
-  @Override
-  public Future<T> timeout(long delay, TimeUnit unit) {
-    return derive(super.timeout(delay, unit));
+    return super.transform(mapper.andThen(this::takeOver));
   }
 }
