@@ -150,7 +150,7 @@ class ArchitectureTest {
         "BoundedBuffer", // the ranges of a buffer
         "BusAddresses", "ClusterManagerMembers", "RemoteRequest", // the clustered event bus
         "MessageInternals", "StickySelector", // the order, the timeouts and the codecs of the application's messages
-        "ApplicationRegistry", "EscapingLog", "PemFile"); // metrics, the log and private keys
+        "ApplicationRegistry", "EscapingLog"); // metrics and the log
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")
         .should().dependOnClassesThat().resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..").check(classes);
   }

@@ -25,7 +25,7 @@ public final class JvmModules {
   /** A class of each of Borough's jars, and the packages below io.vertx.core into which that jar reaches. */
   private static final List<Map.Entry<String, List<String>>> PACKAGES_OF_VERTX = List.of(
       entry("io.borough.Borough",
-          List.of("impl", "impl.future", "net.impl", "net.impl.pkcs1", "eventbus.impl", "eventbus.impl.clustered")),
+          List.of("impl", "impl.future", "net.impl", "eventbus.impl", "eventbus.impl.clustered")),
       entry("io.borough.verticles.NodeProvider", List.of("impl.transports")),
       entry("io.borough.cluster.Fences", List.of("impl.future", "impl.deployment", "internal", "buffer.impl")));
 

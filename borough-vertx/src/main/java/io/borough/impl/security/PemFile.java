@@ -2,7 +2,6 @@ package io.borough.impl.security;
 
 import io.borough.error.BoroughException;
 import io.borough.impl.text.TextFiles;
-import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,8 +27,6 @@ import java.util.regex.Pattern;
  *
  * <p>Every failure is a {@link io.borough.error.RejectedException} with {@code INVALID_OPTION}, whose message begins
  * with the option and shows nothing of a key.
- *
- * <p>Keys in PKCS#1 and SEC 1 are read with Vert.x's internal parser, because Java has no public one.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc7468">RFC 7468</a>
  */
@@ -146,8 +143,8 @@ public final class PemFile {
     String algorithm = certificate.getPublicKey().getAlgorithm();
     try {
       KeySpec key = switch (block.label()) { // Java itself reads PKCS#8 only
-        case "RSA PRIVATE KEY" -> PrivateKeyParser.getRSAKeySpec(block.der());
-        case "EC PRIVATE KEY" -> PrivateKeyParser.getECKeySpec(block.der());
+        case "RSA PRIVATE KEY" -> TraditionalKeys.rsa(block.der());
+        case "EC PRIVATE KEY" -> TraditionalKeys.elliptic(block.der());
         default -> new PKCS8EncodedKeySpec(block.der());
       };
       return KeyFactory.getInstance(algorithm).generatePrivate(key);
