@@ -1,7 +1,6 @@
 package io.borough.verticles.logging;
 
-import io.borough.impl.text.EscapedFailure;
-import io.borough.impl.text.Escapes;
+import io.borough.impl.text.EscapedLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -12,8 +11,8 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LocationAwareLogger;
 
 /**
- * An SLF4J logger that {@linkplain Escapes escapes} each message and stack trace before the application's logger gets
- * it. Its callers pass the names, ids and failures of users as they are.
+ * Writes {@link EscapedLine}s to SLF4J, which a node and its libraries log to whichever backend Vert.x has. Its callers
+ * pass the names, ids and failures of users as they are.
  */
 public final class EscapingLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
@@ -38,12 +37,11 @@ public final class EscapingLogger extends LegacyAbstractLogger {
   @Override
   protected void handleNormalizedLoggingCall(Level level, Marker marker, String pattern, Object[] arguments,
       Throwable cause) {
-    String line = Escapes.logged(MessageFormatter.basicArrayFormat(pattern, arguments));
-    Throwable shown = EscapedFailure.of(cause);
+    EscapedLine line = new EscapedLine(MessageFormatter.basicArrayFormat(pattern, arguments), cause);
     if (target instanceof LocationAwareLogger located) { // it can name the caller's class and line
-      located.log(marker, getFullyQualifiedCallerName(), level.toInt(), line, null, shown);
+      located.log(marker, getFullyQualifiedCallerName(), level.toInt(), line.text(), null, line.cause());
     } else {
-      target.atLevel(level).setCause(shown).log("{}", line);
+      target.atLevel(level).setCause(line.cause()).log("{}", line.text());
     }
   }
 
