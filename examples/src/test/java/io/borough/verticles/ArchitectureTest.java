@@ -148,7 +148,7 @@ class ArchitectureTest {
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
         "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
-        "BusAddresses", "ClusterManagerMembers", "RemoteRequest", // the clustered event bus
+        "RemoteRequest", // the clustered event bus
         "MessageInternals", "StickySelector", // the order, the timeouts and the codecs of the application's messages
         "ApplicationRegistry", "EscapingLog"); // metrics and the log
     noClasses().that().haveNameNotMatching(".*\\.(" + allowed + ")(\\$.*)?")

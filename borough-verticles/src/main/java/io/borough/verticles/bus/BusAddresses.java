@@ -1,14 +1,13 @@
 package io.borough.verticles.bus;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.borough.impl.async.Contexts;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 
 /**
- * The ports of a clustered Vert.x, as far as they are known. Only an internal interface of Vert.x returns the cluster
- * manager, which knows them.
+ * The ports of a clustered Vert.x, as far as its cluster manager knows them.
  *
  * @param port Hazelcast's port, or 0 with another cluster manager
  * @param busPort the event bus's port, or 0 when Vert.x is not clustered
@@ -17,7 +16,7 @@ public record BusAddresses(int port, int busPort) {
 
   /** Returns the ports of a Vert.x that the application created. */
   public static BusAddresses of(Vertx vertx) {
-    ClusterManager manager = ((VertxInternal) vertx).clusterManager();
+    ClusterManager manager = Contexts.clusterManager(vertx);
     if (manager == null) {
       return new BusAddresses(0, 0);
     }
@@ -36,7 +35,7 @@ public record BusAddresses(int port, int busPort) {
 
   /** Returns whether a clustered Vert.x is a member of its cluster now; true for one that is not clustered. */
   public static boolean isMember(Vertx vertx) {
-    ClusterManager manager = ((VertxInternal) vertx).clusterManager();
+    ClusterManager manager = Contexts.clusterManager(vertx);
     try {
       return manager == null || manager.getNodes().contains(manager.getNodeId());
     } catch (RuntimeException e) { // Hazelcast's, once it has ended

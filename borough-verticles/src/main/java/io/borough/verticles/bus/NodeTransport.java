@@ -19,6 +19,9 @@ import java.util.concurrent.ThreadFactory;
  * Vert.x's NIO transport with {@link SeparateEventLoops} for the node and its handlers, and with a {@link
  * HandshakeWatch} in each connection to one of the node's ports. Vert.x has no option for either.
  *
+ * <p>It extends the internal class, because Vert.x takes any other transport for a native one: it would report that to
+ * the application, and ignore the multicast options of datagram sockets.
+ *
  * <p>Thread: any; a connection is initialised on its event loop.
  */
 public class NodeTransport extends NioTransport implements Transport {

@@ -14,6 +14,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.PromiseInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
+import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.context.storage.ContextLocal;
 import io.vertx.core.spi.tracing.VertxTracer;
 import java.util.Map;
@@ -189,5 +190,10 @@ public final class Contexts {
   /** Returns whether a Vert.x has a tracer. */
   public static boolean hasTracer(Vertx vertx) {
     return ((VertxInternal) vertx).tracer() != null;
+  }
+
+  /** Returns the cluster manager of a Vert.x; null when it is not clustered. */
+  public static ClusterManager clusterManager(Vertx vertx) {
+    return ((VertxInternal) vertx).clusterManager();
   }
 }

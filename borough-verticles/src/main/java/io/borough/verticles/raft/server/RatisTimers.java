@@ -18,7 +18,11 @@ import org.slf4j.Logger;
 /**
  * Switches off the timers of Ratis's metrics, which Borough does not read. Each entry would pass some ten of them on
  * each replica, and each keeps a thousand samples in order. Counters and gauges stay, and so do the timers of a server
- * that the application runs itself. Thread: any.
+ * that the application runs itself.
+ *
+ * <p>Ratis's public way is a service provider of {@link MetricRegistries}, of which it uses the first on the class path
+ * for the whole JVM. One of Borough's would compete with Ratis's own and with the application's, and Ratis would warn
+ * of that at each start. So this class replaces the factory within Ratis's own provider. Thread: any.
  */
 final class RatisTimers {
   private static final Logger LOG = EscapingLogger.of(RatisTimers.class);

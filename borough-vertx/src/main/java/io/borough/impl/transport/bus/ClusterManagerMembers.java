@@ -6,7 +6,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -15,8 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The members of the event bus as the cluster manager sees them. Vert.x's public API does not return the
- * cluster manager, so this class uses an internal interface.
+ * The members of the event bus as the cluster manager sees them.
  *
  * <p>Thread: any; futures complete on the given context. Reading the members never blocks: Hazelcast's manager
  * copies a list that it keeps in memory.
@@ -31,7 +29,7 @@ public final class ClusterManagerMembers {
 
   ClusterManagerMembers(Vertx vertx) {
     this.vertx = vertx;
-    clusterManager = vertx.isClustered() ? ((VertxInternal) vertx).clusterManager() : null;
+    clusterManager = vertx.isClustered() ? Contexts.clusterManager(vertx) : null;
     ownNodeId = clusterManager == null ? ALONE : clusterManager.getNodeId();
   }
 
