@@ -2,7 +2,13 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
+import io.borough.impl.service.ActorClasses;
+import io.borough.impl.service.ServiceCallContext;
+import io.borough.impl.service.ServiceInterface;
+import io.borough.impl.service.ServiceInvoker;
+import io.borough.impl.service.ServiceProxies;
 import io.borough.impl.spi.DecodedEntries;
+import io.borough.impl.spi.RangedViewFunction;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -11,7 +17,6 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Calls actors so that their {@link Value values} and {@link Table tables} find the call. For nodes, not for
@@ -130,8 +135,7 @@ public final class ActorCalls {
    * @return the methods in the order of their names and numbers of arguments
    */
   public static List<ServedMethod> methodsOf(Class<?> service) {
-    ServiceInterface served = ServiceInterface.of(service);
-    return served.servedMethods().stream().filter(method -> !served.isInternal(method.name())).toList();
+    return ServiceInterface.of(service).requestMethods();
   }
 
   /**
@@ -176,7 +180,7 @@ public final class ActorCalls {
    * @return the result as JSON
    */
   public static Future<Payload> callTask(Class<?> tasks, Object implementation, Payload input) {
-    return ServiceInterface.of(tasks).callTask(implementation, input);
+    return ServiceInvoker.callTask(ServiceInterface.of(tasks), implementation, input);
   }
 
   /**
@@ -209,8 +213,7 @@ public final class ActorCalls {
    * @return what the method returns
    */
   public static <T> Future<T> call(PartitionActor actor, ReadTurn turn, Function<PartitionActor, Future<T>> method) {
-    return actor.declaresState() ? ServiceCallContext.call(actor, turn, () -> method.apply(actor))
-        : method.apply(actor);
+    return actor.declaresState() ? actor.callWithin(turn, () -> method.apply(actor)) : method.apply(actor);
   }
 
   /**
@@ -224,7 +227,7 @@ public final class ActorCalls {
    */
   public static Future<Boolean> migrate(PartitionActor actor, Turn turn, int from, Map<String, String> progress) {
     actor.decoded = turn instanceof DecodedEntries watcher ? watcher : null;
-    return ServiceCallContext.call(actor, turn, new Migration(actor, turn, from, progress)::run)
+    return actor.callWithin(turn, new Migration(actor, turn, from, progress)::run)
         .andThen(ended -> actor.decoded = null);
   }
 
@@ -245,10 +248,7 @@ public final class ActorCalls {
    * @return whether its class overrides {@link PartitionActor#migrateState}
    */
   public static boolean migrates(PartitionActor actor) {
-    return Stream.<Class<?>>iterate(actor.getClass(), type -> type != PartitionActor.class, Class::getSuperclass)
-        .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-        .anyMatch(method -> method.getName().equals("migrateState")
-            && List.of(method.getParameterTypes()).equals(List.of(Migration.class)));
+    return ActorClasses.migrates(actor.getClass());
   }
 
   /**
@@ -279,7 +279,7 @@ public final class ActorCalls {
    * @return whether it is a Java identifier
    */
   public static boolean isMethodName(String name) {
-    return StoredMethod.NAME.matcher(name).matches();
+    return ServiceInterface.isMethodName(name);
   }
 
   /**
@@ -289,7 +289,7 @@ public final class ActorCalls {
    * @return whether the method has not run, because it is not {@link Shared} on the partition's leader
    */
   public static boolean answersNoRead(Throwable cause) {
-    return ServiceInterface.answersNoRead(cause);
+    return ServiceProxies.answersNoRead(cause);
   }
 
   /**

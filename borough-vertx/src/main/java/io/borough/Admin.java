@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.spi.Unimplemented;
 import io.borough.info.BackupInfo;
 import io.borough.info.BackupSpan;
 import io.borough.info.BackupStatus;

@@ -1,11 +1,14 @@
 package io.borough;
 
 import io.borough.error.RejectedException;
-import io.borough.impl.client.service.ServiceSupplier;
-import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.BoroughFactory;
 import io.borough.impl.node.SharedNode;
+import io.borough.impl.recording.ResultCalls;
+import io.borough.impl.service.ServiceInterface;
+import io.borough.impl.service.ServiceProxies;
+import io.borough.impl.service.ServiceSupplier;
 import io.borough.impl.spi.BlockingFunction;
+import io.borough.impl.spi.Unimplemented;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
@@ -646,7 +649,7 @@ public interface Borough {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
    */
   default <S> S service(Class<S> service, String partition, RequestOptions options) {
-    return service.cast(ServiceInterface.of(service).proxy(this::request, partition, options));
+    return service.cast(ServiceProxies.sending(ServiceInterface.of(service), this::request, partition, options));
   }
 
   /**
@@ -756,9 +759,6 @@ public interface Borough {
    */
   default <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
       BiConsumer<S, List<T>> call) {
-    if (this instanceof AbstractNode node) { // only this package can record a call
-      return node.openSink(BatchRecorder.record(service, call), partition, options);
-    }
     throw Unimplemented.failure(this, "sink");
   }
 

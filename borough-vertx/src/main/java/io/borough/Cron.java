@@ -3,6 +3,7 @@ package io.borough;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.text.CronField;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

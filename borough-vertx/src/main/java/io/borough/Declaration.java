@@ -5,6 +5,7 @@ import io.borough.codec.StateCodecs;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.service.ServiceCallContext;
 import io.vertx.core.buffer.Buffer;
 
 /**

@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.flow.MappedStream;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;

@@ -1,5 +1,8 @@
 package io.borough;
 
+import io.borough.impl.flow.ForeignStream;
+import io.borough.impl.flow.PublisherStream;
+import io.borough.impl.flow.StreamPublisher;
 import io.vertx.core.Future;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;

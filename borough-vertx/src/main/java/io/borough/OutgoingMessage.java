@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.recording.RecordedCall;
 import java.util.function.Consumer;
 
 /**

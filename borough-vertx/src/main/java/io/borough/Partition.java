@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.spi.Unimplemented;
 import io.borough.info.BlobInfo;
 import io.borough.info.ExportInfo;
 import io.borough.info.PartitionInfo;

@@ -3,8 +3,10 @@ package io.borough;
 import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.service.ServiceCallContext;
 import io.borough.impl.spi.DecodedEntries;
 import io.vertx.core.Future;
+import java.util.function.Supplier;
 
 /**
  * An object that answers the requests of one partition, one after the other: the base class of stateful services.
@@ -150,6 +152,12 @@ public abstract class PartitionActor {
       declarations = Declarations.NONE;
     }
     return declarations == Declarations.NONE ? declarations : declarations.close();
+  }
+
+  /** Calls a method at once, on a context on which this actor finds the turn. */
+  final <T> Future<T> callWithin(ReadTurn turn, Supplier<Future<T>> method) {
+    boolean isWithin = declaresState() && ServiceCallContext.turnOf(this) == turn; // the node has made the context
+    return isWithin ? method.get() : ServiceCallContext.call(this, turn, method);
   }
 
   final boolean declaresState() {

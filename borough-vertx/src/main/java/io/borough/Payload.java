@@ -1,5 +1,8 @@
 package io.borough;
 
+import io.borough.impl.payload.PayloadItems;
+import io.borough.impl.payload.PayloadValue;
+import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;

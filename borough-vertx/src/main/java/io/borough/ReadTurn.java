@@ -1,6 +1,9 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.recording.ResultCalls;
+import io.borough.impl.service.ServiceInterface;
+import io.borough.impl.service.ServiceProxies;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -140,7 +143,7 @@ public interface ReadTurn extends Call {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
    */
   default <S> S service(Class<S> service, String otherPartition, RequestOptions options) {
-    return service.cast(ServiceInterface.of(service).proxy(this::request, otherPartition, options));
+    return service.cast(ServiceProxies.sending(ServiceInterface.of(service), this::request, otherPartition, options));
   }
 
   /**

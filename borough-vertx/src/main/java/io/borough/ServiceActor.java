@@ -2,7 +2,11 @@ package io.borough;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
-import io.borough.impl.spi.FedStream;
+import io.borough.impl.flow.FedStream;
+import io.borough.impl.service.ActorClasses;
+import io.borough.impl.service.ServiceCallContext;
+import io.borough.impl.service.ServiceInterface;
+import io.borough.impl.service.ServiceInvoker;
 import io.borough.impl.spi.NamedTimers;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
@@ -74,7 +78,7 @@ public abstract class ServiceActor extends PartitionActor {
    *     more than one, or when Jackson cannot read an argument or a result
    */
   public static Class<?> serviceOf(Class<? extends ServiceActor> actor) {
-    return ServiceInterface.ofActor(actor).checkActor(actor).checkTypes().type();
+    return ActorClasses.checkedServiceOf(actor).type();
   }
 
   /**
@@ -86,7 +90,7 @@ public abstract class ServiceActor extends PartitionActor {
    * @throws RejectedException as {@link #serviceOf} does
    */
   public static ThreadingModel threadingModelOf(Class<? extends ServiceActor> actor) {
-    boolean mayAwait = ServiceInterface.ofActor(actor).checkActor(actor).checkTypes().hasPlainResults();
+    boolean mayAwait = ActorClasses.checkedServiceOf(actor).hasPlainResults();
     return mayAwait && Runtime.version().feature() >= 21 ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.EVENT_LOOP;
   }
 
@@ -103,7 +107,7 @@ public abstract class ServiceActor extends PartitionActor {
 
   final List<ActorCalls.ServedMethod> servedMethods() {
     try {
-      return (service != null ? service : ServiceInterface.ofActor(getClass())).servedMethods();
+      return (service != null ? service : ActorClasses.serviceOf(getClass())).servedMethods();
     } catch (RejectedException e) { // the class cannot be a service, which each call reports
       return List.of();
     }
@@ -115,8 +119,8 @@ public abstract class ServiceActor extends PartitionActor {
   }
 
   final void checkInternalMarks() {
-    if (ServiceInterface.hasMarks(getClass())) { // a class without them may be deployed though it is no service
-      (service != null ? service : ServiceInterface.ofActor(getClass())).checkActor(getClass());
+    if (ActorClasses.hasInternal(getClass())) { // a class without them may be deployed though it is no service
+      ActorClasses.checkInternal(getClass(), service != null ? service : ActorClasses.serviceOf(getClass()));
     }
   }
 
@@ -185,12 +189,12 @@ public abstract class ServiceActor extends PartitionActor {
   /** Calls {@link #taskEnded(TaskResult)}. */
   @Override
   public final Future<Void> taskEnded(Turn turn, TaskResult result) {
-    return ServiceCallContext.call(this, turn, () -> taskEnded(result));
+    return callWithin(turn, () -> taskEnded(result));
   }
 
   private ServiceInterface served() {
     if (service == null) {
-      service = ServiceInterface.ofActor(getClass());
+      service = ActorClasses.serviceOf(getClass());
     }
     if (!checked) { // a deployment may have had no actor to look at
       checkInternalMarks();
@@ -211,21 +215,22 @@ public abstract class ServiceActor extends PartitionActor {
   @Override
   public final Future<Payload> turn(Turn turn) {
     boolean stored = turn.sender() != null || turn.timer() != null || turn.taskResult() != null; // no header sets them
-    return ServiceCallContext.call(this, turn, () -> served().call(this, turn.payload(), false, stored));
+    return callWithin(turn, () -> ServiceInvoker.call(served(), this, turn.payload(), false, stored));
   }
 
   /** Calls {@link #undelivered(DeadLetter)}. */
   @Override
   public final Future<Void> undelivered(Turn turn, DeadLetter letter) {
-    return ServiceCallContext.call(this, turn, () -> undelivered(letter));
+    return callWithin(turn, () -> undelivered(letter));
   }
 
   /** Calls the method that the timer was set with, or else {@link #timer(Timer)}. */
   @Override
   public final Future<Void> timer(Turn turn, Timer timer) {
-    return ServiceCallContext.call(this, turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
+    return callWithin(turn, () -> timer.payload().headers().contains(Timer.CALLS_METHOD)
         && !NamedTimers.isNamed(timer.payload())
-        ? served().call(this, timer.payload(), false, true).onSuccess(ServiceActor::stopFeeding).mapEmpty()
+        ? ServiceInvoker.call(served(), this, timer.payload(), false, true)
+            .onSuccess(ServiceActor::stopFeeding).mapEmpty()
         : timer(timer));
   }
 
@@ -238,6 +243,6 @@ public abstract class ServiceActor extends PartitionActor {
   /** Calls the {@link Shared} method that the request names. */
   @Override
   public final Future<Payload> read(ReadTurn read) {
-    return ServiceCallContext.call(this, read, () -> served().call(this, read.payload(), true, false));
+    return callWithin(read, () -> ServiceInvoker.call(served(), this, read.payload(), true, false));
   }
 }

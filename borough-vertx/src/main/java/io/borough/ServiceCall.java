@@ -3,9 +3,15 @@ package io.borough;
 import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
-import io.borough.impl.spi.LostFields;
+import io.borough.impl.codec.LostFields;
+import io.borough.impl.recording.RecordedCall;
+import io.borough.impl.recording.RecordedQuestion;
+import io.borough.impl.recording.RecordedTask;
+import io.borough.impl.recording.ResultCalls;
+import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.spi.TypedTasks;
-import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.spi.Unimplemented;
+import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
@@ -106,7 +112,8 @@ public final class ServiceCall<R> {
   public static ServiceCall<?> ofStored(Class<?> service, String method, Buffer arguments) {
     ServiceInterface served = ServiceInterface.of(service);
     try {
-      return new ServiceCall<>(served.read(method, arguments.length() == 0 ? null : JsonText.of(arguments)));
+      return new ServiceCall<>(
+          RecordedCall.ofStored(served, method, arguments.length() == 0 ? null : JsonText.of(arguments)));
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       throw RecordedCall.refused(service.getSimpleName() + " cannot take the stored call of " + method + ": "
           + e.getMessage());

@@ -2,6 +2,9 @@ package io.borough;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.flow.ForeignStream;
+import io.borough.impl.flow.QueuedStream;
+import io.borough.impl.payload.JsonLines;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.lang.reflect.Type;
@@ -173,7 +176,7 @@ public final class Subscribers<T> {
   }
 
   /** The stream of one reader. */
-  final class Source extends QueuedStream<Published<T>, T> {
+  private final class Source extends QueuedStream<Published<T>, T> implements JsonLines.LineSource {
     private long waitingBytes;
     private Type lines; // as whose lines the reader gets the items; null for the items themselves
 
@@ -181,9 +184,9 @@ public final class Subscribers<T> {
       super(null);
     }
 
-    /** Returns this stream, which has lines of JSON from now on. */
+    @Override
     @SuppressWarnings("unchecked") // open returns them
-    ReadStream<Buffer> lines(Type type) {
+    public ReadStream<Buffer> lines(Type type) {
       declared = type;
       lines = type;
       return (ReadStream<Buffer>) this;
@@ -213,7 +216,7 @@ public final class Subscribers<T> {
 
     @Override
     @SuppressWarnings("unchecked") // a reader of lines has a stream of Buffers
-    T open(Published<T> next) {
+    protected T open(Published<T> next) {
       waitingBytes -= next.bytes;
       if (lines == null) {
         return next.item;
@@ -226,12 +229,12 @@ public final class Subscribers<T> {
     }
 
     @Override
-    boolean isResult() {
+    protected boolean isResult() {
       return true;
     }
 
     @Override
-    void released(Throwable cause) {
+    protected void released(Throwable cause) {
       sources.remove(this);
     }
   }

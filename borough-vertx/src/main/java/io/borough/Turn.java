@@ -2,7 +2,11 @@ package io.borough;
 
 import io.borough.codec.Codec;
 import io.borough.error.HandlerException;
+import io.borough.impl.recording.RecordedCall;
+import io.borough.impl.recording.RecordedQuestion;
+import io.borough.impl.recording.RecordedTask;
 import io.borough.impl.spi.NamedTimers;
+import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

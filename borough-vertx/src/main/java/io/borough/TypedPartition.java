@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.borough;
 
 import io.borough.codec.Codec;
+import io.borough.impl.spi.RangedViewFunction;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +77,9 @@ public interface ViewFunction {
    */
   default <V> ViewFunction withTotals(Class<? extends Record> key, Class<V> value,
       Map<String, ToLongFunction<V>> sums) {
-    return RangedViewFunction.of(this)
-        .totalling(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"), Map.copyOf(sums));
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
+    return RangedViewFunction.of(this).totalling(key, bytes -> ViewRow.valueAs(value, bytes), Map.copyOf(sums));
   }
 
   /**

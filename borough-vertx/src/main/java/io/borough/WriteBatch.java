@@ -1,5 +1,6 @@
 package io.borough;
 
+import io.borough.impl.spi.Unimplemented;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.payload.JsonLines;
 import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;

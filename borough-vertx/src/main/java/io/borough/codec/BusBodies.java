@@ -1,6 +1,6 @@
 package io.borough.codec;
 
-import io.borough.impl.spi.BusTypes;
+import io.borough.impl.codec.BusTypes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.json.JsonArray;

@@ -1,6 +1,6 @@
 package io.borough.codec;
 
-import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;

@@ -2,7 +2,7 @@ package io.borough.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.borough.codec.ValueFields.StateField;
-import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

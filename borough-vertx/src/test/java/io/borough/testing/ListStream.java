@@ -1,6 +1,6 @@
 package io.borough.testing;
 
-import io.borough.impl.stream.PullStream;
+import io.borough.impl.flow.PullStream;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.Iterator;

@@ -15,12 +15,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.flatMapping;
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -29,7 +29,6 @@ import io.borough.Borough;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
-import io.borough.impl.stream.PullStream;
 import io.borough.junit5.BoroughTest;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.ErasureLedger;
@@ -39,12 +38,13 @@ import io.vertx.core.VerticleBase;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -294,13 +294,11 @@ class ArchitectureTest {
   /** What only a data node needs belongs in borough-verticles. Each class named here says why it stays. */
   @Test
   void theApiReachesEveryClassOfItsJar() {
-    Map<String, Set<String>> unreached = importsWithinTheApiJar();
-    Deque<String> reached = unreached.keySet().stream().filter(name -> !name.startsWith("impl."))
-        .collect(toCollection(ArrayDeque::new));
-    while (!reached.isEmpty()) {
-      reached.addAll(Objects.requireNonNullElse(unreached.remove(reached.pop()), Set.of()));
-    }
-    assertThat(unreached.keySet()).filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
+    Map<String, Set<String>> imports = importsWithinTheApiJar();
+    Set<String> reached =
+        reachable(imports, imports.keySet().stream().filter(name -> !name.startsWith("impl.")).toList());
+    assertThat(imports.keySet()).filteredOn(name -> !reached.contains(name))
+        .filteredOn(name -> !name.startsWith("impl.invariant.")) // either jar may assert
         .containsExactlyInAnyOrder(
             "impl.async.Strands", "impl.async.SharedThread", // users open io.vertx.core.impl to this jar's module only
             "impl.message.ChangeWriter", // it shares a private format with ChangeReader
@@ -317,6 +315,19 @@ class ArchitectureTest {
             type -> type.getDirectDependenciesFromSelf().stream()
                 .map(use -> use.getTargetClass().getBaseComponentType()).distinct().filter(isOfJar)
                 .map(ArchitectureTest::topLevelName), toSet())));
+  }
+
+  /** Returns the starts, and all that they import directly or indirectly. */
+  private static Set<String> reachable(Map<String, Set<String>> imports, Collection<String> starts) {
+    Set<String> reached = new TreeSet<>(starts);
+    for (Deque<String> open = new ArrayDeque<>(starts); !open.isEmpty();) {
+      imports.getOrDefault(open.pop(), Set.of()).stream().filter(reached::add).forEach(open::add);
+    }
+    return reached;
+  }
+
+  private static String packageOf(String type) {
+    return type.substring(0, Math.max(0, type.lastIndexOf('.')));
   }
 
   private static String topLevelName(JavaClass type) {
@@ -369,14 +380,47 @@ class ArchitectureTest {
         .check(classes);
   }
 
-  /** The API's own streams are package-private, so their base is no part of it. A cursor has a factory too. */
+  /** Each of these classes uses package-private members of a public type, which must not become public. */
   @Test
-  void theApiImportsNoImplementationButItsBridgesItsFactoryAndTheBaseOfStreams() {
+  void theRootPackageHasOnlyTheApiAndTheListedClasses() {
+    assertThat(classes.getPackage("io.borough").getClasses().stream()
+        .filter(type -> type.isTopLevelClass() && !type.getModifiers().contains(JavaModifier.PUBLIC))
+        .map(JavaClass::getSimpleName).filter(name -> !name.equals("package-info")))
+        .containsExactlyInAnyOrder("Declaration", "Declarations", "RowConversion");
+  }
+
+  /**
+   * A released type has static or default methods, and their code names that type again. No other circle exists, so
+   * each one passes through the root package.
+   */
+  @Test
+  void theApiJarHasOnlyTheListedCirclesOfImports() {
+    Map<String, String> factories = Map.of( // they lead to the whole calling side
+        "Borough", "impl.node", "BoroughVerticle", "impl.node", "RequestVerticle", "impl.node", // create or find a node
+        "ChangeCursor", "impl.client.feed"); // parses a cursor
+    Map<String, Set<String>> imports = new TreeMap<>();
+    importsWithinTheApiJar().forEach((type, used) -> used.stream().map(ArchitectureTest::packageOf)
+        .filter(target -> !target.equals(packageOf(type)) && !target.equals(factories.get(type)))
+        .forEach(imports.computeIfAbsent(packageOf(type), first -> new TreeSet<>())::add));
+    Predicate<String> isOnCircle = name -> reachable(imports, imports.get(name)).contains(name);
+    assertThat(imports.keySet()).filteredOn(isOnCircle).containsExactlyInAnyOrder("",
+        "options", // RequestOptions has a Principal
+        "impl.recording", // the default methods of Turn record calls
+        "impl.service", // ServiceActor serves an interface, and Borough.service makes a proxy
+        "impl.payload", // Payload.of makes a Payload
+        "impl.flow", // ItemStream.of makes an ItemStream
+        "impl.spi"); // the API's classes pass their own types to a node's turn
+    imports.remove("");
+    assertThat(imports.keySet()).filteredOn(isOnCircle).as("circles beside the root package").isEmpty();
+  }
+
+  @Test
+  void onlyItsFactoriesLeadFromTheApiToNodesAndFormats() {
     noClasses().that().resideInAnyPackage("io.borough", "io.borough.options", "io.borough.error", "io.borough.codec",
-        "io.borough.info").and().haveNameNotMatching("io.borough.(Borough|ChangeCursor)")
-        .and().haveNameNotMatching("io.borough.(Borough|Request)Verticle") // they create or find a node
-        .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(equivalentTo(PullStream.class)))
-            .and(not(resideInAPackage("io.borough.impl.spi"))))
+        "io.borough.info").and().haveNameNotMatching("io.borough.(Borough|ChangeCursor|(Borough|Request)Verticle)")
+        .should().dependOnClassesThat(resideInAPackage("io.borough.impl..").and(not(resideInAnyPackage(
+            "..impl.recording", "..impl.service", "..impl.payload", "..impl.flow", "..impl.spi", "..impl.codec",
+            "..impl.warning", "..impl.text"))))
         .check(classes);
   }
 

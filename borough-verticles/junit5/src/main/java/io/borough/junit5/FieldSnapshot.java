@@ -1,7 +1,7 @@
 package io.borough.junit5;
 
 import io.borough.PartitionActor;
-import io.borough.impl.spi.PrivateFields;
+import io.borough.impl.warning.PrivateFields;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

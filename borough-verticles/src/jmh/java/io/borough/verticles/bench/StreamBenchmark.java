@@ -1,8 +1,8 @@
 package io.borough.verticles.bench;
 
+import io.borough.impl.flow.PullStream;
 import io.borough.impl.stream.MessageStreams;
 import io.borough.impl.stream.OutboundStream;
-import io.borough.impl.stream.PullStream;
 import io.borough.options.StreamOptions;
 import io.borough.verticles.bench.micro.MicroBenchmark;
 import io.borough.verticles.bench.micro.TwoNodes;

@@ -1,6 +1,6 @@
 package io.borough.impl.async;
 
-import io.borough.impl.spi.PrivateFields;
+import io.borough.impl.warning.PrivateFields;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;

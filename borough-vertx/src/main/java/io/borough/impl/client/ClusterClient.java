@@ -45,7 +45,7 @@ import io.borough.impl.intercept.SentRequest;
 import io.borough.impl.message.FeedMessages.RecentWrites;
 import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.spi.SentStreams;
+import io.borough.impl.payload.SentStreams;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.info.ExportInfo;

@@ -1,7 +1,7 @@
 package io.borough.impl.http;
 
 import io.borough.error.BoroughException;
-import io.borough.impl.stream.PullStream;
+import io.borough.impl.flow.PullStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

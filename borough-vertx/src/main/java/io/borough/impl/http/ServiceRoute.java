@@ -12,7 +12,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.impl.client.service.ServiceDescription;
-import io.borough.impl.spi.StreamTypes;
+import io.borough.impl.service.StreamTypes;
 import io.borough.impl.text.JsonLimits;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;

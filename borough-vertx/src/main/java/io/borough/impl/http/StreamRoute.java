@@ -1,6 +1,6 @@
 package io.borough.impl.http;
 
-import io.borough.impl.spi.Sources;
+import io.borough.impl.flow.Sources;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,7 +1,7 @@
 package io.borough.impl.intercept;
 
 import io.borough.Payload;
-import io.borough.impl.spi.SentStreams;
+import io.borough.impl.payload.SentStreams;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;

@@ -11,7 +11,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
-import io.borough.impl.spi.SentStreams;
+import io.borough.impl.payload.SentStreams;
 import io.borough.impl.stream.InboundStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -24,14 +24,15 @@ import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.FollowingStream;
 import io.borough.impl.client.request.OrderedRequests;
 import io.borough.impl.client.routing.RequestRouter;
+import io.borough.impl.flow.OrderedWriter;
 import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.membership.Membership;
-import io.borough.impl.spi.BatchCall;
-import io.borough.impl.spi.ValueWarnings;
-import io.borough.impl.stream.OrderedWriter;
+import io.borough.impl.recording.BatchCall;
+import io.borough.impl.recording.BatchRecorder;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.peer.FrameMessenger;
+import io.borough.impl.warning.ValueWarnings;
 import io.borough.info.Health;
 import io.borough.info.RingInfo;
 import io.borough.info.ViewInfo;
@@ -45,6 +46,7 @@ import io.vertx.core.streams.WriteStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -134,8 +136,10 @@ public abstract class AbstractNode implements Borough {
     return client.request(partition, request, requestOptions);
   }
 
-  /** Returns the stream of {@link #sink}. */
-  public final <T> WriteStream<T> openSink(BatchCall call, String partition, RequestOptions options) {
+  @Override
+  public final <S, T> WriteStream<T> sink(Class<S> service, String partition, RequestOptions options,
+      BiConsumer<S, List<T>> function) {
+    BatchCall call = BatchRecorder.record(service, function);
     ServiceSink<T> sink = new ServiceSink<>(call,
         new OrderedRequests(client.vertx(), client.ticker(), client::request, partition, options));
     warnOfCallFromTurn(partition);

@@ -1,8 +1,8 @@
 /**
- * Finds logic in a function that only records a call. Such a function gets a placeholder for the call's result, and no
- * choice of placeholders reveals a comparison such as {@code == 42}, or a {@code catch}. So these classes read the
- * bytecode of the methods that are on the stack when the call is recorded. They run none of it.
+ * Runs an application's function once to record its call of a service, which is then made as a request, a message, a
+ * timer, a task or a callback. {@code FunctionCheck} finds the function on the stack, and lists the classes that may
+ * stand between it and the recorder.
  *
- * <p>Threads: any. Start reading at {@link io.borough.impl.recording.CallPath}.
+ * <p>Threads: the caller's. Start reading at {@code CallRecorder}.
  */
 package io.borough.impl.recording;

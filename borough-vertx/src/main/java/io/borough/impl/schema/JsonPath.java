@@ -1,8 +1,8 @@
 package io.borough.impl.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.borough.impl.codec.LostFields;
 import io.borough.impl.schema.Shape.Cases;
-import io.borough.impl.spi.LostFields;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Function;

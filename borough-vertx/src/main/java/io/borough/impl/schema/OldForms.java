@@ -7,7 +7,7 @@ import io.borough.codec.Codec;
 import io.borough.codec.StateCodecs;
 import io.borough.error.Failures;
 import io.borough.impl.schema.WaivedChanges.Rewrite;
-import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Objects;

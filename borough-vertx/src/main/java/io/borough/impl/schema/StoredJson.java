@@ -1,10 +1,12 @@
 package io.borough.impl.schema;
 
-import static io.borough.impl.spi.LostFields.isDefault;
+import static io.borough.impl.codec.LostFields.isDefault;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.borough.impl.codec.JsonMappers;
+import io.borough.impl.codec.LostFields;
 import io.borough.impl.schema.Shape.Cases;
 import io.borough.impl.schema.Shape.Constants;
 import io.borough.impl.schema.Shape.Container;
@@ -12,8 +14,6 @@ import io.borough.impl.schema.Shape.Fields;
 import io.borough.impl.schema.Shape.MapOf;
 import io.borough.impl.schema.Shape.Simple;
 import io.borough.impl.schema.Shape.Tuple;
-import io.borough.impl.spi.JsonMappers;
-import io.borough.impl.spi.LostFields;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;

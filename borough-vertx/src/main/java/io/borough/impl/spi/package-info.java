@@ -1,8 +1,8 @@
 /**
- * What both the API's classes and a node need, and applications do not. The API may import this package, so nothing
- * has to become API only because another package calls it. No release pins these types, and no signature of the API
- * names them.
+ * The contract between the API's classes and a node, beyond the public interfaces: what a node's turns also implement,
+ * and the forms in which the API passes functions, rows and named timers to a node. Logic that both only share has
+ * packages of its own. No release pins these types, and no signature of the API names them.
  *
- * <p>Threads: any.
+ * <p>Threads: the actor's context for the interfaces of turns, and otherwise any.
  */
 package io.borough.impl.spi;

@@ -15,7 +15,7 @@ public interface StreamTransport {
    * Begins to send a stream. The source is paused and not read before the reader has granted credit. Its methods are
    * called on the current context; it may call its handlers on another. It must not change a buffer that it has given.
    *
-   * <p>When either end abandons the stream, the source is {@linkplain io.borough.impl.spi.Sources#release released}.
+   * <p>When either end abandons the stream, the source is {@linkplain io.borough.impl.flow.Sources#release released}.
    *
    * @param peerBusId the node that reads the stream; this node's own for a reader in the same node
    */

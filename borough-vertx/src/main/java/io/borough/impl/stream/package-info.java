@@ -6,9 +6,6 @@
  * missing frame, a lost peer or an end that abandons the stream ends it at both ends with an error. A stream never
  * hangs and is never resumed after an error.
  *
- * <p>{@link io.borough.impl.stream.PullStream} is the base of every read stream that keeps its own demand, here and in
- * other packages.
- *
  * <p>Threads: each end of a stream runs on the context on which it was made, and its methods may be called on any.
  * {@link io.borough.impl.stream.MessageStreams} passes arriving messages to the streams. Start there.
  */

@@ -3,7 +3,7 @@ package io.borough.impl.view;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.codec.Codec;
-import io.borough.impl.spi.LostFields;
+import io.borough.impl.codec.LostFields;
 import io.borough.impl.spi.RowTypes.Typed;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;

@@ -11,7 +11,7 @@ import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.RowShapes;
 import io.borough.impl.spi.RowTypes;
 import io.borough.impl.spi.RowTypes.Typed;
-import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.warning.ValueWarnings;
 import io.borough.info.ViewInfo;
 import io.borough.options.SchemaCheck;
 import io.vertx.core.Context;

@@ -4,7 +4,7 @@ import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.ViewTotals;
 import io.borough.codec.Codec;
-import io.borough.impl.spi.DeclaredTotals;
+import io.borough.impl.spi.RangedViewFunction;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -21,7 +21,7 @@ record TotalsShape(List<KeyPart> parts, List<String> sums) {
 
   /** Returns null for a function without totals. Throws {@code INVALID_ARGUMENT} for totals that cannot be kept. */
   static TotalsShape of(String view, ViewFunction function) {
-    if (!(function instanceof DeclaredTotals declared) || declared.totalsKey() == null) {
+    if (!(function instanceof RangedViewFunction declared) || declared.totalsKey() == null) {
       return null;
     }
     List<String> sums = declared.sums();

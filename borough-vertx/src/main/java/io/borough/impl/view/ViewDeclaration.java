@@ -9,7 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.OldForms;
-import io.borough.impl.spi.DeclaredTotals;
+import io.borough.impl.spi.RangedViewFunction;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.buffer.Buffer;
@@ -51,9 +51,9 @@ record ViewDeclaration(String name, int version, ViewScope scope, ViewFunction f
     return rows;
   }
 
-  /** Returns {@link DeclaredTotals#amounts}, or null for a view without totals. */
+  /** Returns {@link RangedViewFunction#amounts}, or null for a view without totals. */
   Function<Buffer, List<Long>> amounts() {
-    return function instanceof DeclaredTotals declared ? declared.amounts() : null;
+    return function instanceof RangedViewFunction declared ? declared.amounts() : null;
   }
 
   static String requireName(String name) {

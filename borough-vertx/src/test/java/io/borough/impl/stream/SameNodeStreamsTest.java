@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
+import io.borough.impl.flow.PullStream;
 import io.borough.impl.transport.peer.FrameMessenger;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;

@@ -59,7 +59,7 @@ class ApiGrowthTest {
     added.addAll(companions.subjects());
     released.forEach(record -> added.removeAll(record.subjects()));
     assertThat(added).map(name -> name.substring("io.borough.".length()))
-        .as("the public types that no release has; one that only nodes need belongs in io.borough.impl.spi")
+        .as("the public types that no release has; one that only nodes need belongs below io.borough.impl")
         .containsExactlyInAnyOrderElementsOf(INTENDED);
   }
 
@@ -72,7 +72,7 @@ class ApiGrowthTest {
     List<String> added = hidden.stream().flatMap(type -> core.of(type).stream()
         .filter(fact -> released.stream().noneMatch(record -> record.of(type).contains(fact)))
         .map(fact -> type + "." + fact.replaceFirst(":.*", ""))).toList();
-    assertThat(added).as("the new members of hidden types; what only nodes need belongs in io.borough.impl.spi")
+    assertThat(added).as("the new members of hidden types; what only nodes need belongs below io.borough.impl")
         .containsExactlyInAnyOrderElementsOf(INTENDED_MEMBERS);
   }
 

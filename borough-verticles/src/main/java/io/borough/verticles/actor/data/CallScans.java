@@ -1,7 +1,7 @@
 package io.borough.verticles.actor.data;
 
 import io.borough.Payload;
-import io.borough.impl.spi.FedStream;
+import io.borough.impl.flow.FedStream;
 import io.vertx.core.Future;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -5,7 +5,7 @@ import io.borough.EntryIterator;
 import io.borough.EntryStream;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.OpenOperations;
-import io.borough.impl.stream.FinalEvent;
+import io.borough.impl.flow.FinalEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -4,7 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.stream.PullStream;
+import io.borough.impl.flow.PullStream;
 import io.borough.verticles.gateway.syntax.BodyDigests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package io.borough.verticles.bench;
 
-import io.borough.impl.stream.PullStream;
+import io.borough.impl.flow.PullStream;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;

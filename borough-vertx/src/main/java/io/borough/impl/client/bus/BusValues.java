@@ -5,7 +5,7 @@ import io.borough.ServiceActor;
 import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
-import io.borough.impl.spi.BusTypes;
+import io.borough.impl.codec.BusTypes;
 import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;

@@ -5,7 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.request.OrderedRequests;
-import io.borough.impl.stream.OrderedWriter;
+import io.borough.impl.flow.OrderedWriter;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

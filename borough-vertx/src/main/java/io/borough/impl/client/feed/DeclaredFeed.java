@@ -15,7 +15,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.schema.Loss;
 import io.borough.impl.schema.RowShapes;
-import io.borough.impl.spi.ValueWarnings;
+import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 

@@ -12,7 +12,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.stream.PullStream;
+import io.borough.impl.flow.PullStream;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.vertx.core.AsyncResult;

@@ -12,7 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
 /**
- * Sends the requests of an {@link io.borough.impl.stream.OrderedWriter}. They all have the principal of the code that
+ * Sends the requests of an {@link io.borough.impl.flow.OrderedWriter}. They all have the principal of the code that
  * has made the writer, also after its HTTP response. An overloaded node slows the writer down, and does not fail it.
  *
  * <p>Thread: the writer's context.

@@ -5,14 +5,14 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
+import io.borough.impl.codec.BusTypes;
+import io.borough.impl.flow.Sources;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamRef;
-import io.borough.impl.spi.BusTypes;
-import io.borough.impl.spi.ItemFailures;
-import io.borough.impl.spi.SentStreams;
-import io.borough.impl.spi.Sources;
+import io.borough.impl.payload.PayloadValue;
+import io.borough.impl.payload.SentStreams;
 import io.borough.impl.stream.IdleDeadline;
 import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.OutboundStream;
@@ -151,7 +151,7 @@ public final class PayloadStreams {
 
   /** Has a bad item of a request fail its call, or else its reply's streams, if its reader takes no failures. */
   public void failOnUnhandledItem(Payload request, Consumer<HandlerException> failOpenCall) {
-    ((ItemFailures) request).onUnhandledItem(refusal -> {
+    ((PayloadValue) request).onUnhandledItem(refusal -> {
       badItem = refusal;
       failOpenCall.accept(refusal);
       List.copyOf(sent).forEach(stream -> stream.failAfterSent(refusal));

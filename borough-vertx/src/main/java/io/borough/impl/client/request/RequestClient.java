@@ -10,6 +10,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RetryPolicy;
+import io.borough.impl.codec.BusTypes;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
@@ -19,9 +20,8 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.ReadTurnRequest;
 import io.borough.impl.message.HandlerMessages.StreamDigest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
-import io.borough.impl.spi.BusTypes;
-import io.borough.impl.spi.ReplyMark;
-import io.borough.impl.spi.SentStreams;
+import io.borough.impl.payload.PayloadValue;
+import io.borough.impl.payload.SentStreams;
 import io.borough.impl.stream.IdleDeadline;
 import io.borough.impl.stream.RepeatableStream;
 import io.borough.impl.stream.StreamHasher;
@@ -255,7 +255,7 @@ public final class RequestClient {
       Payload decoded;
       try {
         decoded = streams.receive(parts);
-        ((ReplyMark) decoded).markAsReply();
+        ((PayloadValue) decoded).markAsReply();
       } catch (Throwable e) {
         streams.refuse(parts);
         // The code of a rejection would say that the request had no effect.

@@ -7,7 +7,7 @@ import io.borough.ActorCalls;
 import io.borough.ActorCalls.ServedMethod;
 import io.borough.Shared;
 import io.borough.impl.schema.OpenApiDocument;
-import io.borough.impl.spi.StreamTypes;
+import io.borough.impl.service.StreamTypes;
 import io.borough.impl.text.EscapingLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -5,7 +5,7 @@ import io.borough.ServiceActor;
 import io.borough.Task;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.impl.client.service.DescribedActors;
+import io.borough.impl.service.DescribedActors;
 import io.borough.verticles.cli.shell.CommandException;
 import io.borough.verticles.cli.shell.ExitCodes;
 import io.vertx.core.DeploymentOptions;

@@ -1,6 +1,6 @@
 package io.borough.verticles.simulation.workload.actor;
 
-import io.borough.impl.stream.PullStream;
+import io.borough.impl.flow.PullStream;
 import io.borough.impl.stream.RepeatableStream;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

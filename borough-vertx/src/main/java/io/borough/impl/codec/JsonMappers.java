@@ -1,0 +1,75 @@
+package io.borough.impl.codec;
+
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.DefaultSerializerProvider;
+import com.fasterxml.jackson.databind.ser.SerializerFactory;
+import io.vertx.core.json.jackson.DatabindCodec;
+
+/**
+ * Derives Borough's mapper from that of Vert.x, which belongs to the application and is never changed. The derived
+ * mapper has the application's modules and settings, and follows when they change.
+ *
+ * <p>Thread: any.
+ */
+public final class JsonMappers {
+  private static volatile Derived latest;
+
+  /** A mapper with the parts of its source that Jackson replaces when a module is registered or a setting changes. */
+  private record Derived(SerializationConfig writing, DeserializationConfig reading, SerializerFactory serializers,
+      DeserializationContext deserializers, ObjectMapper mapper) {
+    boolean isOf(ObjectMapper source) {
+      return writing == source.getSerializationConfig() && reading == source.getDeserializationConfig()
+          && serializers == source.getSerializerFactory() && deserializers == source.getDeserializationContext();
+    }
+  }
+
+  private JsonMappers() {}
+
+  /** Returns the mapper for the present settings of Vert.x's. */
+  public static ObjectMapper current() {
+    ObjectMapper source = DatabindCodec.mapper();
+    Derived derived = latest;
+    if (derived == null || !derived.isOf(source)) {
+      derived = new Derived(source.getSerializationConfig(), source.getDeserializationConfig(),
+          source.getSerializerFactory(), source.getDeserializationContext(), derive(source));
+      latest = derived;
+    }
+    return derived.mapper();
+  }
+
+  /**
+   * Returns a mapper for inspecting types, since a mapper that has seen a class ignores mix-ins that are added later.
+   *
+   * @return a new mapper with the present settings
+   */
+  public static ObjectMapper forInspection() {
+    return derive(DatabindCodec.mapper());
+  }
+
+  /** Returns a new mapper. Unlike a copy, it shares its source's mix-ins and subtypes, also later ones. */
+  public static ObjectMapper derive(ObjectMapper source) {
+    ObjectMapper mapper = new ObjectMapper(source.getFactory().copy(),
+        ((DefaultSerializerProvider) source.getSerializerProvider()).copy(),
+        new DefaultDeserializationContext.Impl(source.getDeserializationContext().getFactory()));
+    mapper.setTypeFactory(source.getTypeFactory())
+        .setConfig(source.getSerializationConfig())
+        .setConfig(source.getDeserializationConfig())
+        .setSerializerFactory(source.getSerializerFactory())
+        .setInjectableValues(source.getInjectableValues())
+        .disable(SerializationFeature.WRAP_ROOT_VALUE)
+        .disable(DeserializationFeature.UNWRAP_ROOT_VALUE, DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+            DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    SimpleModule module = new SimpleModule(JsonMappers.class.getName()).setSerializerModifier(new DecimalsAsText());
+    ApplicationModules application = new ApplicationModules(source);
+    StrictScalars.addTo(module, application);
+    TimeTypes.addTo(module, application);
+    return mapper.registerModule(module).registerModule(new OptionalTypes(application));
+  }
+}

@@ -1,0 +1,148 @@
+package io.borough.impl.payload;
+
+import io.borough.ItemStream;
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
+import io.borough.error.HandlerException;
+import io.borough.impl.flow.Sources;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** The implementation of {@link Payload}. Used by one thread at a time. */
+public final class PayloadValue implements Payload, SentStreams {
+  private static final int MAX_STREAMS = 64;
+  private static final int MAX_NAME_LENGTH = 128;
+
+  private final Object body;
+  private final MultiMap headers;
+  private Map<String, ReadStream<Buffer>> streams = Collections.emptyMap(); // most payloads never need a map
+  private Map<String, CompletableFuture<Void>> outcomes; // of the streams; null until needed; guarded by this
+  private Object tree; // of a body that is JSON text, once it was asked for; its holder may have changed it
+  private PayloadItems items; // null until a stream is read as objects
+  private Consumer<HandlerException> unhandledItem; // or null
+  private boolean reply;
+
+  public PayloadValue(Object body) {
+    this.body = body;
+    this.headers = MultiMap.caseInsensitiveMultiMap();
+    String contentType = BodyCodec.contentType(body); // refuses a body that cannot be sent
+    if (contentType != null) {
+      headers.set(HttpHeaders.CONTENT_TYPE, contentType);
+    }
+  }
+
+  public PayloadValue(Object body, MultiMap headers, Map<String, ? extends ReadStream<Buffer>> streams) {
+    this.body = body;
+    this.headers = headers;
+    if (!streams.isEmpty()) {
+      this.streams = new LinkedHashMap<>(streams);
+    }
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // the caller names the type, as with Message.body()
+  public <T> T body() {
+    if (tree == null && body instanceof JsonText text) {
+      tree = text.tree();
+    }
+    return (T) rawBody();
+  }
+
+  @Override
+  public Object rawBody() {
+    return tree != null ? tree : body;
+  }
+
+  @Override
+  public <T> T body(Class<T> type) {
+    if (body instanceof JsonText text && !type.isAssignableFrom(text.isObject() ? JsonObject.class : JsonArray.class)
+        && (tree == null || tree.equals(text.tree()))) {
+      return type.cast(JsonValues.fromValue(text, type)); // only the text has the zeros of 12.30
+    }
+    Object value = body();
+    return type.cast(value == null || type.isInstance(value) ? value : JsonValues.fromValue(value, type));
+  }
+
+  @Override
+  public MultiMap headers() {
+    return headers;
+  }
+
+  @Override
+  public Payload stream(String name, ReadStream<Buffer> stream) {
+    Objects.requireNonNull(stream, "stream");
+    if (name == null || name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
+      throw new IllegalArgumentException("a stream's name has 1 to " + MAX_NAME_LENGTH + " characters: " + name);
+    }
+    if (streams.containsKey(name)) {
+      throw new IllegalArgumentException("there is a stream of this name already: " + name);
+    }
+    if (streams.size() == MAX_STREAMS) {
+      throw new IllegalArgumentException("a payload has at most " + MAX_STREAMS + " streams: " + name);
+    }
+    streams = streams.isEmpty() ? new LinkedHashMap<>(2) : streams;
+    Sources.take(stream);
+    streams.put(name, stream.pause()); // nothing may flow before the reader asks for it
+    return this;
+  }
+
+  @Override
+  public ReadStream<Buffer> stream(String name) {
+    return streams.get(name);
+  }
+
+  @Override
+  public <T> ItemStream<T> items(String name, Class<T> type) {
+    if (items == null) {
+      items = new PayloadItems(this, reply, unhandledItem);
+    }
+    return items.read(name, type);
+  }
+
+  /** Sets what gets the failure of a stream of items without an exception handler, on that stream's context. */
+  public void onUnhandledItem(Consumer<HandlerException> listener) {
+    unhandledItem = listener;
+  }
+
+  /** Declares the payload a reply. An unreadable item of a reply is no fault of the request. */
+  public void markAsReply() {
+    reply = true;
+  }
+
+  @Override
+  public Future<Void> sent(String name) {
+    if (!streams.containsKey(name)) {
+      throw new IllegalArgumentException("the payload has no stream \"" + name + "\", only " + streams.keySet());
+    }
+    Context context = Vertx.currentContext();
+    return context == null ? Future.fromCompletionStage(outcomeOf(name))
+        : Future.fromCompletionStage(outcomeOf(name), context);
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> outcomeOf(String name) {
+    outcomes = outcomes == null ? new LinkedHashMap<>(2) : outcomes;
+    return outcomes.computeIfAbsent(name, first -> new CompletableFuture<>());
+  }
+
+  @Override
+  public Set<String> streamNames() {
+    return streams.isEmpty() ? Collections.emptySet() : Collections.unmodifiableSet(streams.keySet());
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * The implementation of payloads, and of their streams of objects as lines of JSON.
+ *
+ * <p>Threads: one at a time for a payload. A stream of lines runs on the context of its reader, or on the thread of its
+ * items. Start reading at {@code PayloadValue}.
+ */
+package io.borough.impl.payload;

@@ -1,0 +1,104 @@
+package io.borough.impl.recording;
+
+import io.borough.ActorCalls;
+import io.borough.ActorCalls.TurnWrites;
+import io.borough.OutgoingMessage;
+import io.borough.Payload;
+import io.borough.Shared;
+import io.borough.Timer;
+import io.borough.Turn;
+import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.RejectedException;
+import io.borough.impl.service.ServiceInterface;
+import io.borough.impl.service.ServiceOperation;
+import io.borough.impl.service.ServiceProxies;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import java.lang.reflect.Method;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A call of a service's method that is made later: as a message, a timer, a task or a task's callback.
+ *
+ * @param returned what the function that has made the call got in place of a result
+ * @param ignoresResult whether the function passes on a value of its own where the placeholder belongs
+ */
+public record RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned,
+    boolean ignoresResult) {
+  /**
+   * Returns the request of the one call that a function makes for a turn.
+   *
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when it makes none or several, when the method
+   *     is {@link Shared}, when the function uses its result, or when an argument has no JSON form
+   */
+  public static <S> Payload of(Turn turn, Class<S> service, Consumer<S> call) {
+    return refusing(turn instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
+  }
+
+  /** Returns the request of a call that undoes a message, as for a turn. */
+  public static <S> Payload ofUndo(OutgoingMessage message, Class<S> service, Consumer<S> call) {
+    return refusing(message instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
+  }
+
+  /** Records something for a turn, which may be null, and has that turn fail after bad input. */
+  public static <T> T refusing(TurnWrites writes, Supplier<T> recording) {
+    try {
+      return recording.get();
+    } catch (RejectedException e) {
+      if (writes != null && e.code() == ErrorCode.INVALID_ARGUMENT) {
+        writes.refuse(e);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the one call that a function makes. Throws as {@link #of} does. */
+  public static <S> RecordedCall record(Class<S> service, Consumer<S> call) {
+    return new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).record(call);
+  }
+
+  /** Reads a call from its method's stored name and its body. Throws when the interface cannot take it. */
+  public static RecordedCall ofStored(ServiceInterface service, String name, JsonText body) {
+    ServiceOperation operation = service.overloadsOf(name).get(JsonValues.count(body));
+    if (operation == null || operation.shared()) {
+      throw new IllegalArgumentException("no method has this name and number of parameters, and runs a turn");
+    }
+    Object[] arguments = operation.stored().read(body, operation.arguments());
+    return new RecordedCall(service, operation.method(), arguments, null, false);
+  }
+
+  public ActorCalls.ServedMethod method() {
+    return service.operationOf(called).served();
+  }
+
+  /** Returns a name for messages. */
+  String name() {
+    return service.type().getSimpleName() + "." + called.getName();
+  }
+
+  /** Returns the call's request, without some first arguments. */
+  public Payload request(int skipped) {
+    return service.operationOf(called).request(arguments, skipped);
+  }
+
+  /** Sends the call as a proxy does, and does not wait for it. */
+  Future<?> send(ServiceProxies.Sender sender, String partition, RequestOptions options) {
+    return ServiceProxies.send(service, sender, partition, new RequestOptions(options), service.operationOf(called),
+        arguments);
+  }
+
+  /** Returns the payload of a timer that makes a call, as {@link #of} does. */
+  public static <S> Payload ofTimer(Turn turn, Class<S> service, Consumer<S> call) {
+    Payload request = of(turn, service, call);
+    request.headers().set(Timer.CALLS_METHOD, "true");
+    return request;
+  }
+
+  public static RuntimeException refused(String why) {
+    return Failures.received(ErrorCode.INVALID_ARGUMENT.failure(why));
+  }
+}

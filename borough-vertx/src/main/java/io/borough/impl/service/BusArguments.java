@@ -1,0 +1,156 @@
+package io.borough.impl.service;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.borough.Payload;
+import io.borough.codec.BodyCodec;
+import io.borough.codec.JsonText;
+import io.borough.codec.JsonValues;
+import io.borough.error.Failures;
+import io.borough.impl.codec.BusTypes;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.jackson.JacksonCodec;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Turns the body of a message of the event bus into the JSON array of a method's arguments. Thread: any. */
+final class BusArguments {
+  private BusArguments() {}
+
+  /** A method, and the types of the first arguments, with which it can be called. */
+  record Overload(Method method, List<Type> types) {
+    List<String> names() {
+      return Arrays.stream(method.getParameters()).limit(types.size()).map(Parameter::getName).toList();
+    }
+
+    boolean hasNames() {
+      return types.isEmpty() || method.getParameters()[0].isNamePresent();
+    }
+  }
+
+  /**
+   * Returns the arguments, or null for none.
+   *
+   * @throws IllegalArgumentException when an object fits no overload
+   */
+  static JsonText of(Payload request, List<Overload> overloads) {
+    Object body = request.rawBody();
+    if (body == null) {
+      return null;
+    } else if (!(body instanceof JsonText || body instanceof JsonObject || body instanceof JsonArray)) {
+      return JsonValues.toText(body, body instanceof Buffer ? Buffer.class : body.getClass());
+    }
+    JsonText json = body instanceof JsonText text ? text : JsonText.of(BodyCodec.encode(body).bytes());
+    Overload single = overloads.stream().filter(each -> each.types().size() == 1).findAny().orElse(null);
+    if (json.isArray()) {
+      return single != null && isList(single.types().get(0)) ? array(List.of(json.bytes().toString())) : json;
+    }
+    return BusTypes.FIELDS.equals(request.headers().get(BusTypes.CALL)) ? ofObject(json, overloads, single) : json;
+  }
+
+  /** The fields are the arguments if they have the parameters' names. Otherwise the object is the only argument. */
+  private static JsonText ofObject(JsonText json, List<Overload> overloads, Overload single) {
+    Map<String, String> fields = fields(json.bytes().toString());
+    for (Overload overload : overloads) {
+      List<String> names = overload.names();
+      if (Set.copyOf(names).equals(fields.keySet())) {
+        JsonText named = array(IntStream.range(0, names.size())
+            .mapToObj(i -> argument(fields.get(names.get(i)), overload.types().get(i))).toList());
+        return overload == single && problem(named, single) != null && hasOnlyFieldsOf(single, json) ? json : named;
+      }
+    }
+    String problem = single == null ? "" : problem(json, single);
+    // A lone field under an unknown name would pass as an argument whose own fields are all missing.
+    if (problem == null && (fields.size() != 1 || hasOnlyFieldsOf(single, json)
+        || single.hasNames() && keepsFields(single, json))) {
+      return json;
+    }
+    throw new IllegalArgumentException("the body has the fields " + fields.keySet() + ", and "
+        + (overloads.stream().allMatch(Overload::hasNames) ? "the parameters are "
+            + overloads.stream().map(each -> each.names().toString()).collect(Collectors.joining(" or "))
+            : "the parameters have no names: compile the interface with -parameters, or send a JSON array")
+        + (problem == null || problem.isEmpty() ? "" : "; as the only argument: " + problem));
+  }
+
+  /** Returns whether an object is a value of the parameter's class, which declares each of the object's fields. */
+  private static boolean hasOnlyFieldsOf(Overload single, JsonText json) {
+    Set<String> declared = Stream.<Class<?>>iterate(ServiceTypes.raw(single.types().get(0)), Objects::nonNull,
+        Class::getSuperclass).flatMap(type -> Arrays.stream(type.getDeclaredFields())).map(Field::getName)
+        .collect(Collectors.toSet());
+    return declared.containsAll(((JsonObject) json.tree()).fieldNames()) && problem(json, single) == null;
+  }
+
+  /** Returns whether the argument that is read from an object has that object's fields, as a map does. */
+  private static boolean keepsFields(Overload single, JsonText json) {
+    Type type = single.types().get(0);
+    JsonText again = JsonValues.toText(JsonValues.fromBody(json, type)[0], type);
+    return again != null && again.tree() instanceof JsonObject kept
+        && kept.fieldNames().containsAll(((JsonObject) json.tree()).fieldNames());
+  }
+
+  /** A generated proxy sends a character as its number. */
+  private static String argument(String json, Type type) {
+    return (type == char.class || type == Character.class) && json.matches("\\d{1,5}")
+        ? String.format("\"\\u%04x\"", Integer.parseInt(json)) : json;
+  }
+
+  /** Returns why JSON does not have the only argument of a method, or null. */
+  private static String problem(JsonText arguments, Overload single) {
+    try {
+      JsonValues.fromBody(arguments, single.types().get(0));
+      return null;
+    } catch (RuntimeException e) { // also whatever the constructor of the argument's class throws
+      return Failures.messageOf(e);
+    }
+  }
+
+  private static boolean isList(Type type) {
+    Class<?> raw = ServiceTypes.raw(type);
+    return raw.isArray() && raw != byte[].class || Collection.class.isAssignableFrom(raw) || raw == JsonArray.class;
+  }
+
+  private static JsonText array(List<String> values) {
+    return JsonText.of(Buffer.buffer("[" + String.join(",", values) + "]"));
+  }
+
+  /** Returns the text of each field's value: a tree would lose the zero of 12.30. */
+  private static Map<String, String> fields(String object) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    try (JsonParser parser = JacksonCodec.createParser(object)) {
+      parser.nextToken();
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        parser.nextToken();
+        int start = (int) parser.currentTokenLocation().getCharOffset();
+        parser.skipChildren().finishToken();
+        fields.put(name, object.substring(start, (int) parser.currentLocation().getCharOffset()));
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e);
+    }
+    return fields;
+  }
+
+  /** Adds the class of a result to its reply, so that the address can answer with that type. */
+  static Payload typed(Payload reply, Object result) {
+    Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
+    if (value != null) {
+      reply.headers().set(BusTypes.RESULT, (value instanceof Buffer ? Buffer.class : value.getClass()).getName());
+    }
+    return reply;
+  }
+}

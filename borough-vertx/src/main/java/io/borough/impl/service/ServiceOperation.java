@@ -1,0 +1,55 @@
+package io.borough.impl.service;
+
+import io.borough.ActorCalls;
+import io.borough.Payload;
+import io.borough.ServiceActor;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.RejectedException;
+import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.List;
+
+/**
+ * One method of a {@link ServiceInterface}. Thread: any.
+ *
+ * @param awaited whether the method returns its result without a future
+ */
+public record ServiceOperation(Method method, StoredMethod stored, boolean shared, boolean awaited,
+    Type[] arguments, Type result) {
+  boolean streams() {
+    return StreamTypes.isStream(result);
+  }
+
+  /** Returns the type of a stream's items. */
+  Type item() {
+    return ((ParameterizedType) result).getActualTypeArguments()[0];
+  }
+
+  /** Returns the type that the caller reads from JSON, or null for none. */
+  Type returnedJson() {
+    return streams() ? item() == Buffer.class ? null : item() : result == Void.class ? null : result;
+  }
+
+  /** Describes the method with all its arguments. */
+  public ActorCalls.ServedMethod served() {
+    return new ActorCalls.ServedMethod(stored.name(), List.of(arguments), result, method);
+  }
+
+  /** Returns the request of a call, without some first arguments. */
+  public Payload request(Object[] values, int skipped) {
+    Payload request;
+    try {
+      request = Payload.of(stored.write(values, arguments, skipped));
+    } catch (RejectedException e) {
+      throw e;
+    } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
+      throw Failures.received(ErrorCode.INVALID_ARGUMENT.failure(
+          "the arguments of " + method.getName() + " have no JSON form: " + Failures.messageOf(e), e));
+    }
+    request.headers().set(ServiceActor.METHOD, stored.name());
+    return request;
+  }
+}

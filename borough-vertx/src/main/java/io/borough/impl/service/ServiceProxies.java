@@ -1,0 +1,100 @@
+package io.borough.impl.service;
+
+import io.borough.Payload;
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
+import io.borough.error.HandlerException;
+import io.borough.error.RejectedException;
+import io.borough.options.RequestOptions;
+import io.vertx.core.Future;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** The calling side of a service: objects of its interface whose methods send or record calls. Thread: any. */
+public final class ServiceProxies {
+  /** Sends requests: a node, or a turn. */
+  public interface Sender {
+    Future<Payload> request(String partition, Payload request, RequestOptions options);
+  }
+
+  private ServiceProxies() {}
+
+  /** Returns an object whose methods send requests to a partition. */
+  public static Object sending(ServiceInterface served, Sender sender, String partition, RequestOptions options) {
+    RequestOptions copy = new RequestOptions(options);
+    return proxy(served, () -> served.type().getSimpleName() + " of partition " + partition,
+        (operation, arguments) -> !operation.awaited() ? send(served, sender, partition, copy, operation, arguments)
+            : AwaitedCalls.await(served.type().getSimpleName() + "." + operation.method().getName(),
+                () -> send(served, sender, partition, copy, operation, arguments).map(Object.class::cast)));
+  }
+
+  /** Returns an object whose methods pass their arguments to a function, and return its result. */
+  public static Object recording(ServiceInterface served, BiFunction<Method, Object[], Object> record) {
+    return proxy(served, () -> "a call of " + served.type().getSimpleName() + " for later",
+        (operation, arguments) -> record.apply(operation.method(), arguments));
+  }
+
+  private static Object proxy(ServiceInterface served, Supplier<String> description,
+      BiFunction<ServiceOperation, Object[], Object> call) {
+    InvocationHandler handler = (proxy, method, arguments) -> {
+      if (method.getDeclaringClass() == Object.class) {
+        return switch (method.getName()) {
+          case "equals" -> proxy == arguments[0];
+          case "hashCode" -> System.identityHashCode(proxy);
+          default -> description.get();
+        };
+      }
+      return method.isDefault() ? callDefault(proxy, method, arguments)
+          : call.apply(served.operationOf(method), arguments);
+    };
+    return Proxy.newProxyInstance(served.type().getClassLoader(), new Class<?>[] {served.type()}, handler);
+  }
+
+  /** Calls a default method also of an interface that is not public, which {@link InvocationHandler} refuses. */
+  private static Object callDefault(Object proxy, Method method, Object[] arguments) throws Throwable {
+    Class<?> declaring = method.getDeclaringClass();
+    return MethodHandles.privateLookupIn(declaring, MethodHandles.lookup()).unreflectSpecial(method, declaring)
+        .bindTo(proxy).invokeWithArguments(arguments == null ? new Object[0] : arguments);
+  }
+
+  /** Sends a call, and does not wait for it. Nobody may change the options afterwards. */
+  public static Future<?> send(ServiceInterface served, Sender sender, String partition, RequestOptions options,
+      ServiceOperation operation, Object[] arguments) {
+    Payload request;
+    try {
+      served.checkResult(operation); // the call would take effect, and its outcome would stay unknown
+      request = operation.request(arguments, 0);
+    } catch (RejectedException e) {
+      return failed(served, operation, partition, e);
+    }
+    Future<Payload> reply = operation.shared()
+        ? sender.request(partition, request, new RequestOptions(options).setRead(true)).recover(
+            cause -> answersNoRead(cause) ? sender.request(partition, request, options) : Future.failedFuture(cause))
+        : sender.request(partition, request, options);
+    return reply.compose(answer -> {
+      try {
+        return Future.succeededFuture(ServiceReplies.read(operation, answer));
+      } catch (BoroughException e) {
+        return failed(served, operation, partition, e);
+      }
+    }, cause -> failed(served, operation, partition, cause));
+  }
+
+  private static Future<Object> failed(ServiceInterface served, ServiceOperation operation, String partition,
+      Throwable cause) {
+    return Future.failedFuture(cause instanceof BoroughException failure ? Failures.metIn(
+        served.type().getSimpleName() + "." + operation.method().getName() + " of partition " + partition, failure)
+        : cause);
+  }
+
+  /** Returns whether the method has not been called, because it is not shared in the version that the node has. */
+  public static boolean answersNoRead(Throwable cause) {
+    return cause instanceof HandlerException refusal && (refusal.reason().equals(ServiceInvoker.METHOD_WRITES)
+        || refusal.reason().equals(ErrorCode.UNSUPPORTED.name()));
+  }
+}

@@ -1,0 +1,19 @@
+package io.borough.impl.warning;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.testing.UnitTest;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+@UnitTest
+class PrivateFieldsTest {
+  private final Module own = getClass().getModule();
+
+  @Test
+  void aMissingAClosedAndAFinalFieldHaveTheirOwnRemedies() {
+    assertThat(PrivateFields.remedy(own, getClass(), "gone")).contains("This version of the library lacks it");
+    assertThat(PrivateFields.remedy(own, Duration.class, "seconds")).endsWith("=java.base/java.time=ALL-UNNAMED");
+    assertThat(PrivateFields.remedy(own, getClass(), "own")).endsWith("--enable-final-field-mutation=ALL-UNNAMED");
+  }
+}
