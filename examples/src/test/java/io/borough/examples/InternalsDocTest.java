@@ -109,6 +109,17 @@ class InternalsDocTest {
   }
 
   @Test
+  void everyPackageOfTheProductNamesItsThreads() throws IOException {
+    for (String module : modulesWith("src/main/java").stream().filter(each -> each.startsWith("borough-")).toList()) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
+        for (Path file : files.filter(each -> each.endsWith("package-info.java")).toList()) {
+          assertThat(Files.readString(file)).as("%s", file).containsPattern("(?i)thread|event[\\s*]+loop|context");
+        }
+      }
+    }
+  }
+
+  @Test
   void theDesignHasEveryVerticle() throws IOException {
     assertThat(listed(DESIGN, "Verticles")).containsAll(VERTICLES);
   }

@@ -1,9 +1,14 @@
 /**
- * Runs the users' request verticles beside the partitions they serve.
+ * Holds the application's code that is deployed on a node: handlers, actors, the functions of tasks, and schedules. It
+ * passes each request to that code, and runs handlers and tasks itself. The package {@code actor} runs the turns, and
+ * knows nothing of deployments.
  *
- * <p>{@link io.borough.verticles.handler.RequestDispatcherVerticle} receives the requests for partitions that this node
- * leads, on one event loop, and passes each to the freest {@link io.borough.verticles.handler.HandlerVerticle}, which
- * handles it on its own context. {@link io.borough.verticles.handler.DeploymentRegistry} finds the handlers or actors
- * of a partition that matches a pattern.
+ * <p>Start reading at {@code RequestDispatcherVerticle}, which receives the requests for the partitions that this node
+ * leads. {@code DeploymentRegistry} finds the code of a partition. {@code HandlerRunner} passes a request to the freest
+ * handler, and {@code TaskCaller} makes the attempts of tasks.
+ *
+ * <p>Threads: the dispatcher has one event loop, and any thread may use the registries. The application's code runs on
+ * the context of its {@code HandlerVerticle}, its {@code ActorVerticle} or its task's name, or on an {@code
+ * AttemptThread}.
  */
 package io.borough.verticles.handler;

@@ -4,5 +4,7 @@
  *
  * <p>No I/O, no clock, no Vert.x: two coordinators with the same ring and the same live nodes plan the same. Start with
  * {@link io.borough.verticles.planner.Planner} and {@link io.borough.verticles.planner.SplitPlan}.
+ *
+ * <p>Threads: any.
  */
 package io.borough.verticles.planner;

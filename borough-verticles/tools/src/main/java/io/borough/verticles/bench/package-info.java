@@ -3,5 +3,7 @@
  *
  * <p>Start with {@link io.borough.verticles.bench.Bench}, and with {@link io.borough.verticles.bench.Comparison} for
  * the measurements beside plain Vert.x.
+ *
+ * <p>Threads: the command's thread blocks until a run has ended, and the load runs on the driver's event loop.
  */
 package io.borough.verticles.bench;

@@ -1,2 +1,6 @@
-/** The commands that inspect, change, back up and measure a cluster. Start at {@code ClusterCommands}. */
+/**
+ * The commands that inspect, change, back up and measure a cluster. Start at {@code ClusterCommands}.
+ *
+ * <p>Thread: the command's, which blocks.
+ */
 package io.borough.verticles.cli.operator;
