@@ -13,37 +13,109 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The views' part of one shard's erasures: the rows go, and then the views' own shards purge their bytes.
+ * Removes the data of one shard's erased partitions from the views.
+ *
+ * <p>A view has rows that were derived from the erased entries. It keeps them in a partition of its own, often in
+ * another shard, so the purge of this shard's files does not reach them. An erasure therefore takes two more steps:
+ *
+ * <ol>
+ *   <li>{@link #removeRows} deletes the rows, and asks each view's shard to purge the deleted bytes from its files.
+ *   <li>{@link #watch} asks those shards for their progress, until every purge is complete.
+ * </ol>
+ *
+ * <p>The {@link ErasurePlan} chooses the step by the erasure's {@link #stageOf stage}. The stages are only in memory:
+ * both steps may be repeated, so a new leader begins again.
  *
  * <p>Thread: the event loop. Bound: the shard's open erasures.
  */
 final class ViewPurges {
-  private static final long PAUSE_MS = 1_000; // so that erasures share the purges of views
+  private static final long REMOVAL_PAUSE_MS = 1_000; // the erasures that arrive meanwhile share one purge of each view
 
   private final ErasureHost host;
   private final ErasureClient client;
   private final Chore removing;
   private final Chore watching;
-  private final Map<Long, List<Purge>> byErasure = new HashMap<>(); // by revision; absent until the rows have gone
-  private long tried; // the last revision for which an attempt has ended
-
-  /** The purge of one view's partition. */
-  private static final class Purge {
-    private final String partition;
-    private final long revision;
-    private List<String> remaining = List.of("its files are not purged"); // empty when it is complete
-
-    Purge(String partition, long revision) {
-      this.partition = partition;
-      this.revision = revision;
-    }
-  }
+  /** The purges that each erasure awaits, by the erasure's revision. An erasure is added when its rows are deleted. */
+  private final Map<Long, List<Purge>> byErasure = new HashMap<>();
+  private long triedRevision; // a removal of rows has succeeded or failed for the erasures up to this revision
 
   ViewPurges(ErasureHost host) {
     this.host = host;
     this.client = host.cluster().erasures(ErasureHost.CALL_MS);
-    this.removing = new Chore(host.messenger().ticker(), PAUSE_MS);
+    this.removing = new Chore(host.messenger().ticker(), REMOVAL_PAUSE_MS);
     this.watching = new Chore(host.messenger().ticker(), 0);
+  }
+
+  /** Returns how far the views are with an erasure. */
+  ViewStage stageOf(OpenErasure erasure) {
+    if (!byErasure.containsKey(erasure.revision())) {
+      return erasure.revision() <= triedRevision ? ViewStage.HAS_ROWS : ViewStage.UNTRIED;
+    }
+    return byErasure.get(erasure.revision()).stream().anyMatch(Purge::isOpen) ? ViewStage.PURGING : ViewStage.PURGED;
+  }
+
+  /**
+   * Deletes the rows of erased partitions from all views, and starts the purges of those views. Does nothing while the
+   * previous removal, or the pause after it, lasts.
+   *
+   * <p>Until all replicas of this shard have purged an erasure, a feed can bring its rows back, so a view that is
+   * behind fails the removal. The erasures that are purged go first and apart, so that they do not share that failure.
+   *
+   * @param erasures at least one, by ascending revision
+   * @param isPurged tells whether all replicas of this shard have purged an erasure
+   */
+  void removeRows(List<OpenErasure> erasures, Predicate<OpenErasure> isPurged) {
+    removing.run(() -> {
+      long lastRevision = erasures.get(erasures.size() - 1).revision();
+      Future<Void> ofPurged = removeTogether(erasures.stream().filter(isPurged).toList(), true);
+      Future<Void> ofOthers =
+          ofPurged.transform(ended -> removeTogether(erasures.stream().filter(isPurged.negate()).toList(), false));
+      return ofOthers.compose(removed -> ofPurged) // the step fails if either removal has failed
+          .onComplete(ended -> triedRevision = Math.max(triedRevision, lastRevision));
+    });
+  }
+
+  private Future<Void> removeTogether(List<OpenErasure> erasures, boolean replicasPurged) {
+    if (erasures.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    Map<String, Long> erasedAt =
+        erasures.stream().collect(Collectors.toMap(OpenErasure::partition, OpenErasure::revision, Math::max));
+    return host.views().forget(erasedAt, replicasPurged)
+        .compose(this::startPurges)
+        .map(purges -> {
+          erasures.forEach(erasure -> byErasure.put(erasure.revision(), purges));
+          return null;
+        });
+  }
+
+  private Future<List<Purge>> startPurges(List<String> views) {
+    List<Future<Purge>> started =
+        views.stream().map(view -> client.startPurge(view).map(revision -> new Purge(view, revision))).toList();
+    return Future.join(started).map(all -> all.<Purge>list());
+  }
+
+  /** Asks the views' shards how far the open purges are, with one call for each view. */
+  void watch() {
+    watching.run(() -> {
+      Map<String, List<Purge>> byView = byErasure.values().stream().flatMap(List::stream).distinct()
+          .filter(Purge::isOpen).collect(Collectors.groupingBy(purge -> purge.view));
+      return Future.join(byView.keySet().stream().map(view -> askShard(view, byView.get(view))).toList());
+    });
+  }
+
+  private Future<List<ErasureInfo>> askShard(String view, List<Purge> purges) {
+    return client.purges(view).onSuccess(open -> purges.forEach(purge -> purge.update(open)));
+  }
+
+  /** Returns sentences that tell an operator what the views may still have of an erased partition. */
+  List<String> remaining(OpenErasure erasure) {
+    return switch (stageOf(erasure)) {
+      case UNTRIED, HAS_ROWS -> List.of(removing.explain("views may have rows"));
+      case PURGING -> byErasure.get(erasure.revision()).stream().filter(Purge::isOpen)
+          .map(purge -> watching.explain("in the shard of " + purge.view + ", " + purge.remaining.get(0))).toList();
+      case PURGED -> List.of();
+    };
   }
 
   /** Forgets the erasures that are no longer open. */
@@ -51,64 +123,25 @@ final class ViewPurges {
     byErasure.keySet().retainAll(open.stream().map(OpenErasure::revision).collect(Collectors.toSet()));
   }
 
-  ViewStage stageOf(OpenErasure erasure) {
-    List<Purge> purges = byErasure.get(erasure.revision());
-    if (purges == null) {
-      return erasure.revision() <= tried ? ViewStage.HAS_ROWS : ViewStage.UNTRIED;
+  /** The purge of one view's files, which the view's shard carries out. */
+  private static final class Purge {
+    private final String view; // the name of the view's partition
+    private final long revision; // identifies the purge in the view's shard
+    private List<String> remaining = List.of("its files are not purged"); // what that shard has yet to do
+
+    Purge(String view, long revision) {
+      this.view = view;
+      this.revision = revision;
     }
-    return purges.stream().allMatch(purge -> purge.remaining.isEmpty()) ? ViewStage.PURGED : ViewStage.PURGING;
-  }
 
-  /**
-   * Removes the rows of erased partitions from all views, and has the views' shards begin to purge them.
-   *
-   * @param erasures by ascending revision
-   * @param isPurged tells the erasures that all replicas have purged, so that no feed can bring their rows back. They
-   *     go first and apart, because a view that is behind fails the attempt for the others
-   */
-  void removeRows(List<OpenErasure> erasures, Predicate<OpenErasure> isPurged) {
-    removing.run(() -> remove(erasures.stream().filter(isPurged).toList(), true)
-        .transform(first -> remove(erasures.stream().filter(isPurged.negate()).toList(), false)
-            .compose(second -> first.failed() ? Future.failedFuture(first.cause()) : Future.succeededFuture()))
-        .onComplete(ended -> tried = Math.max(tried, erasures.get(erasures.size() - 1).revision())));
-  }
-
-  private Future<Void> remove(List<OpenErasure> erasures, boolean replicasPurged) {
-    if (erasures.isEmpty()) {
-      return Future.succeededFuture();
+    boolean isOpen() {
+      return !remaining.isEmpty();
     }
-    Map<String, Long> revisions =
-        erasures.stream().collect(Collectors.toMap(OpenErasure::partition, OpenErasure::revision, Math::max));
-    return host.views().forget(revisions, replicasPurged)
-        .compose(views -> Future.join(views.stream()
-            .map(view -> client.startPurge(view).map(revision -> new Purge(view, revision))).toList()))
-        .map(begun -> {
-          List<Purge> purges = begun.list();
-          erasures.forEach(each -> byErasure.put(each.revision(), purges));
-          return null;
-        });
-  }
 
-  /** Asks the views' shards how far their purges are. */
-  void watch() {
-    watching.run(this::askShards);
-  }
-
-  private Future<?> askShards() {
-    Map<String, List<Purge>> byView = byErasure.values().stream().flatMap(List::stream).distinct()
-        .filter(purge -> !purge.remaining.isEmpty()).collect(Collectors.groupingBy(purge -> purge.partition));
-    return Future.join(byView.keySet().stream().map(view -> client.purges(view).onSuccess(open ->
-        byView.get(view).forEach(purge -> purge.remaining = open.stream()
-            .filter(each -> each.revision() == purge.revision).findAny().map(ErasureInfo::remaining)
-            .orElse(List.of())))).toList());
-  }
-
-  /** Returns what views may have left of an erasure that drops. */
-  List<String> remaining(OpenErasure erasure) {
-    List<Purge> purges = byErasure.get(erasure.revision());
-    return purges == null ? List.of(removing.explain("views may have rows"))
-        : purges.stream().filter(purge -> !purge.remaining.isEmpty())
-            .map(purge -> watching.explain("in the shard of " + purge.partition + ", " + purge.remaining.get(0)))
-            .toList();
+    /** Takes the shard's list of the view's open purges. A purge that the list lacks is complete. */
+    void update(List<ErasureInfo> open) {
+      remaining = open.stream().filter(each -> each.revision() == revision).findAny().map(ErasureInfo::remaining)
+          .orElse(List.of());
+    }
   }
 }
