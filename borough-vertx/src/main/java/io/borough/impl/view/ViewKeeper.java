@@ -1,14 +1,11 @@
 package io.borough.impl.view;
 
-import io.borough.ChangeStream;
 import io.borough.Entry;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
-import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.async.Deadline;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Feature;
@@ -18,18 +15,53 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Decides whether this node follows a view that it has declared. It reads the view's head twice a second, and takes
- * over when its version is newer, or when the follower has work and writes nothing. So an idle view needs no
- * heartbeats, and a needless takeover costs only time, because the head's revision stops the former follower.
+ * Decides whether this node is the one that updates a view.
  *
- * <p>Thread: the context of the node's views; {@link #status} any.
+ * <p>Every node that declares a view has a keeper for it, but only one node should apply the view's feed. That node is
+ * the <i>follower</i>, and the {@link ViewHead} names it. The keepers hold no election. Each reads the head twice a
+ * second, and takes over by writing its own node into the head. It does so in three cases:
+ *
+ * <ul>
+ *   <li>This node has declared a newer version of the view.
+ *   <li>The head names this node, but no follower runs here, for example after a restart.
+ *   <li>The follower has work and writes nothing, which the {@link FollowerWatch} detects.
+ * </ul>
+ *
+ * <p>A needless takeover costs only time: every write of the view expects the head's revision, so the former follower
+ * can write nothing more. A keeper <i>resigns</i> for good when the stored view is no longer the one that it declares.
+ *
+ * <p>Thread: the context of the node's views; any thread may call {@link #status}.
  */
 final class ViewKeeper {
   private static final EscapingLog LOG = new EscapingLog(ViewKeeper.class);
   private static final long TICK_MS = 500;
-  private static final long PATIENCE_MS = 2_000; // with a follower that has work
-  private static final long LONG_PATIENCE_MS = 6_000; // a takeover begins a build again, and a stuck follower pauses
-  private static final Backoff RETRIES = new Backoff(TICK_MS, 10_000);
+
+  /** How the stored view relates to this node's declaration. */
+  private enum Standing {
+    /** The view does not exist yet. */
+    MISSING,
+    /** The view that this keeper has seen is gone, although a new one may have its name. */
+    REMOVED,
+    /** The view has a higher version than the declaration. */
+    SUPERSEDED,
+    /** The view has the declared version, but other partitions, keys or totals. */
+    CONFLICTING,
+    /** The view is the declared one, or an older version of it. */
+    COMPATIBLE;
+
+    static Standing of(ViewHead head, ViewDeclaration declared, String seenViewId) {
+      if (head == null) {
+        return seenViewId == null ? MISSING : REMOVED;
+      } else if (seenViewId != null && !seenViewId.equals(head.id())) {
+        return REMOVED;
+      } else if (head.version() > declared.version()) {
+        return SUPERSEDED;
+      }
+      return head.version() == declared.version() && !head.scope().equals(declared.scope()) ? CONFLICTING : COMPATIBLE;
+    }
+  }
+
+  private enum NextPoll { AT_ONCE, AFTER_TICK }
 
   private final Context context;
   private final ViewHost host;
@@ -37,39 +69,29 @@ final class ViewKeeper {
   private final String node;
   private final ViewStore store;
   private final ViewProbe probe;
+  private final LocalFollower follower;
+  private final FollowerWatch watch;
   private final LogLimiter warnings = new LogLimiter(1, Duration.ofMinutes(1));
-  private Runnable resigned;
-  private String viewId; // of the view that exists since the declaration; null before it was seen
-  private int declarations; // a read from before the last one must not tie this keeper to a removed view
-  private ViewFollower follower; // null unless this node follows
-  private boolean foreignCursor; // the feed has refused the stored cursor
-  private int failures; // of followers and claims, in a row
-  private Deadline nextClaim; // null for at once
-  private long signOfLife; // the newest revision of the head and the heartbeat
-  private Deadline takeover; // null while the follower has nothing to do
-  private ChangeStream watch; // null unless this node waits for the follower to have work
-  private boolean registered;
+  private Runnable onResigned;
+  private int declarations; // how often the application has declared the view again
+  private String seenViewId; // null until a poll after the last declaration has found the view
+  private boolean registered; // whether this keeper has added the view to the catalog of views
   private boolean closed;
-  private volatile Status status = Status.NOT_FOLLOWING;
 
-  /** What the metrics show of a view that this node follows. */
-  record Status(boolean following, boolean building, boolean stuck, long lagMs, long skipped) {
-    static final Status NOT_FOLLOWING = new Status(false, false, false, 0, 0);
-  }
-
-  /** Makes a keeper, which runs {@code resigned} when the view is removed or has a newer version. */
-  ViewKeeper(Context context, ViewHost host, ViewDeclaration declared, String node, Runnable resigned) {
-    this.resigned = resigned;
+  ViewKeeper(Context context, ViewHost host, ViewDeclaration declared, String node, Runnable onResigned) {
     this.context = context;
     this.host = host;
     this.declared = declared;
     this.node = node;
+    this.onResigned = onResigned;
     this.store = new ViewStore(host, declared.name());
     this.probe = new ViewProbe(host, declared.scope(), context);
+    this.follower = new LocalFollower(context, host, declared, store, this::warn);
+    this.watch = new FollowerWatch(host, probe);
   }
 
-  Status status() {
-    return status;
+  LocalFollower.Status status() {
+    return follower.status();
   }
 
   /** Begins when the node's code is accepted. Code that is refused must neither raise the version nor write rows. */
@@ -86,155 +108,122 @@ final class ViewKeeper {
   }
 
   /**
-   * Takes a further declaration, which builds the view again if it has been removed.
+   * Takes a further declaration of the view's name. If the view has been removed, the next poll creates it again.
    *
-   * @return false when it needs a keeper of its own
+   * @return false when the declaration needs a new keeper, because it is another one or this keeper is closed
    */
-  boolean declareAgain(ViewDeclaration again, Runnable resignedAgain) {
-    resigned = resignedAgain;
-    viewId = null;
+  boolean declareAgain(ViewDeclaration again, Runnable onResignedAgain) {
+    onResigned = onResignedAgain;
+    seenViewId = null;
     declarations++;
     return !closed && again == declared;
   }
 
-  void close() {
-    closed = true;
-    stopWatching();
-    stopFollowing();
-  }
-
+  /** Ticks the follower on a timer of its own, so that a slow poll does not delay the heartbeats. */
   private void tick() {
-    ViewFollower now = follower;
-    if (now != null) {
-      now.tick();
-      status = new Status(true, now.head().isBuilding(), now.head().failure() != null, now.lagMs(),
-          now.head().builds().skipped());
-    }
+    follower.tick();
     if (!closed) {
       Contexts.setTimer(context, TICK_MS, later -> tick());
     }
   }
 
+  /** Reads the head and the heartbeat, acts on them, and schedules the next poll. */
   private void poll() {
     if (closed) {
       return;
     }
-    int asked = declarations;
+    int declarationsAtRead = declarations;
     store.partition().getEntries(ViewLayout.SIGNS_OF_LIFE)
-        .compose(entries -> closed || asked != declarations ? Future.succeededFuture(false) : decide(entries))
+        .compose(signs -> {
+          // A read from before the last declaration may show a view that was removed before that declaration.
+          boolean isStale = closed || declarationsAtRead != declarations;
+          return isStale ? Future.succeededFuture(NextPoll.AFTER_TICK) : actOn(signs);
+        })
         .onFailure(this::warn)
-        .onComplete(again -> {
+        .onComplete(next -> {
           if (!closed) {
-            Contexts.setTimer(context, again.succeeded() && again.result() ? 1 : TICK_MS, later -> poll());
+            Contexts.setTimer(context, next.result() == NextPoll.AT_ONCE ? 1 : TICK_MS, later -> poll());
           }
         });
   }
 
-  /** Returns whether to read the head again at once. */
-  private Future<Boolean> decide(List<Entry> entries) {
+  private Future<NextPoll> actOn(List<Entry> signs) {
     if (declared.scope().totals() != null) {
       Feature.VIEW_TOTALS.require(host.featureLevel().getAsInt());
     }
-    ViewHead head = entries.get(0) == null ? null : store.decode(entries.get(0));
-    if (viewId != null && (head == null || !viewId.equals(head.id()))) {
-      return resign("it was removed");
-    } else if (head == null) {
-      stopFollowing();
-      registered = false;
-      return probe.present(host.requestDeadline()) // fails while the cluster has no feeds
-          .compose(present -> store.create(
-              ViewHead.first(host.ticker().environment().uuid(), declared, node, host.clock().wallMs()))).map(true);
-    }
-    viewId = head.id();
-    if (head.version() > declared.version()) {
-      return resign("another node has declared the version " + head.version());
-    } else if (head.version() == declared.version() && !head.scope().equals(declared.scope())) {
-      LOG.warn("another node has declared the same version of the view " + declared.name()
-          + " with other partitions, keys or totals; raise the version");
-      return resign("its declaration differs");
-    } else if (follower != null && head.revision() > follower.head().revision()
-        && (!node.equals(head.node()) || !head.id().equals(follower.head().id()) || stopsFollower(entries.get(1)))) {
-      stopFollowing();
-    }
-    long newest = ViewLayout.newestRevision(entries);
-    boolean claims = follower == null && (nextClaim == null || nextClaim.hasPassed())
-        && (head.version() < declared.version() || node.equals(head.node()) || isAbandoned(head, newest));
-    return register().compose(listed -> claims && !closed ? claim(head) : Future.succeededFuture()).map(false);
+    ViewHead head = signs.get(0) == null ? null : store.decode(signs.get(0));
+    Entry heartbeat = signs.get(1);
+    Standing standing = Standing.of(head, declared, seenViewId);
+    Future<?> acted = switch (standing) {
+      case MISSING -> create();
+      case COMPATIBLE -> keep(head, heartbeat, ViewLayout.newestRevision(signs));
+      case REMOVED -> resign("it was removed");
+      case SUPERSEDED -> resign("another node has declared the version " + head.version());
+      case CONFLICTING -> {
+        LOG.warn("another node has declared the same version of the view " + declared.name()
+            + " with other partitions, keys or totals; raise the version");
+        yield resign("its declaration differs");
+      }
+    };
+    return acted.map(standing == Standing.MISSING ? NextPoll.AT_ONCE : NextPoll.AFTER_TICK);
   }
 
-  private boolean stopsFollower(Entry heartbeat) {
-    return heartbeat != null && heartbeat.revision() > follower.head().revision()
-        && ViewLayout.STOP.equals(heartbeat.value());
+  /** Writes the view's first head. That head names this node, so the next poll takes over. */
+  private Future<?> create() {
+    follower.stop();
+    registered = false;
+    return probe.present(host.requestDeadline()) // this call fails while the cluster has no feeds
+        .compose(present -> store.create(
+            ViewHead.first(host.ticker().environment().uuid(), declared, node, host.clock().wallMs())));
   }
 
-  /** A catalog that cannot be written only hides the view from the list of views. */
+  /** Gives way to a follower that has replaced this node's, or takes over in one of the three cases. */
+  private Future<Void> keep(ViewHead head, Entry heartbeat, long signOfLife) {
+    seenViewId = head.id();
+    follower.stopIfReplaced(head, heartbeat);
+    boolean takesOver = follower.mayStart()
+        && (head.version() < declared.version() || node.equals(head.node()) || watch.findsAbandoned(head, signOfLife));
+    return register().compose(listed -> takesOver && !closed ? takeOver(head) : Future.succeededFuture());
+  }
+
+  /** Adds the view to the catalog. A failure only hides the view from the list of views, so the keeper goes on. */
   private Future<Void> register() {
     return registered ? Future.succeededFuture()
         : store.register().onSuccess(listed -> registered = true).onFailure(this::warn).otherwiseEmpty();
   }
 
-  private Future<Boolean> resign(String reason) {
-    LOG.info("this node stops keeping the view " + declared.name() + ", version " + declared.version() + ": " + reason);
-    resigned.run();
-    close();
-    return Future.succeededFuture(false);
-  }
-
-  private boolean isAbandoned(ViewHead head, long newest) {
-    if (newest != signOfLife) {
-      signOfLife = newest;
-      stopWatching();
-    } else if (takeover == null && (head.isBuilding() || head.failure() != null)) {
-      takeover = Deadline.after(host.ticker(), LONG_PATIENCE_MS);
-    } else if (takeover == null && watch == null) {
-      watch = probe.watch(head.cursor(), () -> takeover = Deadline.after(host.ticker(), PATIENCE_MS));
-    }
-    return takeover != null && takeover.hasPassed();
-  }
-
-  private void stopWatching() {
-    if (watch != null) {
-      watch.close();
-    }
-    watch = null;
-    takeover = null;
-  }
-
-  private Future<Void> claim(ViewHead head) {
-    return store.write(store.partition().batch(), head.claimedBy(declared, node)).onSuccess(this::follow)
+  /** Writes this node into the head, and follows. If another write comes first, the next poll decides again. */
+  private Future<Void> takeOver(ViewHead head) {
+    return store.write(store.partition().batch(), head.claimedBy(declared, node))
+        .onSuccess(this::follow)
         .<Void>mapEmpty()
         .recover(cause -> ViewStore.has(cause, ErrorCode.REVISION_MISMATCH) ? Future.succeededFuture()
             : Future.failedFuture(cause));
   }
 
-  private void follow(ViewHead claimed) {
-    stopWatching();
-    if (closed) {
-      return;
+  private void follow(ViewHead head) {
+    watch.reset();
+    if (!closed) {
+      follower.start(head);
     }
-    ViewFollower next = new ViewFollower(context, host, declared, store, claimed, foreignCursor, this::warn);
-    follower = next;
-    next.ended().onComplete(end -> {
-      follower = null;
-      status = Status.NOT_FOLLOWING;
-      foreignCursor = ViewStore.has(end.cause(), ErrorCode.INVALID_CURSOR);
-      failures = end.succeeded() || next.head().revision() != claimed.revision() ? 0 : failures + 1;
-      nextClaim = failures == 0 ? null : Deadline.after(host.ticker(), RETRIES.delayMs(failures - 1));
-      if (end.failed() && !foreignCursor) {
-        warn(end.cause());
-      }
-    });
   }
 
-  private void stopFollowing() {
-    if (follower != null) {
-      follower.close();
-    }
+  private Future<Void> resign(String reason) {
+    LOG.info("this node stops keeping the view " + declared.name() + ", version " + declared.version() + ": " + reason);
+    onResigned.run();
+    close();
+    return Future.succeededFuture();
+  }
+
+  void close() {
+    closed = true;
+    watch.reset();
+    follower.stop();
   }
 
   /**
-   * The node itself reports shards that are unavailable, and such failures are usual while it starts or stops. Only the
-   * caller learns of an overload.
+   * Logs a failure, unless a shard was merely unavailable: the node reports that itself, and it is usual while the node
+   * starts or stops. An overload is logged, because nobody but this keeper learns of it.
    */
   private void warn(Throwable cause) {
     boolean reported = cause instanceof UnavailableException && !ViewStore.has(cause, ErrorCode.OVERLOADED);

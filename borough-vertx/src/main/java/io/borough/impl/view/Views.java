@@ -197,12 +197,13 @@ public final class Views {
   /** Returns what the views that this node follows were doing at most half a second ago. */
   public Totals totals() {
     Run now = run;
-    List<ViewKeeper.Status> all =
+    List<LocalFollower.Status> all =
         now == null ? List.of() : now.keepers().values().stream().map(ViewKeeper::status).toList();
-    return new Totals(all.stream().filter(ViewKeeper.Status::following).count(),
-        all.stream().filter(ViewKeeper.Status::building).count(), all.stream().filter(ViewKeeper.Status::stuck).count(),
-        all.stream().mapToLong(ViewKeeper.Status::lagMs).max().orElse(0),
-        all.stream().mapToLong(ViewKeeper.Status::skipped).sum());
+    return new Totals(all.stream().filter(LocalFollower.Status::following).count(),
+        all.stream().filter(LocalFollower.Status::building).count(),
+        all.stream().filter(LocalFollower.Status::stuck).count(),
+        all.stream().mapToLong(LocalFollower.Status::lagMs).max().orElse(0),
+        all.stream().mapToLong(LocalFollower.Status::skipped).sum());
   }
 
   /** Returns the views that this node has declared, without those that were removed or have a newer version. */
