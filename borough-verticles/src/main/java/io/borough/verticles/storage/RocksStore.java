@@ -33,6 +33,7 @@ import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.apply.SessionTable;
+import io.borough.verticles.storage.apply.StoreMemory;
 import io.borough.verticles.storage.compaction.StoreCompactor;
 import io.borough.verticles.storage.compaction.TablePurge;
 import io.borough.verticles.storage.feed.FeedRecord;
@@ -85,6 +86,7 @@ final class RocksStore implements ShardStore {
   private final ScanRegistry scans;
   private final WriteBuffers buffers;
   private final FeedWindow history;
+  private final EntryApplier.Listeners listeners;
   private final Runnable onClose;
   private volatile GuardedRocksDb database; // replaced by an install
   private volatile EntryApplier entries; // of the database
@@ -108,22 +110,27 @@ final class RocksStore implements ShardStore {
     this.onClose = onClose;
     this.database = database;
     this.entries = load(database);
-    this.compactor = new StoreCompactor(database, settings, entries::rangeDeletions);
+    this.compactor = new StoreCompactor(database, settings, memory()::rangeDeletions);
     this.history = windows.open(shard, folder.root(), revision(), this::arc, erasures(), entries.lastChange());
+    this.listeners = new EntryApplier.Listeners(history, this::messagesAdded, this::tasksChanged);
   }
 
   EntryApplier load(GuardedRocksDb from) {
-    return EntryApplier.of(from, settings, sessionBounds);
+    return new EntryApplier(this, from, settings, sessionBounds);
   }
 
-  /** Returns what the store holds in memory. May be read only while nothing is applied. */
+  /** Returns the applier, whose fields may be read only while nothing is applied. */
   EntryApplier entries() {
     return entries;
   }
 
+  StoreMemory memory() {
+    return entries.memory();
+  }
+
   /** Returns the sessions. */
   SessionTable sessions() {
-    return entries.sessions();
+    return memory().sessions();
   }
 
   /**
@@ -151,14 +158,14 @@ final class RocksStore implements ShardStore {
     checkUsable();
     boolean done = false;
     try {
-      if (entries.applied().covers(shard, term, index)) { // replayed after a restart
+      if (memory().applied().covers(shard, term, index)) { // replayed after a restart
         done = true;
         return List.of();
       }
       LogEntry decoded = EntryApplier.decode(shard, index, entry); // before any command is applied: one may be damaged
       Arc before = arc();
-      List<CommandResult> outcomes = database.use("apply entry " + index, db -> entries.apply(db, entry, decoded, term,
-          index, history, this::messagesAdded, this::tasksChanged, onTasks != null));
+      List<CommandResult> outcomes = database.use("apply entry " + index,
+          db -> entries.apply(db, term, index, entry, decoded, listeners, onTasks != null));
       done = true;
       if (!Objects.equals(before, arc())) {
         history.arcChanged();
@@ -181,7 +188,7 @@ final class RocksStore implements ShardStore {
 
   @Override
   public synchronized void passOver(long term, long index) {
-    if (!entries.applied().covers(shard, term, index)) {
+    if (!memory().applied().covers(shard, term, index)) {
       entries.passOver(term, index);
     }
   }
@@ -191,7 +198,7 @@ final class RocksStore implements ShardStore {
    * {@link #onCurrent}: a close holds this store's monitor while it waits for that read.
    */
   void settle(JournalLayout... journals) {
-    if (!Stream.of(journals).allMatch(entries::isSettled)) {
+    if (!Stream.of(journals).allMatch(memory()::isSettled)) {
       synchronized (this) {
         if (failure == null && !closed) { // otherwise the read fails, and memory may have a part of an entry
           database.use("write the journals of shard " + shard, db -> {
@@ -210,7 +217,7 @@ final class RocksStore implements ShardStore {
   }
 
   long appliedDigest() {
-    return entries.applied().digest();
+    return memory().applied().digest();
   }
 
   /** See {@link FeedWindow#divertTo}. */
@@ -237,47 +244,47 @@ final class RocksStore implements ShardStore {
 
   @Override
   public long appliedIndex() {
-    return entries.applied().index();
+    return memory().applied().index();
   }
 
   @Override
   public long appliedTerm() {
-    return entries.applied().term();
+    return memory().applied().term();
   }
 
   @Override
   public long revision() {
-    return entries.applied().revision();
+    return memory().applied().revision();
   }
 
   @Override
   public long timeMs() {
-    return entries.applied().timeMs();
+    return memory().applied().timeMs();
   }
 
   @Override
   public List<Digest> digests() {
-    return entries.digests();
+    return memory().digests();
   }
 
   @Override
   public long clockLagMs() {
-    return entries.clockLagMs();
+    return memory().clockLagMs();
   }
 
   /** Returns the date that the store has kept of its last entry, or none. */
   long dateMs() {
-    return entries.applied().dateMs();
+    return memory().applied().dateMs();
   }
 
   @Override
   public MessageHold.Position heldAt() {
-    return entries.heldAt();
+    return memory().hold().position();
   }
 
   @Override
   public MessageHold.State hold() {
-    return entries.hold();
+    return memory().hold().state();
   }
 
   /**
@@ -291,12 +298,12 @@ final class RocksStore implements ShardStore {
 
   @Override
   public Arc arc() {
-    return entries.arc();
+    return memory().arc();
   }
 
   @Override
   public Untrimmed untrimmed() {
-    return entries.untrimmed();
+    return memory().untrimmed();
   }
 
   @Override
@@ -328,7 +335,7 @@ final class RocksStore implements ShardStore {
    * @throws io.borough.error.UnavailableException {@code PARTITION_MOVED}
    */
   void ensureHeld(byte[] stored) {
-    Arc held = entries.arc();
+    Arc held = memory().arc();
     if (held != null && !KeyLayout.isWithin(held, stored)) {
       throw ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + shard);
     }
@@ -341,26 +348,26 @@ final class RocksStore implements ShardStore {
 
   @Override
   public long nextExpiryMs() {
-    return entries.nextExpiryMs();
+    return memory().nextExpiryMs();
   }
 
   @Override
   public long nextTimerMs() {
-    return entries.timers().nextMs();
+    return memory().timers().nextMs();
   }
 
   /** Returns the timers by the time at which they run next. */
   ExpiryIndex timers() {
-    return entries.timers();
+    return memory().timers();
   }
 
   @Override
   public List<OpenErasure> erasures() {
-    return entries.erasures().open();
+    return memory().erasures().open();
   }
 
   Arc searchArc() {
-    return entries.erasures().searchArc();
+    return memory().erasures().searchArc();
   }
 
   @Override
@@ -369,7 +376,7 @@ final class RocksStore implements ShardStore {
   }
 
   boolean isSweepDue() {
-    return entries.erasures().isSweepDue();
+    return memory().erasures().isSweepDue();
   }
 
   @Override
@@ -379,12 +386,12 @@ final class RocksStore implements ShardStore {
 
   /** Returns the delayed messages by the time at which they are due. */
   ExpiryIndex delayedMessages() {
-    return entries.delayedMessages();
+    return memory().delayedMessages();
   }
 
   @Override
   public OutboxTotals outboxTotals() {
-    return entries.outboxTotals();
+    return memory().outboxTotals();
   }
 
   @Override
@@ -401,7 +408,7 @@ final class RocksStore implements ShardStore {
 
   @Override
   public Map<String, TaskTotals> taskTotals() {
-    return entries.taskTotals();
+    return memory().taskTotals();
   }
 
   @Override
@@ -554,7 +561,7 @@ final class RocksStore implements ShardStore {
     GuardedRocksDb old = database;
     entries = installed; // before the database, so that a read of the new state is checked with the new arc
     database = next;
-    compactor = new StoreCompactor(next, settings, installed::rangeDeletions);
+    compactor = new StoreCompactor(next, settings, installed.memory()::rangeDeletions);
     failure = null; // it was a failure of the replaced state
     history.continueAt(revision());
     old.close();
@@ -635,7 +642,7 @@ final class RocksStore implements ShardStore {
    * @throws io.borough.error.UnknownOutcomeException {@code TIMEOUT} when the caller has released the reply
    */
   ReadResult storedReply(byte[] prefix, Buffer requestId) {
-    long erasedAt = entries.erasures().erasedAt(KeyLayout.partition(prefix));
+    long erasedAt = memory().erasures().erasedAt(KeyLayout.partition(prefix));
     ReadResult found = readReply(prefix, requestId);
     return found.value() != null && found.revision() < erasedAt ? new ReadResult(Buffer.buffer(), found.revision())
         : found;
@@ -643,7 +650,7 @@ final class RocksStore implements ShardStore {
 
   private ReadResult readReply(byte[] prefix, Buffer requestId) {
     GeneratedId generated = GeneratedId.of(requestId);
-    long index = generated == null ? ReplyTable.NONE : entries.replies().find(generated);
+    long index = generated == null ? ReplyTable.NONE : memory().replies().find(generated);
     if (index == ReplyTable.NONE) {
       return getMany(List.of(KeyLayout.reply(prefix, requestId))).get(0);
     }

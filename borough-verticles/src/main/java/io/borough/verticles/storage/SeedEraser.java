@@ -39,7 +39,7 @@ public final class SeedEraser {
 
   public SeedEraser(StoreSeed seed) {
     store = seed.store();
-    store.entries().erasures().liftBound();
+    store.memory().erasures().liftBound();
   }
 
   /** Returns the names of the partitions at some points of the ring, if the store has anything of them. */
@@ -137,7 +137,7 @@ public final class SeedEraser {
    */
   public void finish() {
     flush();
-    store.entries().replies().expireAll();
+    store.memory().replies().expireAll();
     do {
       apply(LogEntry.erasure(LEVEL, store.timeMs(), ErasureStep.SWEEP));
     } while (!store.erasures().stream().allMatch(OpenErasure::isSwept));

@@ -7,8 +7,8 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.topology.Arc;
 import io.borough.verticles.io.FileProblem;
 import io.borough.verticles.statemachine.Untrimmed;
-import io.borough.verticles.storage.apply.EntryApplier;
 import io.borough.verticles.storage.apply.ErasureTable;
+import io.borough.verticles.storage.apply.HoldApplier;
 import io.borough.verticles.storage.apply.Journal;
 import io.borough.verticles.storage.apply.ReplyTable;
 import io.borough.verticles.storage.format.AppliedState;
@@ -105,7 +105,7 @@ public final class StoreVerifier {
         byte[] stored = db.get(KeyLayout.APPLIED_KEY);
         applied = stored == null ? AppliedState.NOTHING : AppliedState.read(stored);
         format = formatOf(db.get(KeyLayout.FORMAT_KEY), folder);
-        EntryApplier.holdOf(db.get(KeyLayout.HOLD_KEY));
+        HoldApplier.stateOf(db.get(KeyLayout.HOLD_KEY));
         arc = new StoredArc(GuardedRocksDb.arcOf(db.get(KeyLayout.ARC_KEY), folder),
             Untrimmed.read(db.get(KeyLayout.UNTRIMMED_KEY)));
         require(arc.arc() != null || arc.untrimmed() == null, "the store is untrimmed, and has no arc");

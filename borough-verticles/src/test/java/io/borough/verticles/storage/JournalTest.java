@@ -154,7 +154,7 @@ class JournalTest extends OpenStore {
     Command large = Command.of("p", new OutboxChange.Send("r", Buffer.buffer(new byte[300_000]), 0));
     while (index < 1_027) {
       apply(1, index < 2 ? large : SEND);
-      if (store.entries().isSettled(JournalLayout.OUTBOXES)) {
+      if (store.memory().isSettled(JournalLayout.OUTBOXES)) {
         settledAt.add(index);
       }
     }

@@ -134,8 +134,9 @@ class OutboxModelTest extends OpenStore {
       return Command.of(partition,
           new OutboxChange.AddDeadLetter(number, peer, message(), OutboxStoreTest.refusal(number)));
     } else if (choice == 8) {
-      return Command.of(partition, new OutboxChange.SetMark(peer, 1 + random.nextInt(3)))
-          .with(new MarkIs(peer, random.nextInt(4)).toCondition());
+      long expected = random.nextInt(4);
+      return Command.of(partition, new OutboxChange.SetMark(peer, expected + 1 + random.nextInt(2)))
+          .with(new MarkIs(peer, expected).toCondition());
     } else if (choice < 11 && !ofLeader.isEmpty()) {
       return any(ofLeader.subList(Math.max(0, ofLeader.size() - 9), ofLeader.size()));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.apply.EntryApplier;
+import io.borough.verticles.storage.apply.StoreMemory;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -14,9 +15,9 @@ import java.util.Set;
 /** Checks that what a store holds in memory equals what it would load from its database after a restart. */
 public final class ReloadedState {
   /** The fields that a database does not determine, or that only serve one entry. */
-  private static final Set<String> UNSTORED = Set.of("EntryApplier.writes", "EntryApplier.digests",
-      "EntryApplier.indexes", "EntryApplier.outboxRecords", "EntryApplier.taskRecords", "EntryApplier.rangeDeletions",
-      "EntryApplier.heldAt", "EntryApplier.changedIndex", "SessionTable.index", "SessionTable.timeMs",
+  private static final Set<String> UNSTORED = Set.of("EntryApplier.store", "EntryApplier.writes", "StoreMemory.digests",
+      "StoreMemory.indexes", "StoreMemory.outboxRecords", "StoreMemory.taskRecords", "StoreMemory.rangeDeletions",
+      "HoldApplier.position", "HoldApplier.changedIndex", "SessionTable.index", "SessionTable.timeMs",
       "ReplyTable.index", "ReplyTable.nextExpiryMs", "ReplySession.mostReplies", "ErasureTable.replies",
       "ErasureTable.bounded", "ErasureTable.index", "ErasureTable.timersMs");
 
@@ -28,6 +29,10 @@ public final class ReloadedState {
     EntryApplier loaded = ((RocksStore) store).onCurrent(((RocksStore) store)::load);
     assertThat(describe(live)).as("the memory of a store at entry %d", store.appliedIndex())
         .isEqualTo(describe(loaded));
+    verifyNextTimes(live.memory(), loaded.memory());
+  }
+
+  private static void verifyNextTimes(StoreMemory live, StoreMemory loaded) {
     assertThat(live.nextExpiryMs()).as("the next expiry").isLessThanOrEqualTo(loaded.nextExpiryMs());
     assertThat(live.timers().nextMs()).as("the next timer").isEqualTo(loaded.timers().nextMs());
     assertThat(live.delayedMessages().nextMs()).as("the next message").isEqualTo(loaded.delayedMessages().nextMs());

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.TimerRange;
 import io.borough.impl.probe.Probes;
@@ -68,5 +70,10 @@ public final class AddedTimers {
     missedMs = Long.MAX_VALUE;
     watchedMs = upToMs;
     return taken;
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    return staged.isEmpty() || broken("the reader of timers is not told of " + staged.size() + " new timers");
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.RingSplit;
@@ -110,11 +112,15 @@ final class ArcApplier {
   }
 
   private void hold(RawWriteBatch batch, Arc next) {
+    assert arc == null || next.epoch() >= arc.epoch() || broken("the arc goes back from " + arc + " to " + next);
+    assert untrimmed == null || next.liesWithin(untrimmed.first(), untrimmed.last())
+        || broken("the store takes " + next + ", of which it lacks a part");
     batch.put(KeyLayout.ARC_KEY, WireWriter.bytesOf(next));
     arc = next;
   }
 
   private void note(RawWriteBatch batch, Untrimmed next) {
+    assert untrimmed == null || next.decided() || broken("a split begins in a store that is not trimmed");
     batch.put(KeyLayout.UNTRIMMED_KEY, WireWriter.bytesOf(next));
     untrimmed = next;
   }
@@ -122,5 +128,10 @@ final class ArcApplier {
   private void end(RawWriteBatch batch) {
     batch.delete(KeyLayout.UNTRIMMED_KEY);
     ends = true;
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    return !ends || broken("the leader does not learn that a split has ended");
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.command.EncodedCommand;
@@ -14,8 +16,9 @@ import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.entry.CommandResult;
-import io.borough.verticles.statemachine.TaskTotals;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.feed.FeedRecord;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Effect;
@@ -50,24 +53,22 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private final long term;
   private final long timeMs;
   private final long timersMs;
+  private final StoreMemory memory;
   private final SessionTable sessions;
   private final ReplyTable sessionReplies;
   private final ErasureTable erasures;
   private final ExpiryIndex expiries;
   private final ExpiryIndex replies;
   private final ExpiryIndex timers;
-  private final ExpiryIndex delayedMessages;
-  private final OutboxRecords outboxRecords;
-  private final Journal taskRecords;
-  private final Map<String, TaskTotals> taskTotals;
-  private final Arc arc;
+  private final Arc arc; // null when the shard does not know its partitions yet
+  private final long formerRevision; // the last one before the entry
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
   private Set<ByteBuffer> storedReplies; // the keys of the entry's own; null when no command depends on a reply
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
   private OutboxApplier outboxes; // null when no command of the entry concerns messages
   private TaskApplier tasks; // null when no command of the entry concerns tasks
   private ChangedTimers changedTimers; // null when no command of the entry sets a timer by cron
-  private FeedRecord.Builder recorded; // null when the node keeps no history
+  private final FeedRecord.Builder recorded; // null when the node keeps no history
   private final RawWriteBatch batch;
   private long revision;
   private boolean hasChanges;
@@ -76,53 +77,36 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private int nameAt;
   private int nameLength = -1;
   private boolean isOurs; // whether the shard holds that partition
+  private long checkedChanges; // the revisions and records of the entry so far; only assertions count them
 
-  private CommandApplier(RocksDB db, long term, long timeMs, long timersMs, long revision, SessionTable sessions,
-      ReplyTable sessionReplies, ErasureTable erasures, ExpiryIndex.All indexes, OutboxRecords outboxRecords,
-      Journal taskRecords, Map<String, TaskTotals> taskTotals, Arc arc, int bytes) {
+  private CommandApplier(RocksDB db, CommittedEntry entry, StoreMemory memory, boolean keepsHistory) {
     this.db = db;
-    this.term = term;
-    this.timeMs = timeMs;
-    this.timersMs = timersMs;
-    this.sessions = sessions;
-    this.sessionReplies = sessionReplies;
-    this.erasures = erasures;
-    this.expiries = indexes.entries();
-    this.replies = indexes.replies();
-    this.timers = indexes.timers();
-    this.delayedMessages = indexes.messages();
-    this.outboxRecords = outboxRecords;
-    this.taskRecords = taskRecords;
-    this.taskTotals = taskTotals;
-    this.arc = arc;
-    this.revision = revision;
-    this.batch = new RawWriteBatch(bytes);
+    this.term = entry.term();
+    this.timeMs = entry.timeMs();
+    this.timersMs = entry.timersMs();
+    this.memory = memory;
+    this.sessions = memory.sessions();
+    this.sessionReplies = memory.replies();
+    this.erasures = memory.erasures();
+    this.expiries = memory.indexes().entries();
+    this.replies = memory.indexes().replies();
+    this.timers = memory.timers();
+    this.arc = memory.arc();
+    this.formerRevision = memory.applied().revision();
+    this.revision = formerRevision;
+    this.recorded = keepsHistory ? new FeedRecord.Builder(revision, entry.decoded().commands().size()) : null;
+    this.batch = new RawWriteBatch(entry.bytes().length + entry.bytes().length / GROWTH_DIVISOR + METADATA_BYTES);
   }
 
   /**
-   * Begins an entry.
+   * Begins an entry that the memory has begun, and reads the revisions of the keys that have conditions.
    *
-   * @param entry the entry's bytes
-   * @param commands the entry's commands
-   * @param term the entry's term
-   * @param timeMs the log's clock
-   * @param timersMs the time by which timers run
-   * @param revision the last revision that was given
-   * @param sessions the sessions, which have begun the entry
-   * @param sessionReplies the replies in sessions, which have begun the entry too
-   * @param erasures the erasures, likewise
-   * @param indexes what expires, and the timers
-   * @param taskTotals how many tasks each queue has
-   * @param arc the partitions that the shard holds; null when the shard does not know yet
+   * @param keepsHistory whether the changes are also noted in a record for feeds
    */
-  static CommandApplier begin(RocksDB db, byte[] entry, List<EncodedCommand> commands, long term, long timeMs,
-      long timersMs, long revision, SessionTable sessions, ReplyTable sessionReplies, ErasureTable erasures,
-      ExpiryIndex.All indexes, OutboxRecords outboxRecords, Journal taskRecords, Map<String, TaskTotals> taskTotals,
-      Arc arc) throws RocksDBException {
-    CommandApplier stage = new CommandApplier(db, term, timeMs, timersMs, revision, sessions, sessionReplies, erasures,
-        indexes, outboxRecords, taskRecords, taskTotals, arc,
-        entry.length + entry.length / GROWTH_DIVISOR + METADATA_BYTES);
-    for (EncodedCommand command : commands) {
+  static CommandApplier begin(RocksDB db, CommittedEntry entry, StoreMemory memory, boolean keepsHistory)
+      throws RocksDBException {
+    CommandApplier stage = new CommandApplier(db, entry, memory, keepsHistory);
+    for (EncodedCommand command : entry.decoded().commands()) {
       if (!command.conditions().isEmpty()) {
         stage.watch(command);
       }
@@ -131,11 +115,6 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
       }
     }
     return stage;
-  }
-
-  /** Notes the entry's changes in a record for feeds; null for none. */
-  void recordIn(FeedRecord.Builder record) {
-    recorded = record;
   }
 
   private void watch(EncodedCommand command) throws RocksDBException {
@@ -187,6 +166,8 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
       nameLength = length;
       isOurs = arc == null || KeyLayout.isWithin(arc, prefix);
     }
+    assert Arrays.equals(prefix, KeyLayout.prefix(Arrays.copyOfRange(bytes, at, at + length)))
+        || broken("a command gets the prefix of another partition");
   }
 
   /**
@@ -206,6 +187,9 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     if (command.id() != null) {
       sessions.add(command.id(), outcome); // refusals too: the same write must not be accepted later
     }
+    assert checkChanges(outcome.status());
+    assert command.id() == null || sessions.isSettled(command.id())
+        || broken("a write that is " + outcome.status() + " could be applied when it is sent again");
     return outcome;
   }
 
@@ -265,6 +249,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     revision++;
     current = command;
     command.forEach(this);
+    assert command.purges() == erasures.isOpenAt(revision) || broken("an erasure is not at its revision " + revision);
     hasChanges = hasChanges || FeedRecord.Builder.hasChanges(command);
     if (recorded != null) { // not from the results, in which a repeated write is APPLIED a second time
       recorded.applied(command, revision);
@@ -292,6 +277,15 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     return revision;
   }
 
+  boolean tookRevision() {
+    return revision > formerRevision;
+  }
+
+  /** Returns the entry's changes for feeds, or null when the node keeps no history. */
+  FeedRecord.Builder recorded() {
+    return recorded;
+  }
+
   /** Returns whether a feed can have a change from the entry. */
   boolean hasChanges() {
     return hasChanges;
@@ -310,6 +304,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     }
     if (tasks != null) {
       tasks.finish(mayDeferTasks);
+      assert tasks.checkBalance(memory.taskTotals());
     }
   }
 
@@ -320,13 +315,16 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   OutboxApplier outboxes() throws RocksDBException {
     if (outboxes == null) {
-      outboxes = new OutboxApplier(db, batch, outboxRecords, delayedMessages, timersMs);
+      outboxes = new OutboxApplier(db, batch, memory.outboxRecords(), memory.delayedMessages(), timersMs);
+      assert outboxes.totals().equals(memory.outboxTotals())
+          || broken("the store has " + outboxes.totals() + ", but the leader sees " + memory.outboxTotals());
     }
     return outboxes;
   }
 
   @Override
   public void outbox(OutboxChange change) throws RocksDBException {
+    assert checkMarkRises(change);
     outboxes().apply(prefix, revision, change);
   }
 
@@ -337,7 +335,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   TaskApplier tasks() {
     if (tasks == null) {
-      tasks = new TaskApplier(db, batch, taskRecords, taskTotals, timersMs);
+      tasks = new TaskApplier(db, batch, memory.journal(JournalLayout.TASKS), memory.taskTotals(), timersMs);
     }
     return tasks;
   }
@@ -499,7 +497,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   @Override
   public void drop() throws RocksDBException {
-    if (tasks != null || !taskTotals.isEmpty()) {
+    if (tasks != null || !memory.taskTotals().isEmpty()) {
       tasks().drop(prefix, revision);
     }
     for (KeySpace space : CLEARED_BY_DROP) {
@@ -548,5 +546,33 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     if (ranges != null) {
       ranges.written(stored(key, keyLength));
     }
+  }
+
+  /** Asserts that the staged changes agree with the entry's results. */
+  boolean checkBatch(LogEntry.Kind kind, List<CommandResult> results) {
+    return new EntryAudit(formerRevision, revision, arc, watched, ranges).check(kind, results, batch);
+  }
+
+  /** Asserts that a sender's mark rises. The command's conditions have held, so they tell the stored mark. */
+  private boolean checkMarkRises(OutboxChange change) {
+    if (!(change instanceof OutboxChange.SetMark next)) {
+      return true;
+    }
+    for (Condition condition : current.conditions()) {
+      if (OutboxCondition.isOne(condition) && OutboxCondition.of(condition) instanceof OutboxCondition.MarkIs stored
+          && stored.sender().equals(next.sender()) && stored.number() >= next.number()) {
+        return broken("a sender's mark goes from " + stored.number() + " to " + next.number());
+      }
+    }
+    return true;
+  }
+
+  /** Asserts that the last command has taken a revision or staged a record if, and only if, it was applied. */
+  private boolean checkChanges(CommandResult.Status status) {
+    long before = checkedChanges;
+    checkedChanges = revision - formerRevision + batch.count() + memory.journal(JournalLayout.OUTBOXES).changesOfEntry()
+        + memory.journal(JournalLayout.TASKS).changesOfEntry();
+    return (status == CommandResult.Status.APPLIED) == (checkedChanges > before)
+        || broken("a command is " + status + " with " + (checkedChanges - before) + " changes");
   }
 }

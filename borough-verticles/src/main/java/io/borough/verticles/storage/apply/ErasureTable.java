@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.command.CompleteErasure;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.OpenErasure;
@@ -125,6 +127,11 @@ public final class ErasureTable {
     return byRevision.values().stream().anyMatch(each -> each.drops() && each.partition().equals(partition));
   }
 
+  /** Returns whether the write with a revision has begun an erasure that is still open. */
+  boolean isOpenAt(long revision) {
+    return byRevision.containsKey(revision);
+  }
+
   /**
    * Admits any number of erasures. No log entry records that, so it is only for the store that all replicas of a new
    * group copy.
@@ -151,6 +158,10 @@ public final class ErasureTable {
   }
 
   private void put(RawWriteBatch batch, OpenErasure erasure) {
+    assert erasure.isSwept() == isOpenAt(erasure.revision())
+        || broken("the erasure " + erasure.revision() + " begins twice, or is swept without being open");
+    assert !erasure.isSwept() || !erasure.awaitsReplies() || erasure.index() < replies.oldestIndex()
+        || broken("the erasure " + erasure.revision() + " is swept while sessions have earlier replies");
     byRevision.put(erasure.revision(), erasure);
     batch.put(ErasureLayout.open(erasure.revision()), ErasureLayout.value(erasure));
     changed = true;
@@ -186,6 +197,7 @@ public final class ErasureTable {
   }
 
   private void complete(RawWriteBatch batch, OpenErasure erasure, long lastBackup) {
+    assert erasure.isSwept() || broken("the erasure " + erasure.revision() + " completes before its sweep");
     remove(batch, erasure);
     if (!erasure.drops()) {
       return;
@@ -207,5 +219,11 @@ public final class ErasureTable {
       changed = false;
     }
     return any;
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    return !changed && open.size() == byRevision.size()
+        || broken("readers do not see what entry " + index + " has done to the open erasures");
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.feed.FeedRecord;
@@ -75,6 +77,13 @@ public final class ExpiryIndex {
       replies.readBytes = 0;
       timers.readBytes = 0;
     }
+
+    /** See {@link StoreMemory#checkAtRest}. The next time of entries and of replies may be too early. */
+    boolean checkAtRest() {
+      assert !timers.firstRemoved && !messages.firstRemoved || broken("a removed timer or message is still due");
+      return entries.checkStart() && replies.checkStart() && timers.checkStart() && messages.checkStart()
+          && timers.added.checkAtRest();
+    }
   }
 
   private static ExpiryIndex load(RocksDB db, Expiring kind, ReadOptions uncached) throws RocksDBException {
@@ -132,6 +141,8 @@ public final class ExpiryIndex {
     if (expiresMs < nextMs) {
       nextMs = expiresMs;
     }
+    assert nextMs <= expiresMs && (expiresMs == NEVER || Arrays.compareUnsigned(from, pointer) <= 0)
+        || broken("the index of " + kind + " would miss a pointer at " + expiresMs);
   }
 
   /**
@@ -174,6 +185,7 @@ public final class ExpiryIndex {
       }
       stopAt(pointers, last);
     }
+    assert removed == 0 || kind.pointerMs(last) <= upToMs || broken("a record expires early, at " + upToMs);
     return removed;
   }
 
@@ -238,5 +250,11 @@ public final class ExpiryIndex {
     int length = db.get(uncached, key, header); // of the whole value
     readBytes += key.length + Math.max(0, length);
     return length == RocksDB.NOT_FOUND ? 0 : KeyLayout.expiresMs(header);
+  }
+
+  /** Asserts that a search begins at the next time. A negative time is exempt, because its pointer sorts last. */
+  private boolean checkStart() {
+    return nextMs == NEVER || nextMs < 0 || kind.pointerMs(from) == nextMs
+        || broken("the index of " + kind + " is due at " + nextMs + ", but begins at " + kind.pointerMs(from));
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.JournalLayout;
@@ -111,6 +113,7 @@ public final class Journal {
 
   /** Adds a record for which {@link #get} would return null. */
   void add(byte[] key, byte[] value) {
+    assert agreesWith(key, null) || broken("a record of the key space " + key[0] + " is added twice");
     change(key, value, true);
   }
 
@@ -126,6 +129,7 @@ public final class Journal {
     });
     memoryBytes += (value == null ? 0 : value.length) - (change.value == null ? 0 : change.value.length);
     change.value = value;
+    assert !change.isOfEntry || !ofEntry.isEmpty() || broken("a journal takes a change for one of an earlier entry");
     if (!change.isOfEntry) {
       change.isOfEntry = true;
       ofEntry.add(change);
@@ -175,6 +179,8 @@ public final class Journal {
 
   /** Adds the writes that settle the journal to a batch. Memory keeps the changes until that is written. */
   void settle(RawWriteBatch batch) {
+    assert ofEntry.isEmpty() || broken("a journal settles in the middle of an entry");
+    assert memoryBytes == recountBytes() || broken("a journal counts " + memoryBytes + " bytes for " + recountBytes());
     unwritten.forEach((key, change) -> {
       if (change.value == null) {
         batch.delete(key);
@@ -194,5 +200,31 @@ public final class Journal {
     journalBytes = 0;
     memoryBytes = 0;
     settled = true;
+  }
+
+  /** Returns how many records the current entry has changed. */
+  int changesOfEntry() {
+    return ofEntry.size();
+  }
+
+  /** Returns false if memory has a change of the record to another value. Null stands for an absent record. */
+  boolean agreesWith(byte[] key, byte[] value) {
+    Unwritten change = unwritten.get(key);
+    return change == null || Arrays.equals(change.value, value);
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    assert ofEntry.isEmpty() || broken("an entry has left " + ofEntry.size() + " changes out of its batch");
+    assert (settled ? entries == 0 && journalBytes == 0 && memoryBytes == 0 && unwritten.isEmpty()
+        : entries > 0 && entries <= MAX_ENTRIES && journalBytes > 0)
+        || broken("a journal that is " + (settled ? "settled" : "unsettled") + " has " + entries + " entries of "
+            + journalBytes + " bytes, and " + unwritten.size() + " changes of " + memoryBytes + " bytes in memory");
+    return true;
+  }
+
+  private long recountBytes() {
+    return unwritten.values().stream()
+        .mapToLong(each -> OBJECT_BYTES + each.key.length + (each.value == null ? 0 : each.value.length)).sum();
   }
 }

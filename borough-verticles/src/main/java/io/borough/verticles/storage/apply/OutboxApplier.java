@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
@@ -43,6 +45,7 @@ final class OutboxApplier {
   private byte[] prefix; // of the current command
   private long revision;
   private int place; // of the command's next message
+  private long countedChange; // by how much the entry has changed the partitions' counts; only assertions keep it
 
   /**
    * Begins an entry.
@@ -96,9 +99,12 @@ final class OutboxApplier {
     } else {
       endDeadLetter((OutboxChange.EndDeadLetter) change);
     }
+    assert checkBalance();
   }
 
   private void setMark(String sender, long number) {
+    assert number >= OutboxLayout.numberOf(marks.get(OutboxLayout.mark(prefix, sender)))
+        || broken("a sender's mark falls to " + number + " within one entry");
     marks.put(OutboxLayout.mark(prefix, sender), OutboxLayout.numberValue(revision, number));
   }
 
@@ -125,11 +131,14 @@ final class OutboxApplier {
     byte[] key = OutboxLayout.queue(prefix, receiver);
     records.add(OutboxLayout.message(KeySpace.MESSAGE, key, number), OutboxLayout.value(revision, timersMs, message));
     Queue former = wasEmpty ? null : queue(key);
+    assert former == null || number > former.last() || broken("message " + number + " follows " + former.last());
     if (former == null) {
       records.add(key, new Queue(number, number, 0, NO_FAILURE).toValue(revision));
     } else {
       set(key, new Queue(former.first(), number, former.pausedUntilMs(), former.failure()).toValue(revision));
     }
+    assert added.isEmpty() || number > added.get(added.size() - 1).message().number()
+        || broken("the numbers of an entry's messages do not ascend at " + number);
     queued++;
     added.add(new NewMessage(receiver, new QueuedMessage(KeyLayout.partition(prefix), number, message, null),
         former == null ? 0 : former.last()));
@@ -144,9 +153,11 @@ final class OutboxApplier {
     }
     long upTo = Math.min(arrived.upTo(), queue.last());
     int removed = removeMessages(key, queue.first(), upTo);
+    assert upTo < queue.last() || removed > 0 || broken("a queue lacks its last message " + upTo);
     set(key, upTo == queue.last() ? null : new Queue(upTo + 1, queue.last(), 0, NO_FAILURE).toValue(revision));
     queued -= removed;
     count(-removed);
+    assert upTo == queue.last() || queued > 0 || broken("a queue outlives the shard's last message");
   }
 
   private int removeMessages(byte[] queue, long first, long last) throws RocksDBException {
@@ -252,6 +263,7 @@ final class OutboxApplier {
   /** Removes a message or a dead letter of a partition that has left the shard. Its other records stay. */
   void forget(KeySpace space, byte[] key) {
     batch.delete(key);
+    assert checkCount(0, -1); // the partition's count is deleted with its range
     switch (space) {
       case MESSAGE -> queued--;
       case DELAYED -> delayed--;
@@ -261,6 +273,7 @@ final class OutboxApplier {
   }
 
   private long nextNumber() {
+    assert place < OutboxChange.MAX_MESSAGES || broken("a message takes a number of the revision after " + revision);
     return revision * OutboxChange.MAX_MESSAGES + place++;
   }
 
@@ -278,6 +291,7 @@ final class OutboxApplier {
     byte[] key = OutboxLayout.count(prefix);
     byte[] former = get(key);
     long count = OutboxLayout.numberOf(former) + change;
+    assert checkCount(count, change);
     byte[] value = count == 0 ? null : OutboxLayout.numberValue(revision, count);
     if (former == null) {
       records.add(key, value);
@@ -292,11 +306,14 @@ final class OutboxApplier {
   }
 
   private void set(byte[] key, byte[] value) {
+    assert key[0] != KeySpace.QUEUE.id() || value == null || Queue.of(value).first() <= Queue.of(value).last()
+        || broken("a queue without messages is stored");
     records.set(key, value);
   }
 
   /** Adds the marks, the changed records and the shard's totals to the batch. See {@link Journal#finish}. */
   void finish(boolean mayDefer) {
+    assert checkBalance();
     marks.forEach(batch::put);
     byte[] totals = OutboxLayout.totalsValue(totals());
     if (!Arrays.equals(totals, formerTotals)) {
@@ -312,5 +329,22 @@ final class OutboxApplier {
   /** Returns the messages that the entry has queued, in their order. */
   List<NewMessage> added() {
     return added;
+  }
+
+  /** Notes a change of a partition's count, and asserts that the new count is a part of the shard's. */
+  private boolean checkCount(long count, long change) {
+    countedChange += change;
+    return count >= 0 && count <= sumOfCounts() || broken("an outbox has " + count + " messages of " + sumOfCounts());
+  }
+
+  /** Asserts that the shard's totals have changed by as much as the partitions' own counts. */
+  private boolean checkBalance() {
+    return queued >= 0 && delayed >= 0 && dead >= 0 && queued + delayed + dead == sumOfCounts()
+        || broken("the shard has " + totals() + ", but its partitions count " + sumOfCounts() + " messages");
+  }
+
+  private long sumOfCounts() {
+    OutboxTotals former = OutboxLayout.totalsOf(formerTotals);
+    return former.queued() + former.delayed() + former.dead() + countedChange;
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeySpace;
 import java.util.Arrays;
@@ -65,6 +67,8 @@ final class OutboxRecords {
       value = journal.get(db, stored);
       cache(stored, value);
     }
+    assert journal.agreesWith(stored, value == ABSENT ? null : value)
+        || broken("the cache has a stale record of the key space " + stored[0]);
     return value == ABSENT ? null : value;
   }
 
@@ -122,5 +126,21 @@ final class OutboxRecords {
 
   private static int bytesOf(Key key, byte[] value) {
     return value == null ? 0 : RECORD_BYTES + key.bytes().length + value.length;
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    assert !mustSettle || broken("an entry has left its need to settle to the next one");
+    assert bytes <= MAX_BYTES && (cached.size() > StoreMemory.MAX_RECOUNTED || bytes == recountBytes())
+        || broken("the cache of outboxes counts " + bytes + " bytes for " + recountBytes());
+    return journal.checkAtRest();
+  }
+
+  private int recountBytes() {
+    int sum = 0;
+    for (Map.Entry<Key, byte[]> each : cached.entrySet()) {
+      sum += bytesOf(each.getKey(), each.getValue());
+    }
+    return sum;
   }
 }

@@ -50,6 +50,12 @@ final class RangeChecks {
     cleared.put(from, to);
   }
 
+  /** Returns whether a key was noted as written, or lies in a range that was noted as cleared. */
+  boolean isNoted(byte[] key) {
+    Map.Entry<byte[], byte[]> range = cleared.floorEntry(key);
+    return written.contains(key) || range != null && Arrays.compareUnsigned(key, range.getValue()) < 0;
+  }
+
   /**
    * Returns whether a range is unchanged.
    *

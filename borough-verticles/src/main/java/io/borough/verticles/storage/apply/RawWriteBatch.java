@@ -1,5 +1,8 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +33,16 @@ final class RawWriteBatch {
   private int length = HEADER_BYTES;
   private int count;
   private int rangeDeletions;
+  private boolean sealed; // only assertions use it
+
+  /** Takes the changes of a batch in their order. */
+  interface Reader {
+    void put(byte[] key, byte[] header);
+
+    void delete(byte[] key);
+
+    void deleteRange(byte[] first, byte[] end);
+  }
 
   /** Creates an empty batch with this initial capacity in bytes. */
   RawWriteBatch(int expected) {
@@ -53,6 +66,10 @@ final class RawWriteBatch {
     bytes(from);
     bytes(to);
     rangeDeletions++;
+  }
+
+  int count() {
+    return count;
   }
 
   int rangeDeletions() {
@@ -96,6 +113,7 @@ final class RawWriteBatch {
   }
 
   private void change(byte type) {
+    assert !sealed || broken("a change is lost, because its batch has been written");
     reserve(1);
     bytes[length++] = type;
     count++;
@@ -113,10 +131,17 @@ final class RawWriteBatch {
   }
 
   void writeTo(RocksDB db, WriteOptions options) throws RocksDBException {
+    assert seal() || broken("a batch is written twice");
     try (WriteBatch batch = toBatch()) {
       db.write(options, batch);
     }
     whenWritten.forEach(Runnable::run);
+  }
+
+  private boolean seal() {
+    boolean wasOpen = !sealed;
+    sealed = true;
+    return wasOpen;
   }
 
   /** Returns the batch, which the caller closes. */
@@ -125,5 +150,33 @@ final class RawWriteBatch {
       bytes[COUNT_AT + i] = (byte) (count >>> 8 * i);
     }
     return new WriteBatch(Arrays.copyOf(bytes, length));
+  }
+
+  /** Passes the changes to a reader, each value cut to a header of at most so many bytes. */
+  void readBack(int headerBytes, Reader reader) {
+    ByteBuffer rest = ByteBuffer.wrap(bytes, HEADER_BYTES, length - HEADER_BYTES);
+    while (rest.hasRemaining()) {
+      byte type = rest.get();
+      byte[] key = readKeyOrValue(rest, length);
+      switch (type) {
+        case PUT -> reader.put(key, readKeyOrValue(rest, headerBytes));
+        case DELETE -> reader.delete(key);
+        default -> reader.deleteRange(key, readKeyOrValue(rest, length));
+      }
+    }
+  }
+
+  private byte[] readKeyOrValue(ByteBuffer rest, int maxBytes) {
+    int size = 0;
+    int shift = 0;
+    byte digit;
+    do {
+      digit = rest.get();
+      size |= (digit & 0x7f) << shift;
+      shift += 7;
+    } while (digit < 0);
+    int at = rest.position();
+    rest.position(at + size);
+    return Arrays.copyOfRange(bytes, at, at + Math.min(size, maxBytes));
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.verticles.storage.format.ReplyRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -136,5 +138,16 @@ final class ReplySession {
       mostReplies = 0;
     }
     return oldest.index;
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    if (isOpen() || records.isEmpty()) {
+      return broken("a session of replies is left open or empty");
+    }
+    Stored oldest = records.getFirst();
+    assert oldest.expiresMs <= records.getLast().expiresMs || broken("a session's newest record expires first");
+    assert records.size() > 1 || oldest.numbers.length == replies() || broken("a reply outlives its record");
+    return true;
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -229,5 +231,25 @@ public final class ReplyTable {
     opened.clear();
     removed.forEach(batch::delete);
     removed.clear();
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    assert opened.isEmpty() && removed.isEmpty() || broken("entry " + index + " has left replies to the next one");
+    assert shared.size() <= records && records <= MAX_RECORDS && replies <= MAX_REPLIES
+        || broken("the table has " + replies + " replies in " + records + " records, " + shared.size() + " shared");
+    if (byId.size() <= StoreMemory.MAX_RECOUNTED) {
+      int foundReplies = 0;
+      int foundRecords = 0;
+      for (ReplySession session : byId.values()) {
+        assert session.checkAtRest();
+        assert session.nextExpiryMs() >= nextExpiryMs || broken("a reply expires unnoticed before " + nextExpiryMs);
+        foundReplies += session.replies();
+        foundRecords += session.records();
+      }
+      assert foundReplies == replies || broken("the table counts " + replies + " replies for " + foundReplies);
+      assert foundRecords == records || broken("the table counts " + records + " records for " + foundRecords);
+    }
+    return true;
   }
 }

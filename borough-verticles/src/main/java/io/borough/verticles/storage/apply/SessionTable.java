@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.command.WriteId;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.entry.CommandResult;
@@ -110,6 +112,8 @@ public final class SessionTable {
   private void touch(WriteSession session) {
     if (touched.add(session)) {
       bySilence.remove(session);
+      assert index > session.lastIndex() && timeMs >= session.lastTimeMs()
+          || broken("entry " + index + " is older than its session's last entry " + session.lastIndex());
       session.touch(index, timeMs);
     }
   }
@@ -117,6 +121,8 @@ public final class SessionTable {
   /** Keeps the result of a new write. */
   synchronized void add(WriteId id, CommandResult outcome) {
     WriteSession session = byId.get(id.session());
+    assert session.answer(id.sequence()) == null || broken("the write " + id + " gets a second result");
+    assert touched.contains(session) || broken("the result of the write " + id + " would not be stored");
     answers -= session.size();
     session.add(id.sequence(), outcome, bounds.answersOfOne);
     answers += session.size();
@@ -130,6 +136,7 @@ public final class SessionTable {
       for (long spent : session.takeSpent()) {
         batch.delete(KeyLayout.session(session.id(), spent));
       }
+      assert session.checkAtRest();
     }
     touched.clear();
     while (byId.size() > bounds.sessions || answers > bounds.answers && byId.size() > 1) {
@@ -158,5 +165,23 @@ public final class SessionTable {
   /** Returns the number of kept results. */
   public long answers() {
     return answers;
+  }
+
+  /** See {@link StoreMemory#checkAtRest}. */
+  boolean checkAtRest() {
+    assert touched.isEmpty() && ended.isEmpty() || broken("entry " + index + " has left sessions to the next one");
+    assert byId.size() == bySilence.size() && byId.size() <= bounds.sessions
+        || broken("the table has " + byId.size() + " sessions, of which " + bySilence.size() + " can expire");
+    assert byId.size() > StoreMemory.MAX_RECOUNTED || answers == recountAnswers()
+        || broken("the sessions have " + recountAnswers() + " results, but the table counts " + answers);
+    return true;
+  }
+
+  private long recountAnswers() {
+    long sum = 0;
+    for (WriteSession session : bySilence) {
+      sum += session.size();
+    }
+    return sum;
   }
 }

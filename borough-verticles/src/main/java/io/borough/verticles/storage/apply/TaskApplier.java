@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.message.TaskMessages.StoredTask;
@@ -37,6 +39,7 @@ final class TaskApplier {
   private byte[] prefix; // of the current command
   private long revision;
   private int place; // of the command's next numbered change
+  private long countedChange; // by how much the entry has changed the partitions' counts; only assertions keep it
 
   /**
    * Begins an entry.
@@ -114,6 +117,7 @@ final class TaskApplier {
     for (byte[] key : records.keys(db, KeyLayout.after(count), KeyLayout.afterAll(count))) {
       replace(key, find(key), null);
     }
+    assert records.agreesWith(count, null) || broken("a dropped partition still counts tasks");
   }
 
   private void begin(byte[] partition, long ofCommand) {
@@ -128,12 +132,15 @@ final class TaskApplier {
   }
 
   private TaskPosition nextPosition(long pauseMs) {
+    assert place < TaskChange.MAX_NUMBERED || broken("a task takes a number of the revision after " + revision);
     return new TaskPosition(timersMs + Math.max(0, Math.min(pauseMs, CommandApplier.MAX_TTL_MS)),
         revision * TaskChange.MAX_NUMBERED + place++);
   }
 
   /** Replaces a task with its pointer, and counts the change. Either task may be null. */
   private void replace(byte[] key, StoredTask former, StoredTask next) throws RocksDBException {
+    assert former == null || next == null || advances(former, next)
+        || broken("the task that was started as number " + former.started() + " goes back or stands still");
     if (former != null) {
       records.set(TaskLayout.pointer(former.queue(), former.position()), null);
       addToTotals(former, -1);
@@ -153,6 +160,7 @@ final class TaskApplier {
       byte[] ofCount = TaskLayout.count(prefix);
       byte[] before = get(ofCount);
       long count = OutboxLayout.numberOf(before) + (next == null ? -1 : 1);
+      assert checkCount(OutboxLayout.numberOf(before), count);
       write(ofCount, count == 0 ? null : OutboxLayout.numberValue(revision, count), before == null);
     }
   }
@@ -168,6 +176,7 @@ final class TaskApplier {
   private void addToTotals(StoredTask task, int change) {
     totals.merge(task.queue(), TaskLayout.totalsOf(task, change), TaskTotals::plus);
     counted.add(task.queue());
+    assert isPossible(totals.get(task.queue())) || broken("a queue has " + totals.get(task.queue()));
   }
 
   private StoredTask find(byte[] key) throws RocksDBException {
@@ -181,6 +190,7 @@ final class TaskApplier {
   /** Adds the changed records and totals to the batch. See {@link Journal#finish}. */
   void finish(boolean mayDefer) {
     totals.values().removeIf(each -> each.tasks() == 0);
+    assert counted.isEmpty() == (records.changesOfEntry() == 0) || broken("tasks change without their totals");
     for (String queue : counted) {
       records.set(TaskLayout.totals(queue),
           totals.containsKey(queue) ? TaskLayout.totalsValue(totals.get(queue)) : null);
@@ -195,5 +205,33 @@ final class TaskApplier {
 
   QueueChanges changes() {
     return new QueueChanges(added, removed);
+  }
+
+  /** Returns whether a task is started anew, ends, or fails once more. Nothing else replaces a task. */
+  private static boolean advances(StoredTask former, StoredTask next) {
+    if (next.started() != former.started()) {
+      return next.started() > former.started();
+    }
+    return next.ended() == former.ended() ? next.failures() > former.failures() : next.ended();
+  }
+
+  private static boolean isPossible(TaskTotals queue) {
+    return queue.stuck() >= 0 && queue.stuck() <= queue.tasks();
+  }
+
+  /** Notes a change of a partition's count, and asserts that the new count is a part of the shard's. */
+  private boolean checkCount(long former, long count) {
+    countedChange += count - former;
+    return count >= 0 && count <= sum(totals) || broken("a partition has " + count + " tasks of " + sum(totals));
+  }
+
+  /** Asserts that the queues' totals have changed by as much as the partitions' own counts. */
+  boolean checkBalance(Map<String, TaskTotals> former) {
+    return sum(totals) - sum(former) == countedChange
+        || broken("the queues gain " + (sum(totals) - sum(former)) + " tasks, but the partitions " + countedChange);
+  }
+
+  private static long sum(Map<String, TaskTotals> byQueue) {
+    return byQueue.values().stream().mapToLong(TaskTotals::tasks).sum();
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.storage.apply;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.impl.wire.WireFormatException;
 import io.borough.impl.wire.WireReader;
@@ -167,5 +169,15 @@ public final class WriteSession {
     }
     return new Numbered(
         sequence, new CommandResult(STATUSES[status], wire.int64(), payloads ? wire.nullableBuffer() : null));
+  }
+
+  /** Asserts, at the end of an entry, that the stored records would restore the results in memory. */
+  boolean checkAtRest() {
+    assert added.isEmpty() && records.containsKey(lastIndex) || broken("a session has not stored entry " + lastIndex);
+    if (!answers.isEmpty() && answers.size() <= StoreMemory.MAX_RECOUNTED) {
+      assert Collections.min(answers.keySet()) >= firstOpen || broken("a session keeps a result below " + firstOpen);
+      assert records.containsValue(Collections.max(answers.keySet())) || broken("no record has a session's result");
+    }
+    return true;
   }
 }
