@@ -1,57 +1,29 @@
 package io.borough.impl.command;
 
-import io.borough.impl.wire.WireFormatException;
-import io.borough.impl.wire.WireReader;
-import io.borough.impl.wire.WireWriter;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * One atomic write to one partition: if every condition holds, every mutation is applied in order, under one revision.
  *
- * <p>Encoded once, where the caller called ({@link #toBytes}); the same bytes go to the shard's leader, into its log
- * and to the store, which reads them with {@link EncodedCommand}.
+ * <p>A caller cannot lock a key between its read and its write. It states what it has read as {@link Condition}s
+ * instead, which every replica checks when it applies the command. For example, a compare-and-put is one condition on
+ * the key's revision and one {@link Mutation.Put}. The write of a turn is a command too, whose {@link Mutation}s also
+ * store the turn's reply, timers, messages and tasks.
  *
- * <p>Format 1: the format (1 byte), flags (1), the term if flag 1 is set (8), the partition's name, the conditions, and
- * the mutations, each behind its kind (1). Texts, keys and values have their length before them (4), lists their count.
- * The kinds of mutations: 1 put, 2 delete, 3 clear, 4 put with a time to live, 6 set a timer, 7 remove a timer, 10
- * store the reply of a turn, 11 drop the partition, 12 put an anchor, 24 put until a time, 25 store a
- * reply in a session, 26 erase the partition, 27 purge it, 28 set a timer by cron. Kinds 8, 9 and 13 to 17 are those
- * of {@link OutboxChange}, and 20 to 23 those of {@link TaskChange}. Reserved: 5 add to a number.
+ * <p>The caller encodes a command once, in the format of {@code CommandCodec}. The same bytes go to the shard's leader,
+ * into the log and to the store, which reads them as an {@link EncodedCommand}.
  *
- * @param partition the name
- * @param term when not 0, the Raft term in which alone the command counts: a handler's writes end with its leadership
- * @param conditions checked against the state before the first mutation
- * @param mutations in order; a command without any only takes a revision
+ * @param partition the partition's name
+ * @param term the only Raft term in which the command may be applied, or 0 for any term. A handler sets it, so that its
+ *     writes end with its node's leadership
+ * @param conditions all are checked against the state before the first mutation
+ * @param mutations a command without any still takes a revision
  */
 public record Command(String partition, long term, List<Condition> conditions, List<Mutation> mutations) {
-  /**
-   * The most conditions of a command: every replica looks each of them up while it applies the command, and its shard
-   * waits.
-   */
+  /** The most conditions of a command. Every replica looks each one up, and the shard waits meanwhile. */
   public static final int MAX_CONDITIONS = 1_000;
-
-  static final int VERSION = 1;
-  static final int FLAG_TERM = 1;
-  /** In logs of former versions: the write's id stands inside the command, behind the term. Not written any more. */
-  static final int FLAG_ID = 2;
-  static final int PUT = 1;
-  static final int DELETE = 2;
-  static final int CLEAR = 3;
-  static final int PUT_EXPIRING = 4;
-  static final int SET_TIMER = 6;
-  static final int REMOVE_TIMER = 7;
-  static final int STORE_REPLY = 10;
-  static final int DROP = 11;
-  static final int PUT_ANCHOR = 12;
-  static final int PUT_UNTIL = 24;
-  static final int SESSION_REPLY = 25;
-  static final int ERASE = 26;
-  static final int PURGE = 27;
-  static final int SET_CRON = 28;
 
   public Command {
     conditions = List.copyOf(conditions);
@@ -66,11 +38,6 @@ public record Command(String partition, long term, List<Condition> conditions, L
   /** Returns the same command for one Raft term alone. */
   public Command withTerm(long next) {
     return new Command(partition, next, conditions, mutations);
-  }
-
-  /** Returns a copy of an encoded command that has a term, with another term. */
-  public static byte[] inTerm(byte[] encoded, long term) {
-    return ByteBuffer.wrap(encoded.clone()).putLong(2, term).array(); // behind the version and the flags
   }
 
   /** Returns the command with one more condition; the same command for null, and when it has that condition. */
@@ -103,104 +70,12 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
   /** Returns the encoded command with further mutations behind its own; null for none. */
   public byte[] toBytes(EncodedMutations further) {
-    byte[] name = partition.getBytes(StandardCharsets.UTF_8);
-    WireWriter wire = new WireWriter(length(name) + (further == null ? 0 : further.length()));
-    wire.int8(VERSION).int8(term == 0 ? 0 : FLAG_TERM);
-    if (term != 0) {
-      wire.int64(term);
-    }
-    wire.bytes(name);
-    wire.list(conditions, (out, condition) -> out.bytes(condition.key()).int64(condition.revision()));
-    int countAt = wire.length();
-    wire.list(mutations, Command::write);
-    if (further != null) {
-      wire.patchInt32(countAt, mutations.size() + further.count());
-      further.writeTo(wire);
-    }
-    return wire.takeBytes();
+    return CommandCodec.encode(this, further);
   }
 
-  private int length(byte[] name) {
-    long length = 2 + (term == 0 ? 0 : Long.BYTES) + 3 * Integer.BYTES + name.length;
-    for (Condition condition : conditions) {
-      length += Integer.BYTES + condition.key().length() + Long.BYTES;
-    }
-    for (Mutation mutation : mutations) {
-      length += 1 + 2 * Integer.BYTES;
-      if (mutation instanceof Mutation.Put put) {
-        length += put.key().length() + put.value().length();
-      } else if (mutation instanceof Mutation.PutExpiring put) {
-        length += put.key().length() + put.value().length() + Long.BYTES;
-      } else if (mutation instanceof Mutation.PutAnchor put) {
-        length += put.key().length() + put.value().length() + Long.BYTES;
-      } else if (mutation instanceof Mutation.StoreReply stored) {
-        length += stored.requestId().length() + stored.reply().length() + (stored.isInSession() ? 2 : 1) * Long.BYTES;
-      } else if (mutation instanceof Mutation.SetTimer set) {
-        length += set.id().length() + set.timer().length() + Long.BYTES;
-      } else if (mutation instanceof Mutation.RemoveTimer remove) {
-        length += remove.id().length() + Integer.BYTES;
-      } else if (mutation instanceof Mutation.Delete delete) {
-        length += delete.key().length() - Integer.BYTES;
-      } else if (mutation instanceof Mutation.Clear clear) {
-        length += clear.from().length() + (clear.to() == null ? 0 : clear.to().length());
-      } else if (mutation instanceof OutboxChange change) {
-        length += change.roughBytes();
-      } else if (mutation instanceof TaskChange change) {
-        length += change.roughBytes();
-      } else if (mutation instanceof Mutation.PutUntil put) {
-        length += put.key().length() + put.value().length() + Long.BYTES + 1;
-      }
-    }
-    return Math.toIntExact(length);
-  }
-
-  static void write(WireWriter wire, Mutation mutation) {
-    if (mutation instanceof Mutation.Put put) {
-      wire.int8(PUT).bytes(put.key()).bytes(put.value());
-    } else if (mutation instanceof Mutation.PutExpiring put) {
-      wire.int8(PUT_EXPIRING).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
-    } else if (mutation instanceof Mutation.PutAnchor put) {
-      wire.int8(PUT_ANCHOR).bytes(put.key()).bytes(put.value()).int64(put.ttlMs());
-    } else if (mutation instanceof Mutation.StoreReply stored) {
-      wire.int8(stored.isInSession() ? SESSION_REPLY : STORE_REPLY);
-      wire.bytes(stored.requestId()).bytes(stored.reply()).int64(stored.keepMs());
-      if (stored.isInSession()) {
-        wire.int64(stored.firstOpen());
-      }
-    } else if (mutation instanceof Mutation.SetTimer set) {
-      wire.int8(set.byCron() ? SET_CRON : SET_TIMER).bytes(set.id()).bytes(set.timer()).int64(set.atMs());
-    } else if (mutation instanceof Mutation.RemoveTimer remove) {
-      wire.int8(REMOVE_TIMER).bytes(remove.id()).int64(remove.atMs());
-    } else if (mutation instanceof Mutation.Drop) {
-      wire.int8(DROP);
-    } else if (mutation instanceof Mutation.Erase) {
-      wire.int8(ERASE);
-    } else if (mutation instanceof Mutation.Purge) {
-      wire.int8(PURGE);
-    } else if (mutation instanceof Mutation.Delete delete) {
-      wire.int8(DELETE).bytes(delete.key());
-    } else if (mutation instanceof Mutation.Clear clear) {
-      wire.int8(CLEAR).bytes(clear.from()).nullableBytes(clear.to());
-    } else if (mutation instanceof OutboxChange change) {
-      change.writeTo(wire);
-    } else if (mutation instanceof TaskChange change) {
-      change.writeTo(wire);
-    } else if (mutation instanceof Mutation.PutUntil put) {
-      wire.int8(PUT_UNTIL).bytes(put.key()).bytes(put.value()).int64(put.expiresMs()).bool(put.isAnchor());
-    }
-  }
-
-  static int readFlags(WireReader wire) {
-    wire.version(VERSION);
-    int flags = wire.int8();
-    if ((flags & ~(FLAG_TERM | FLAG_ID)) != 0) {
-      throw new WireFormatException("unknown flags " + flags + " in a command");
-    }
-    return flags;
-  }
-
-  static List<Condition> readConditions(WireReader wire, int most) {
-    return wire.list(most, in -> new Condition(in.buffer(), in.int64()));
+  /** Returns a copy of an encoded command that has a term, with another term. */
+  public static byte[] inTerm(byte[] encoded, long term) {
+    return CommandCodec.replaceTerm(encoded, term);
   }
 
   /** Collects the parts of a command. */
@@ -229,12 +104,17 @@ public record Command(String partition, long term, List<Condition> conditions, L
   }
 
   /**
-   * A condition on one key. A command changes entries only when all its conditions hold.
+   * Something that must hold for a command to be applied. Usually an entry's key must have a certain revision.
    *
-   * @param key of an entry; the id of a request for {@link #REPLIED}; a {@link RangeCondition} for {@link #UNCHANGED}
-   * @param revision the one the key must have, {@link #ABSENT}, {@link #PRESENT}, {@link #REPLIED}, {@link
-   *     #UNCHANGED}, or the kind of an {@link OutboxCondition}, a {@link TaskCondition} or an {@link ImportFlag}'s
-   *     condition, whose fields are the key
+   * <p>Every condition is encoded as a key and a number. Revisions are positive, so the other numbers select other
+   * kinds of conditions, whose arguments take the place of the key:
+   *
+   * <ul>
+   *   <li>With {@link #ABSENT} and {@link #PRESENT}, the key is still that of an entry.
+   *   <li>With {@link #REPLIED}, the key is the id of a request.
+   *   <li>With {@link #UNCHANGED}, the key is an encoded {@link RangeCondition}.
+   *   <li>{@link OutboxCondition}, {@link TaskCondition} and {@link ImportFlag} define lower numbers and their keys.
+   * </ul>
    */
   public record Condition(Buffer key, long revision) {
     /** The key must not exist. */
@@ -252,7 +132,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
     }
   }
 
-  /** One change of a partition's entries. */
+  /** One change of a partition: of its entries, replies, timers, messages or tasks, or of all that it has. */
   public sealed interface Mutation permits Mutation.Put, Mutation.PutExpiring, Mutation.PutAnchor, Mutation.StoreReply,
       Mutation.SetTimer, Mutation.RemoveTimer, Mutation.Drop, Mutation.Delete, Mutation.Clear, OutboxChange,
       TaskChange, Mutation.PutUntil, Mutation.Erase, Mutation.Purge {
@@ -281,15 +161,26 @@ public record Command(String partition, long term, List<Condition> conditions, L
      */
     record PutUntil(Buffer key, Buffer value, long expiresMs, boolean isAnchor) implements Mutation {}
 
+    /** Deletes a key, if it exists. */
+    record Delete(Buffer key) implements Mutation {}
+
+    /**
+     * Deletes a range.
+     *
+     * @param from the first key; empty is the partition's first
+     * @param to the key after the last, or null for the partition's end
+     */
+    record Clear(Buffer from, Buffer to) implements Mutation {}
+
     /**
      * Stores the reply of the turn whose effects the command has, so that the same request is not run again.
      *
      * @param requestId 1 to 64 bytes, the same for every attempt of a request
      * @param reply what the turn answered, encoded
      * @param keepMs how long the reply is kept, by the log's clock; 1 or more
-     * @param firstOpen 0 gives the reply a record of its own. Otherwise the id is a {@link GeneratedId}, its session
-     *     keeps the reply, and that session's replies below this number are released. The command is refused if the
-     *     session has or has released the number of the command's first such reply
+     * @param firstOpen 0 stores the reply in a record of its own. Any other number stores it in the caller's session,
+     *     which the id names as a {@link GeneratedId}, and releases that session's replies below the number. If the
+     *     session already has the command's first such reply, or has released it, the command is refused
      */
     record StoreReply(Buffer requestId, Buffer reply, long keepMs, long firstOpen) implements Mutation {
       /** A reply with a record of its own. */
@@ -309,8 +200,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
      * @param timer what the timer is for, encoded
      * @param atMs when it is due, by the time that {@code LogEntry.timersMs} returns; when negative, so many
      *     milliseconds after the entry that applies the write
-     * @param byCron whether a caller sets a timer by cron: then one with the same id and schedule only takes the
-     *     payload, and keeps its time and its failures
+     * @param byCron whether the timer has a cron schedule that a caller sets. If a timer with the same id and schedule
+     *     exists, that timer takes the new payload, and keeps its time and its failures
      */
     record SetTimer(Buffer id, Buffer timer, long atMs, boolean byCron) implements Mutation {
       public SetTimer(Buffer id, Buffer timer, long atMs) {
@@ -319,7 +210,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
     }
 
     /**
-     * Removes a timer; absent is no error.
+     * Removes a timer, if it exists.
      *
      * @param atMs removes the timer only if it is due at this time; 0 removes it anyway
      */
@@ -337,16 +228,5 @@ public record Command(String partition, long term, List<Condition> conditions, L
 
     /** Removes nothing, and begins an {@link OpenErasure} of what the partition has deleted, as {@link Erase} does. */
     record Purge() implements Mutation {}
-
-    /** Deletes a key; absent is no error. */
-    record Delete(Buffer key) implements Mutation {}
-
-    /**
-     * Deletes a range.
-     *
-     * @param from the first key; empty is the partition's first
-     * @param to the key after the last, or null for the partition's end
-     */
-    record Clear(Buffer from, Buffer to) implements Mutation {}
   }
 }

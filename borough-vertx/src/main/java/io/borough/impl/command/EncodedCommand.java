@@ -52,16 +52,16 @@ public final class EncodedCommand {
 
   private EncodedCommand(byte[] bytes, int from, int length, WriteId idBeside, int level, int maxConditions) {
     WireReader wire = new WireReader(bytes, from, length);
-    int flags = Command.readFlags(wire);
+    int flags = CommandCodec.readFlags(wire);
     this.bytes = bytes;
     this.start = from;
     this.end = from + length;
-    this.term = (flags & Command.FLAG_TERM) == 0 ? 0 : wire.int64();
-    this.id = (flags & Command.FLAG_ID) == 0 ? idBeside : WriteId.readFrom(wire);
+    this.term = (flags & CommandCodec.FLAG_TERM) == 0 ? 0 : wire.int64();
+    this.id = (flags & CommandCodec.FLAG_ID) == 0 ? idBeside : WriteId.readFrom(wire);
     this.nameLength = wire.int32();
     this.nameAt = wire.position();
     wire.skip(nameLength);
-    this.conditions = Command.readConditions(wire, maxConditions);
+    this.conditions = CommandCodec.readConditions(wire, maxConditions);
     this.rangeEntries = checkConditions();
     this.mutations = count(wire);
     this.mutationsAt = wire.position();
@@ -95,9 +95,9 @@ public final class EncodedCommand {
    *     more than {@link Command#MAX_CONDITIONS}
    */
   public static EncodedCommand checked(byte[] command) {
-    if (command.length > 0 && (command[0] & 0xff) > Command.VERSION) {
+    if (command.length > 0 && (command[0] & 0xff) > CommandCodec.VERSION) {
       throw ErrorCode.FORMAT_TOO_NEW.failure("the write has format " + (command[0] & 0xff)
-          + ", and the shard's leader reads those up to " + Command.VERSION);
+          + ", and the shard's leader reads those up to " + CommandCodec.VERSION);
     }
     EncodedCommand checked;
     try {
@@ -126,9 +126,9 @@ public final class EncodedCommand {
   /** Returns the partition's name of such a command, without reading the rest. */
   public static String partitionOf(byte[] entry, int start, int length) {
     WireReader wire = new WireReader(entry, start, length);
-    int flags = Command.readFlags(wire);
-    wire.skip((flags & Command.FLAG_TERM) == 0 ? 0 : Long.BYTES);
-    wire.skip((flags & Command.FLAG_ID) == 0 ? 0 : WriteId.BYTES);
+    int flags = CommandCodec.readFlags(wire);
+    wire.skip((flags & CommandCodec.FLAG_TERM) == 0 ? 0 : Long.BYTES);
+    wire.skip((flags & CommandCodec.FLAG_ID) == 0 ? 0 : WriteId.BYTES);
     return wire.text();
   }
 
@@ -175,7 +175,7 @@ public final class EncodedCommand {
 
   /** Returns whether the id stands inside the command, as in logs of former versions. */
   public boolean holdsId() {
-    return (bytes[start + 1] & Command.FLAG_ID) != 0;
+    return (bytes[start + 1] & CommandCodec.FLAG_ID) != 0;
   }
 
   /** Throws {@code NAME_INVALID} when the partition's name is none. */
@@ -224,34 +224,34 @@ public final class EncodedCommand {
     int kind = wire.int8();
     changesEntries |= isOfEntries(kind);
     switch (kind) {
-      case Command.PUT -> {
+      case CommandCodec.PUT -> {
         wire.skip(wire.int32());
         wire.skip(wire.int32());
       }
-      case Command.PUT_EXPIRING -> checkExpiring(wire, FeatureLevel.ENTRY_KINDS);
-      case Command.PUT_ANCHOR -> checkExpiring(wire, FeatureLevel.ANCHORS);
-      case Command.PUT_UNTIL -> {
+      case CommandCodec.PUT_EXPIRING -> checkExpiring(wire, FeatureLevel.ENTRY_KINDS);
+      case CommandCodec.PUT_ANCHOR -> checkExpiring(wire, FeatureLevel.ANCHORS);
+      case CommandCodec.PUT_UNTIL -> {
         checkExpiring(wire, FeatureLevel.MESSAGES);
         wire.bool();
       }
-      case Command.STORE_REPLY -> checkExpiring(wire, FeatureLevel.TURNS);
-      case Command.SESSION_REPLY -> checkSessionReply(wire);
-      case Command.SET_TIMER, Command.SET_CRON -> {
+      case CommandCodec.STORE_REPLY -> checkExpiring(wire, FeatureLevel.TURNS);
+      case CommandCodec.SESSION_REPLY -> checkSessionReply(wire);
+      case CommandCodec.SET_TIMER, CommandCodec.SET_CRON -> {
         wire.skip(wire.int32());
         wire.skip(wire.int32());
         wire.int64();
-        setsCron |= kind == Command.SET_CRON;
+        setsCron |= kind == CommandCodec.SET_CRON;
         level = Math.max(level, setsCron ? FeatureLevel.LEVEL_11 : FeatureLevel.TIMERS);
       }
-      case Command.REMOVE_TIMER -> {
+      case CommandCodec.REMOVE_TIMER -> {
         wire.skip(wire.int32());
         wire.int64();
         level = Math.max(level, FeatureLevel.TIMERS);
       }
-      case Command.DROP -> level = Math.max(level, FeatureLevel.TIMERS);
-      case Command.ERASE, Command.PURGE -> checkErasure(kind);
-      case Command.DELETE -> wire.skip(wire.int32());
-      case Command.CLEAR -> {
+      case CommandCodec.DROP -> level = Math.max(level, FeatureLevel.TIMERS);
+      case CommandCodec.ERASE, CommandCodec.PURGE -> checkErasure(kind);
+      case CommandCodec.DELETE -> wire.skip(wire.int32());
+      case CommandCodec.CLEAR -> {
         wire.skip(wire.int32());
         int to = wire.int32();
         wire.skip(Math.max(0, to));
@@ -269,8 +269,8 @@ public final class EncodedCommand {
 
   private static boolean isOfEntries(int kind) {
     return switch (kind) {
-      case Command.PUT, Command.PUT_EXPIRING, Command.PUT_ANCHOR, Command.PUT_UNTIL, Command.DELETE, Command.CLEAR,
-          Command.DROP, Command.ERASE -> true;
+      case CommandCodec.PUT, CommandCodec.PUT_EXPIRING, CommandCodec.PUT_ANCHOR, CommandCodec.PUT_UNTIL,
+          CommandCodec.DELETE, CommandCodec.CLEAR, CommandCodec.DROP, CommandCodec.ERASE -> true;
       default -> false;
     };
   }
@@ -279,7 +279,7 @@ public final class EncodedCommand {
     if (mutations > 1) {
       throw new WireFormatException("an erasure beside other mutations");
     }
-    erases = kind == Command.ERASE;
+    erases = kind == CommandCodec.ERASE;
     purges = true;
     level = Math.max(level, FeatureLevel.LEVEL_11);
   }
@@ -404,7 +404,7 @@ public final class EncodedCommand {
   public List<Mutation.RemoveTimer> onlyTimerRemovals() {
     WireReader wire = new WireReader(bytes, mutationsAt, end - mutationsAt);
     List<Mutation.RemoveTimer> removals = new ArrayList<>();
-    while (removals.size() < mutations && wire.int8() == Command.REMOVE_TIMER) {
+    while (removals.size() < mutations && wire.int8() == CommandCodec.REMOVE_TIMER) {
       removals.add(new Mutation.RemoveTimer(wire.buffer(), wire.int64()));
     }
     return removals.size() == mutations ? removals : List.of();
@@ -415,13 +415,13 @@ public final class EncodedCommand {
     WireReader wire = new WireReader(bytes, mutationsAt, end - mutationsAt);
     for (int i = 0; i < mutations; i++) {
       int kind = wire.int8();
-      if (kind == Command.DROP) {
+      if (kind == CommandCodec.DROP) {
         visitor.drop();
         continue;
-      } else if (kind == Command.ERASE) {
+      } else if (kind == CommandCodec.ERASE) {
         visitor.erase();
         continue;
-      } else if (kind == Command.PURGE) {
+      } else if (kind == CommandCodec.PURGE) {
         continue; // it changes nothing in its partition
       } else if (OutboxChange.isKind(kind)) {
         visitor.outbox(OutboxChange.read(kind, wire));
@@ -433,29 +433,29 @@ public final class EncodedCommand {
       int keyLength = wire.int32();
       int key = wire.position();
       wire.skip(keyLength);
-      if (kind == Command.DELETE) {
+      if (kind == CommandCodec.DELETE) {
         visitor.delete(key, keyLength);
-      } else if (kind == Command.REMOVE_TIMER) {
+      } else if (kind == CommandCodec.REMOVE_TIMER) {
         visitor.removeTimer(key, keyLength, wire.int64());
       } else {
         int otherLength = wire.int32();
         int other = wire.position();
         wire.skip(Math.max(0, otherLength));
-        if (kind == Command.PUT) {
+        if (kind == CommandCodec.PUT) {
           visitor.put(key, keyLength, other, otherLength);
-        } else if (kind == Command.PUT_EXPIRING) {
+        } else if (kind == CommandCodec.PUT_EXPIRING) {
           visitor.putExpiring(key, keyLength, other, otherLength, wire.int64());
-        } else if (kind == Command.PUT_ANCHOR) {
+        } else if (kind == CommandCodec.PUT_ANCHOR) {
           visitor.putAnchor(key, keyLength, other, otherLength, wire.int64());
-        } else if (kind == Command.PUT_UNTIL) {
+        } else if (kind == CommandCodec.PUT_UNTIL) {
           visitor.putUntil(key, keyLength, other, otherLength, wire.int64(), wire.bool());
-        } else if (kind == Command.STORE_REPLY) {
+        } else if (kind == CommandCodec.STORE_REPLY) {
           visitor.storeReply(key, keyLength, other, otherLength, wire.int64());
-        } else if (kind == Command.SESSION_REPLY) {
+        } else if (kind == CommandCodec.SESSION_REPLY) {
           visitor.storeSessionReply(key, keyLength, other, otherLength, wire.int64(), wire.int64());
-        } else if (kind == Command.SET_TIMER) {
+        } else if (kind == CommandCodec.SET_TIMER) {
           visitor.setTimer(key, keyLength, other, otherLength, wire.int64());
-        } else if (kind == Command.SET_CRON) {
+        } else if (kind == CommandCodec.SET_CRON) {
           visitor.setCron(key, keyLength, other, otherLength, wire.int64());
         } else {
           visitor.clear(key, keyLength, other, otherLength);

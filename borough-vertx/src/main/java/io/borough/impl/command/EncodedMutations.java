@@ -19,7 +19,7 @@ public final class EncodedMutations {
   private int count;
 
   public void add(Command.Mutation mutation) {
-    Command.write(last, mutation);
+    CommandCodec.write(last, mutation);
     count++;
     if (last.length() >= PART_BYTES) {
       parts.add(last.toBytes());
