@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.ActorCalls;
 import io.borough.PartitionActor;
 import io.borough.ServiceActor;
@@ -10,6 +12,8 @@ import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Strands;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.stream.OutboundStream;
+import io.borough.verticles.actor.ActorFate.Outcome;
+import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.data.ValueCache;
@@ -127,12 +131,12 @@ final class Activation {
   }
 
   /**
-   * Calls a method of the actor. Every call with a view passes here, so that the actor's declared state finds the view,
-   * and the view the actor's cache. A turn that has written and does not take effect must end the activation.
+   * Calls a method of the actor. Every call with data passes here, so that the actor's declared state finds the data,
+   * and the data finds the actor's cache.
    */
-  <T> Future<T> call(ReadableData view, Function<PartitionActor, Future<T>> method) {
-    view.use(values);
-    return view.outcomeOf(ActorCalls.call(actor, view, method));
+  <T> Future<T> call(ReadableData data, Function<PartitionActor, Future<T>> method) {
+    data.use(values);
+    return data.outcomeOf(ActorCalls.call(actor, data, method));
   }
 
   MessageOrder messageOrder() {
@@ -179,6 +183,11 @@ final class Activation {
     }
   }
 
+  /** Ends the activation unless {@link ActorFate} lets it survive a call. */
+  void judge(Work work, Outcome outcome, boolean wrote) {
+    ActorFate.of(work, outcome, wrote).ifPresent(this::end);
+  }
+
   /** Ends the activation, and fails its streams. The actor is notified by {@link #deactivate}. */
   void end(ActorEnd why) {
     if (end != null) {
@@ -198,6 +207,7 @@ final class Activation {
 
   /** Tells the actor that it has ended. */
   void deactivate() {
+    assert isOver() && !hasStreams() || broken("an actor is deactivated before it has ended");
     Context own = newContext();
     if (mayAwait(context)) {
       CallerContext.runLater(own, this::callDeactivate);

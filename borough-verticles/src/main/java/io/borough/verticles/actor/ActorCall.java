@@ -21,6 +21,8 @@ import io.borough.impl.stream.InboundStream;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
+import io.borough.verticles.actor.ActorFate.Outcome;
+import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.SendRules;
@@ -72,6 +74,7 @@ final class ActorCall {
   private boolean inTurn;
   private boolean waitsForVersion;
   private boolean besideTurn; // a second actor answers the request
+  private CallAudit audit; // null without assertions
 
   private enum Purpose { TURN, READ, OTHER }
 
@@ -86,6 +89,13 @@ final class ActorCall {
 
   TurnRequest request() {
     return request;
+  }
+
+  /** Returns the record of the call's steps, and checks the thread. Only assertions may ask. */
+  CallAudit audit() {
+    assert shared.isOnThread();
+    audit = audit == null ? new CallAudit(request) : audit;
+    return audit;
   }
 
   SessionReplies sessionReplies() {
@@ -161,9 +171,9 @@ final class ActorCall {
 
   /** Completes when the interceptors let the request have its stored reply. */
   Future<Void> admitReplay() {
-    Context lane = Contexts.duplicate(Strands.beside(context));
-    Supplier<Future<Void>> interceptors = observer.beginReplay(lane, request.message());
-    return interceptors == null ? Future.succeededFuture() : run(lane, interceptors, Purpose.OTHER).recover(cause ->
+    Context strand = Contexts.duplicate(Strands.beside(context));
+    Supplier<Future<Void>> interceptors = observer.beginReplay(strand, request.message());
+    return interceptors == null ? Future.succeededFuture() : run(strand, interceptors, Purpose.OTHER).recover(cause ->
         Future.failedFuture(cause instanceof BoroughException known && known.code() == ErrorCode.TURN_FAILED
             ? ErrorCode.INTERNAL.failure("a request with this id has taken effect, and an interceptor failed", cause)
             : cause));
@@ -203,13 +213,13 @@ final class ActorCall {
    * Calls the actor. It has the time of {@link #callMs}. The future completes on the runner's context, whichever
    * thread completes the actor's, and fails with what the caller may be told.
    *
-   * @param lane the actor's context, of which the call gets a duplicate
+   * @param strand the actor's context, of which the call gets a duplicate
    */
-  <T> Future<T> run(Context lane, Supplier<Future<T>> call) {
-    return run(Contexts.duplicate(lane), call, Purpose.OTHER);
+  <T> Future<T> run(Context strand, Supplier<Future<T>> call) {
+    return run(Contexts.duplicate(strand), call, Purpose.OTHER);
   }
 
-  private <T> Future<T> run(Context lane, Supplier<Future<T>> call, Purpose purpose) {
+  private <T> Future<T> run(Context strand, Supplier<Future<T>> call, Purpose purpose) {
     boolean turn = purpose == Purpose.TURN;
     if (shared.requests().isStopped()) {
       return Future.failedFuture(TakenRequests.undeployed());
@@ -218,14 +228,14 @@ final class ActorCall {
     Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(lane, () -> call(lane, call, ended, turn, untilNanos));
+      CallerContext.runLater(strand, () -> call(strand, call, ended, turn, untilNanos));
       shared.deadlines().addLater(context, ended, callMs());
-      ended.future().onFailure(cause -> interruptIfAbandoned(lane, cause, purpose));
+      ended.future().onFailure(cause -> interruptIfAbandoned(strand, cause, purpose));
     } else {
       if (mayBlock) {
         setDeadline(ended);
       }
-      call(lane, call, ended, turn, untilNanos);
+      call(strand, call, ended, turn, untilNanos);
     }
     Future<T> result = ended.future();
     if (!mayBlock && !result.isComplete()) {
@@ -235,26 +245,26 @@ final class ActorCall {
   }
 
   /**
-   * Interrupts an actor that still blocks, in a later task: by then its view has ended. A read whose time has passed
+   * Interrupts an actor that still blocks, in a later task: by then its call has ended. A read whose time has passed
    * interrupts nothing, because the actor may block for another read that has more time.
    */
-  private void interruptIfAbandoned(Context lane, Throwable cause, Purpose purpose) {
+  private void interruptIfAbandoned(Context strand, Throwable cause, Purpose purpose) {
     if (shared.requests().isStopped() || cause instanceof CallDeadlines.Passed && purpose != Purpose.READ) {
-      CallerContext.runLater(context, () -> Strands.interrupt(lane));
+      CallerContext.runLater(context, () -> Strands.interrupt(strand));
     }
   }
 
   /** Thread: the actor's context. */
-  private <T> void call(Context lane, Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
+  private <T> void call(Context strand, Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
     if (Activation.mayAwait(context) && ended.future().isComplete()) {
       return; // the call has failed while its task waited
     }
     try {
-      Future<T> done = Contexts.call(lane, call);
+      Future<T> done = Contexts.call(strand, call);
       if (done == null) {
         ended.tryFail("the actor returned a null future");
       } else {
-        // Within the actor's task, so that the view ends and the reply is encoded before the actor goes on.
+        // Within the actor's task, so that the call ends and the reply is encoded before the actor goes on.
         done.onComplete(outcome -> Strands.runOnMain(context, () -> {
           if (outcome.failed()) {
             ended.tryFail(BoroughException.unwrap(outcome.cause()));
@@ -280,20 +290,21 @@ final class ActorCall {
   }
 
   /** Activates an actor, as {@link #run} calls one. */
-  Future<Void> runActivation(Context lane, ReadableData state, Supplier<Future<Void>> call) {
-    Context ofActivation = Contexts.duplicate(lane);
+  Future<Void> runActivation(Context strand, ReadableData state, Supplier<Future<Void>> call) {
+    Context ofActivation = Contexts.duplicate(strand);
     state.runOn(ofActivation);
     return observer.activate(ofActivation, request.message(), () -> run(ofActivation, call, Purpose.OTHER));
   }
 
-  private <T> Future<T> runObserved(Activation actor, ReadableData view, Supplier<Future<T>> call, Purpose purpose) {
+  private <T> Future<T> runObserved(Activation actor, ReadableData data, Supplier<Future<T>> call, Purpose purpose) {
+    assert audit().calls(actor);
     own = received ? own : newContext(actor);
     received = false;
-    view.runOn(own);
-    view.discardBy(this::discardUnused);
-    replying = request.trigger() == null ? view : null;
-    Supplier<Future<T>> code = replying == null ? call : () -> view.keepScansFor(call.get());
-    return run(own, observer.begin(actor, view, code, this::discardUnused), purpose);
+    data.runOn(own);
+    data.discardBy(this::discardUnused);
+    replying = request.trigger() == null ? data : null;
+    Supplier<Future<T>> code = replying == null ? call : () -> data.keepScansFor(call.get());
+    return run(own, observer.begin(actor, data, code, this::discardUnused), purpose);
   }
 
   private void discardUnused(Object result) {
@@ -303,13 +314,14 @@ final class ActorCall {
   }
 
   /** Calls the actor for a turn through the interceptors, as {@link #run} does, and counts it. */
-  <T> Future<T> runTurn(Activation actor, TurnData view, Supplier<Future<T>> call) {
+  <T> Future<T> runTurn(Activation actor, TurnData data, Supplier<Future<T>> call) {
     TurnMetrics metrics = shared.metrics();
     TurnMetrics.Open turn = metrics.begun(request.message().partition(), queue);
     inTurn = true;
     turnBegunNanos = shared.ticker().nanos();
-    return runObserved(actor, view, call, Purpose.TURN).transform(done -> {
+    return runObserved(actor, data, call, Purpose.TURN).transform(done -> {
       inTurn = false;
+      assert audit().returned(data, done, !observer.hasSparedActor());
       metrics.ended(turn);
       if (done.failed()) {
         if (!(done.cause() instanceof HandlerException)) {
@@ -318,13 +330,19 @@ final class ActorCall {
         return Future.failedFuture(done.cause());
       }
       T result = done.result();
-      if (!view.hasMessagesOrTasks()) {
+      if (!data.hasMessagesOrTasks()) {
         return Future.succeededFuture(result);
       }
-      view.end();
-      return actor.messageOrder().prepare(view, shared, request.workMs()).onFailure(cause -> discardUnused(result))
+      data.end();
+      return actor.messageOrder().prepare(data, shared, request.workMs()).onFailure(cause -> discardUnused(result))
           .map(result);
     });
+  }
+
+  /** Returns what a failure of the turn means for its actor. */
+  Outcome outcomeOf(BoroughException failure) {
+    return observer.hasSparedActor() ? Outcome.NOT_CALLED
+        : failure instanceof HandlerException ? Outcome.REFUSED : Outcome.FAILED;
   }
 
   /** Returns whether the actor is in this request's turn, and has been for a time. */
@@ -338,23 +356,23 @@ final class ActorCall {
   }
 
   /** Calls an actor for a read of the applied state, as {@link #run} does, and counts it. */
-  Future<Payload> read(Activation reader, PartitionData views) {
-    ReadableData view;
+  Future<Payload> read(Activation reader, PartitionData partition) {
+    ReadableData data;
     try {
-      view = views.ofRead(reader.leader(), request, receive(reader));
+      data = partition.ofRead(reader.leader(), request, receive(reader));
     } catch (Throwable e) { // the payload cannot be decoded
       refuse();
       return Future.failedFuture(e);
     }
     if (besideTurn) {
-      view.runBesideTurn(request.message());
+      data.runBesideTurn(request.message());
     }
     shared.metrics().read(request.message().partition());
-    return runObserved(reader, view, () -> reader.call(view, actor -> actor.read(view)), Purpose.READ)
+    return runObserved(reader, data, () -> reader.call(data, actor -> actor.read(data)), Purpose.READ)
         .onComplete(ended -> {
-          view.end();
-          if (ended.failed() && Strands.isStuck(reader.context())) { // no later read would reach it either
-            reader.end(ActorEnd.FAILED);
+          data.end();
+          if (ended.failed()) {
+            reader.judge(Work.READ, Strands.isStuck(reader.context()) ? Outcome.STUCK : Outcome.FAILED, false);
           }
         }).map(this::encodeAtOnce);
   }
@@ -457,10 +475,12 @@ final class ActorCall {
   }
 
   void reply(WireMessage reply) {
+    assert audit().replies();
     observer.end(null);
     request.inbound().reply(reply);
     closeScansAfter(streams.sent());
     streams.abandonAfterSent();
+    assert audit().ends();
     shared.requests().answered(request);
   }
 
@@ -470,6 +490,7 @@ final class ActorCall {
    * @param batchIsAnswered whether it was the last open turn of its batch
    */
   void ended(boolean batchIsAnswered) {
+    assert audit().ends();
     observer.end(null);
     if (batchIsAnswered) {
       shared.requests().answered(request);
@@ -482,21 +503,22 @@ final class ActorCall {
   }
 
   /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
-  void committed(TurnData view, long revision, Runnable reply) {
-    Context ofHandlers = view.hasCommitHandlers() ? afterCall() : own;
+  void committed(TurnData data, long revision, Runnable reply) {
+    assert audit().commits();
+    Context ofHandlers = data.hasCommitHandlers() ? afterCall() : own;
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(ofHandlers, () -> callCommitHandlers(view, revision));
+      CallerContext.runLater(ofHandlers, () -> callCommitHandlers(data, revision));
       if (CallerContext.runLater(context, reply::run)) {
         return;
       }
     } else {
-      Contexts.dispatch(ofHandlers, view, turn -> callCommitHandlers(turn, revision));
+      Contexts.dispatch(ofHandlers, data, turn -> callCommitHandlers(turn, revision));
     }
     reply.run();
   }
 
-  private void callCommitHandlers(TurnData view, long revision) {
-    view.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", view.partition(), cause));
+  private void callCommitHandlers(TurnData data, long revision) {
+    data.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", data.partition(), cause));
   }
 
   /** Ends a read with the actor's reply or failure. */
@@ -516,6 +538,7 @@ final class ActorCall {
 
   /** Notes that the reply of a read is not used, because the read runs again. */
   void superseded() {
+    assert audit().ends();
     closeScansAfter(List.of());
     observer.endUncounted(ErrorCode.UNAVAILABLE.failure("the partition has changed during the read, which runs again"));
   }
@@ -527,6 +550,7 @@ final class ActorCall {
   }
 
   void fail(BoroughException failure) {
+    assert audit().fails(failure) && audit().ends();
     closeScansAfter(List.of());
     observer.end(failure);
     streams.abandon();

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.RaftMessages.WriteReply;
@@ -107,6 +109,7 @@ final class CommitOrder {
   }
 
   private void fill(Place place, Runnable report) {
+    assert place.report == null && !place.unknown || broken("a write is reported twice, or without its outcome");
     place.report = report;
     ready++;
     report();
@@ -126,6 +129,8 @@ final class CommitOrder {
       reporting = false;
     }
     Place first = places.peek();
+    assert ready >= 0 && ready < Math.max(1, places.size())
+        || broken(ready + " of " + places.size() + " writes wait for an earlier one");
     if (ready > 0 && first.unknown && !first.timed) {
       first.timed = true;
       Contexts.timer(context, GRACE_MS).onSuccess(over -> skipUnknown(first));

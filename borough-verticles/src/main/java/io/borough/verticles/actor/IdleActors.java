@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +29,13 @@ final class IdleActors {
     return all.size();
   }
 
+  boolean contains(String name) {
+    return all.containsKey(name);
+  }
+
   void add(String name, ActivePartition partition, long nowNanos) {
+    assert partition.isResting() && partition.hasActor() && !contains(name)
+        || broken("a partition becomes idle twice, with requests, or without an actor");
     ShardId shard = partition.shard();
     all.put(name, new Idle(partition, shard, nowNanos));
     names.computeIfAbsent(shard, each -> new LinkedHashSet<>()).add(name);
@@ -44,6 +52,7 @@ final class IdleActors {
     if (same.isEmpty()) {
       names.remove(idle.shard);
     }
+    assert all.isEmpty() == names.isEmpty() || broken("the idle actors and their index by shard disagree");
     return idle.partition;
   }
 

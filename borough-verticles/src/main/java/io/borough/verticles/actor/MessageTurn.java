@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.Answer;
 import io.borough.DeadLetter;
 import io.borough.Invocation.Kind;
@@ -24,6 +26,8 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.text.LogLimiter;
 import io.borough.options.ActorOptions;
+import io.borough.verticles.actor.ActorFate.Outcome;
+import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.data.TurnOrigin;
@@ -69,7 +73,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   private long formerMark;
   private StoredMessage stored;
   private Command changes; // null before the turn's end; without the mark
-  private TurnData view; // null unless the actor has taken the message
+  private TurnData taken; // null unless the actor has taken the message
   private boolean calledActor;
 
   MessageTurn(ActorCall call, MessageBatch.Item item, ActorOptions options) {
@@ -81,24 +85,24 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public boolean mayFollow(TurnChain chain) {
-    return chain.takesMessages();
+  public boolean mayFollow(OpenPipeline pipeline) {
+    return pipeline.takesMessages();
   }
 
   @Override
-  public Future<Boolean> begin(TurnChain chain) {
+  public Future<Boolean> begin(OpenPipeline pipeline) {
     item.batch().begin();
     if (item.batch().isRefused()) { // it was queued before a former write failed
-      return Future.failedFuture(TurnChain.over(name));
+      return Future.failedFuture(OpenPipeline.over(name));
     }
-    return chain.markOf(message.sender(), item::senders, call.request()).map(mark -> {
+    return pipeline.markOf(message.sender(), item::senders, call.request()).map(mark -> {
       formerMark = mark;
       if (isRepeated()) {
         Probes.reached("a message arrives a second time");
         return false;
       } else if (mark < item.predecessor()) { // the mark would pass a message that has not taken effect
         Probes.reached("a message would overtake its predecessor");
-        throw TurnChain.over(name);
+        throw OpenPipeline.over(name);
       }
       stored = StoredMessage.of(message.message());
       if (message.failure() != null && message.failure().refusal() != null) {
@@ -125,7 +129,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public Future<Void> run(Activation active, TurnChain chain, PartitionData views) {
+  public Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data) {
     DeadLetter letter;
     Payload payload;
     try {
@@ -136,9 +140,9 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the message cannot be read: " + Failures.messageOf(e), e);
     }
-    TurnData turn = views.ofTrigger(chain.leader(), payload, this, chain.pending());
+    TurnData turn = data.ofTrigger(pipeline.leader(), payload, this, pipeline.pending());
     calledActor = true;
-    return call.runTurn(active, turn, () -> active.call(views.dated(turn),
+    return call.runTurn(active, turn, () -> active.call(data.dated(turn),
             actor -> letter == null ? actor.turn(turn) : actor.undelivered(turn, letter).<Payload>mapEmpty()))
         .transform(reply -> {
           turn.end();
@@ -174,17 +178,15 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
       try {
         written = withResult(written, turn, reply.result());
       } catch (HandlerException unusable) {
-        active.end(ActorEnd.FAILED); // the actor takes its turn for a success
+        active.judge(Work.MESSAGE, Outcome.FAILED, turn.hasWrites()); // the actor takes its turn for a success
         failure = unusable;
       }
     }
     if (failure == null) {
       changes = written;
-      view = turn;
+      taken = turn;
     } else if (failure instanceof HandlerException refusal) {
-      if (written == null && (turn.hasWrites() || turn.aborted() != null)) {
-        active.end(ActorEnd.FAILED); // its fields may have changed before it refused
-      }
+      active.judge(Work.MESSAGE, turn.aborted() != null ? Outcome.ABORTED : Outcome.REFUSED, turn.hasWrites());
       call.observer().refused(refusal);
       call.triggerFailures().refused(trigger(), refusal);
       refuse(HandlerRefusal.of(refusal), true);
@@ -243,17 +245,21 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public Future<WriteReply> write(TurnChain chain, long nextMs) {
-    return isRepeated() ? chain.writeNothing(call, nextMs) // the mark may be that of a write on its way
-        : chain.writeMarked(call, view, changes, new OutboxChange.SetMark(message.sender(), message.number()), nextMs);
+  public Future<WriteReply> write(OpenPipeline pipeline, long nextMs) {
+    if (isRepeated()) {
+      return pipeline.writeNothing(call, nextMs); // the mark may be that of a write on its way
+    }
+    assert formerMark >= item.predecessor() || broken("message " + message.number() + " overtakes its predecessor");
+    OutboxChange.SetMark mark = new OutboxChange.SetMark(message.sender(), message.number());
+    return pipeline.writeMarked(call, taken, changes, mark, nextMs);
   }
 
   @Override
   public void end(long revision) {
     call.triggerFailures().ended(this::trigger);
     Runnable stores = () -> call.ended(item.batch().stored(item, Math.max(formerMark, message.number())));
-    if (view != null) {
-      call.committed(view, revision, stores);
+    if (taken != null) {
+      call.committed(taken, revision, stores);
     } else {
       if (!isRepeated() && isReturned()) {
         warnOfDeadLetter();

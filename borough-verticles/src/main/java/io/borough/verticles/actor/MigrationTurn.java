@@ -12,6 +12,8 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.schema.OldForms;
+import io.borough.verticles.actor.ActorFate.Outcome;
+import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnData;
@@ -34,7 +36,7 @@ import java.util.function.Predicate;
 
 /**
  * One step of a migration, which runs in the place of a request. Its write has the actor's writes and the partition's
- * next {@link StoredVersion}, and ends the chain. The next step reads that entry again, so each takes effect once. A
+ * next {@link StoredVersion}, and ends the pipeline. The next step reads that entry again, so each takes effect once. A
  * step that leaves rows passes a {@link StepOpening} first, or on request a {@link StepRehearsal}.
  *
  * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
@@ -42,26 +44,26 @@ import java.util.function.Predicate;
 final class MigrationTurn implements StepRehearsal.Actors {
   private final TurnContext shared;
   private final ActorCall call;
-  private final TurnChain chain;
-  private final PartitionData views;
+  private final OpenPipeline pipeline;
+  private final PartitionData data;
   private final StoredVersion from;
   private final Map<String, String> begun; // the progress before the step
   private final String partition;
   private final VersionTroubles troubles;
   private OldForms forms;
   private StepRows rows;
-  private TurnData view;
+  private TurnData step;
   private BoroughException smaller; // null unless the step or its check has turned out too large
   private Predicate<Mutation> omitted = write -> false;
   private StoredVersion.Origin origin; // what the check of the state leaves for the next step, or null
   private StoredVersion next; // null before the actor has succeeded
   private Throwable refusal; // null unless the step has failed before its write
 
-  MigrationTurn(TurnContext shared, ActorCall call, TurnChain chain, PartitionData views, StoredVersion from) {
+  MigrationTurn(TurnContext shared, ActorCall call, OpenPipeline pipeline, PartitionData data, StoredVersion from) {
     this.shared = shared;
     this.call = call;
-    this.chain = chain;
-    this.views = views;
+    this.pipeline = pipeline;
+    this.data = data;
     this.from = from;
     this.begun = from.isMigrating() ? from.progress() : Map.of();
     this.partition = call.request().message().partition();
@@ -70,7 +72,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
 
   /** Makes an actor and calls it. */
   Future<Void> run() {
-    return chain.requireNoImport(call.request()) // the entries that are still to come would not be migrated
+    return pipeline.requireNoImport(call.request()) // the entries that are still to come would not be migrated
         .compose(whole -> shared.rules().oldForms().of(partition, from.originVersion(), shared.context()))
         .compose(known -> {
           forms = known;
@@ -82,19 +84,19 @@ final class MigrationTurn implements StepRehearsal.Actors {
   private Future<Void> attempt() {
     smaller = null;
     rows = new StepRows(troubles.sizes().of(partition));
-    view = rows.serve(views.dated(views.ofTrigger(chain.leader(), Payload.of(null), rows, chain.pending())));
+    step = rows.serve(data.dated(data.ofTrigger(pipeline.leader(), Payload.of(null), rows, pipeline.pending())));
     Map<String, String> progress = new HashMap<>(begun);
     Future<Void> checked = withActor(own -> {
       AtomicBoolean failed = new AtomicBoolean();
-      return call.runTurn(own, view, () -> migrateChecked(own, progress).andThen(done -> failed.set(done.failed())))
-          .recover(cause -> Future.failedFuture((view.isTooLarge() || isSlow(cause, failed.get())) && shrink() != null
+      return call.runTurn(own, step, () -> migrateChecked(own, progress).andThen(done -> failed.set(done.failed())))
+          .recover(cause -> Future.failedFuture((step.isTooLarge() || isSlow(cause, failed.get())) && shrink() != null
               ? smaller : cause));
     }).transform(done -> {
-      view.end();
-      BoroughException failure = smaller != null ? smaller : view.abortOrFailureOf(done);
+      step.end();
+      BoroughException failure = smaller != null ? smaller : step.abortOrFailureOf(done);
       return failure != null ? Future.failedFuture(failure) : check(done.result(), progress);
     });
-    return checked.recover(cause -> cause == smaller && chain.isKeptFor(call.request())
+    return checked.recover(cause -> cause == smaller && pipeline.isKeptFor(call.request())
         ? attempt() : Future.failedFuture(cause));
   }
 
@@ -103,12 +105,12 @@ final class MigrationTurn implements StepRehearsal.Actors {
   }
 
   private Future<Void> check(boolean ended, Map<String, String> progress) {
-    if (!ended && !view.hasWrites() && progress.equals(begun)) {
+    if (!ended && !step.hasWrites() && progress.equals(begun)) {
       throw ErrorCode.TURN_FAILED.failure("migrateState asked for another step, and had changed nothing");
     }
     if (!shared.options().isRehearseMigrations()) {
-      rows.requireNoEarlyClear(view);
-      String doubt = rows.isStrict() ? null : rows.doubtOf(view);
+      rows.requireNoEarlyClear(step);
+      String doubt = rows.isStrict() ? null : rows.doubtOf(step);
       if (doubt != null) {
         troubles.doubt(describe() + " " + doubt);
       }
@@ -125,31 +127,33 @@ final class MigrationTurn implements StepRehearsal.Actors {
     if (!rows.hasMore()) {
       return Future.succeededFuture(write -> false);
     } else if (shared.options().isRehearseMigrations()) {
-      return new StepRehearsal(this, view, rows, begun, progress).check();
+      return new StepRehearsal(this, step, rows, begun, progress).check();
     }
-    return new StepOpening(this, view, rows, progress).repeated().compose(repeated -> !rows.isStrict()
+    return new StepOpening(this, step, rows, progress).repeated().compose(repeated -> !rows.isStrict()
         ? Future.succeededFuture(repeated)
-        : new StepRehearsal(this, view, rows, begun, progress).checkOmitting(repeated).map(repeated));
+        : new StepRehearsal(this, step, rows, begun, progress).checkOmitting(repeated).map(repeated));
   }
 
   private <T> Future<T> withActor(Function<Activation, Future<T>> run) {
-    Context lane = Strands.beside(shared.context());
-    return call.run(lane, () -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
-      Activation own = new Activation(lane, shared.metrics(), partition, actor, chain.leader(), chain.directWrite(), 0);
-      return run.apply(own).andThen(done -> own.end(done.succeeded() ? ActorEnd.IDLE : ActorEnd.FAILED));
+    Context strand = Strands.beside(shared.context());
+    return call.run(strand, () -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
+      Activation own =
+          new Activation(strand, shared.metrics(), partition, actor, pipeline.leader(), pipeline.directWrite(), 0);
+      return run.apply(own)
+          .andThen(done -> own.judge(Work.MIGRATION, done.succeeded() ? Outcome.SUCCEEDED : Outcome.FAILED, true));
     });
   }
 
   private Future<Boolean> migrateChecked(Activation own, Map<String, String> progress) {
-    Map<Buffer, Buffer> lastKeys = troubles.checked().of(partition, chain.leader(), forms);
+    Map<Buffer, Buffer> lastKeys = troubles.checked().of(partition, pipeline.leader(), forms);
     MigrationCheck state =
-        new MigrationCheck(forms, view, from, lastKeys, Deadline.after(shared.ticker(), call.callMs() / 2));
-    view.reportDecodingTo(state);
-    return migrate(own, view, progress).compose(ended ->
+        new MigrationCheck(forms, step, from, lastKeys, Deadline.after(shared.ticker(), call.callMs() / 2));
+    step.reportDecodingTo(state);
+    return migrate(own, step, progress).compose(ended ->
         state.afterStep(progress.keySet(), ended && from.version() + 1 == shared.options().getVersion()).map(left -> {
           origin = left;
           if (state.hasLeftRows()) {
-            troubles.checked().keep(partition, chain.leader(), forms, lastKeys);
+            troubles.checked().keep(partition, pipeline.leader(), forms, lastKeys);
             smaller = ErrorCode.UNAVAILABLE.failure(describe() + " goes on with the check of its rows");
           }
           return ended;
@@ -162,7 +166,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
 
   @Override
   public Future<AsyncResult<Boolean>> migrate(TurnData turn, StepRows given, Map<String, String> progress) {
-    if (!chain.isKeptFor(call.request())) { // the step's write would come too late
+    if (!pipeline.isKeptFor(call.request())) { // the step's write would come too late
       return Future.failedFuture(ErrorCode.TURN_FAILED.failure("no time is left for a rehearsal"));
     }
     return withActor(own -> call.run(own.context(), () -> given.unlessBrokenOff(migrate(own, turn, progress))
@@ -180,11 +184,11 @@ final class MigrationTurn implements StepRehearsal.Actors {
     return smaller;
   }
 
-  /** Proposes the write that ends the step and its chain. */
+  /** Proposes the write that ends the step and its pipeline. */
   Future<WriteReply> write() {
-    Command all = view.command(1);
+    Command all = step.command(1);
     List<Mutation> kept = all.mutations().stream().filter(omitted.negate()).toList();
-    return chain.writeUnasked(call, view, new Command(partition, 0, all.conditions(), kept)
+    return pipeline.writeUnasked(call, step, new Command(partition, 0, all.conditions(), kept)
         .withLast(List.of(new Mutation.Put(StoredVersion.KEY, next.toBuffer()))), 0);
   }
 
@@ -192,10 +196,10 @@ final class MigrationTurn implements StepRehearsal.Actors {
   void end(long revision) {
     troubles.stepped(partition, !next.isMigrating());
     if (next.isMigrating() && call.request().isLate()) {
-      troubles.unfinished(chain.leader().shard(), partition,
+      troubles.unfinished(pipeline.leader().shard(), partition,
           describe() + " has not ended within the deadline of a call, and the next call goes on with it");
     }
-    call.committed(view, revision, () -> { });
+    call.committed(step, revision, () -> { });
   }
 
   /** Notes the failure of the step, and returns that of the request, which has had no effect. */
@@ -205,15 +209,15 @@ final class MigrationTurn implements StepRehearsal.Actors {
     } else if (!TriggeredTurn.isOfTurn(cause) || DeadlockDetector.isWithdrawal(cause)) {
       // A refusal is passed on only when this node still leads. Other failures end with its leadership.
       if (cause == refusal && !ReadableData.isMoved(cause) || cause.code() == ErrorCode.OVERLOADED) {
-        troubles.unfinished(chain.leader().shard(), partition,
+        troubles.unfinished(pipeline.leader().shard(), partition,
             cause == smaller ? cause.getMessage() : describe() + " waits: " + cause.getMessage());
       }
       return cause;
     }
     BoroughException failure =
         ErrorCode.ACTIVATION_FAILED.failure(describe() + " has failed: " + cause.getMessage(), cause);
-    shared.failedActivations().add(partition, chain.leader(), chain.directWrite(), failure.getMessage());
-    troubles.failed(chain.leader().shard(), partition, failure);
+    shared.failedActivations().add(partition, pipeline.leader(), pipeline.directWrite(), failure.getMessage());
+    troubles.failed(pipeline.leader().shard(), partition, failure);
     return failure;
   }
 

@@ -1,5 +1,8 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -44,6 +47,7 @@ final class ReadConfirmer {
    * @param leader the leadership in which the partition was read
    */
   Future<Long> confirm(LeaderHint leader, String partition, long timeoutMs) {
+    assert onThreadOf(context);
     if (next.isEmpty()) {
       CallerContext.runLater(context, this::ask);
     }
@@ -62,6 +66,8 @@ final class ReadConfirmer {
         .<ReadsConfirmed>request(new ConfirmReads(leader.shard(), leader.term(), question.partitions),
             question.timeoutMs)
         .onSuccess(reply -> {
+          assert reply.directWrites().size() == question.answers.size()
+              || broken("a read has joined a question that was asked before the read ended");
           for (int i = 0; i < question.answers.size(); i++) {
             question.answers.get(i).complete(reply.directWrites().get(i));
           }

@@ -1,8 +1,12 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.PartitionActor;
 import io.borough.impl.async.Strands;
 import io.borough.impl.client.partition.Overlay;
+import io.borough.verticles.actor.ActorFate.Outcome;
+import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.ReadableData;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -26,11 +30,12 @@ final class ReadOnlyActor {
 
   /** Begins without an actor. A turn is open, and the writes of all turns before it are applied. */
   ReadOnlyActor(ActorTurns turns, ActorCall turn) {
+    assert turns.pipeline().isApplied() || broken("a second actor is made while writes are pending");
     this.turns = turns;
     this.first = turns.active();
-    this.writesSent = turns.writesSent();
+    this.writesSent = turns.pipeline().writesSent();
     this.turn = turn;
-    this.state = turns.views().ofActivation(first.leader(), turn.request(), Overlay.NONE);
+    this.state = turns.data().ofActivation(first.leader(), turn.request(), Overlay.NONE);
     state.runBesideTurn(null);
   }
 
@@ -54,7 +59,7 @@ final class ReadOnlyActor {
       state.end();
       ready = done.succeeded() && activation != null && !turnEnded;
       if (done.failed() && activation != null) {
-        activation.end(ActorEnd.FAILED);
+        activation.judge(Work.ACTIVATION, Outcome.FAILED, false);
       }
       release();
     });
@@ -66,7 +71,7 @@ final class ReadOnlyActor {
 
   /** Returns whether the actor is activated, and no turn has changed the store since. */
   boolean isCurrent() {
-    return ready && !activation.isOver() && !first.isOver() && turns.writesSent() == writesSent;
+    return ready && !activation.isOver() && !first.isOver() && turns.pipeline().writesSent() == writesSent;
   }
 
   /** Notes the end of the turn. An activation that still reads fails, because the store may change now. */
@@ -82,11 +87,13 @@ final class ReadOnlyActor {
   }
 
   void retain() {
+    assert users > 0 && !turnEnded || broken("a second actor is called after its turn");
     users++;
   }
 
   /** Evicts the actor when the turn and all calls have ended. */
   void release() {
+    assert users > (turnEnded ? 0 : 1) || broken("a second actor is released more often than it was retained");
     if (--users == 0 && activation != null) {
       activation.end(ActorEnd.IDLE);
       activation.deactivate();

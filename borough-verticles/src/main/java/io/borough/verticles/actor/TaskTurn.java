@@ -42,7 +42,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   private final StoredTask task;
   private Buffer outcome; // null when the task has changed since it was read
   private TaskResult result; // null until the actor is called
-  private TurnData view; // likewise
+  private TurnData turn; // likewise
   private Principal principal; // likewise, and for nobody
   private boolean typed; // whether the task is of an interface
   private Payload callback; // the request that the outcome makes; null for none
@@ -55,13 +55,13 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public boolean mayFollow(TurnChain chain) {
-    return chain.isTaskStored(task.key());
+  public boolean mayFollow(OpenPipeline pipeline) {
+    return pipeline.isTaskStored(task.key());
   }
 
   @Override
-  public Future<Boolean> begin(TurnChain chain) {
-    return chain.storedTask(task.key(), call.request()).map(found -> {
+  public Future<Boolean> begin(OpenPipeline pipeline) {
+    return pipeline.storedTask(task.key(), call.request()).map(found -> {
       if (isCurrent(found.task())) {
         outcome = found.task().ended() ? found.outcome() : inbound.message().outcome();
       }
@@ -80,7 +80,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public Future<Void> run(Activation active, TurnChain chain, PartitionData views) {
+  public Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data) {
     try {
       TaskOutcome ended = TaskOutcome.of(outcome);
       principal = ended.principal();
@@ -90,25 +90,25 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
     } catch (RuntimeException e) { // of a type that this node does not know, for example
       throw ErrorCode.TURN_FAILED.failure("the task's result cannot be read: " + Failures.messageOf(e), e);
     }
-    view = views.ofTrigger(chain.leader(), callback != null ? callback : result.payload(), this, chain.pending());
-    return call.runTurn(active, view, () -> active.call(views.dated(view), this::deliver))
+    turn = data.ofTrigger(pipeline.leader(), callback != null ? callback : result.payload(), this, pipeline.pending());
+    return call.runTurn(active, turn, () -> active.call(data.dated(turn), this::deliver))
         .transform(done -> {
-          view.end();
-          BoroughException failure = view.aborted() != null ? view.aborted() : view.failureOf(done);
+          turn.end();
+          BoroughException failure = turn.aborted() != null ? turn.aborted() : turn.failureOf(done);
           if (failure != null) {
             return Future.failedFuture(failure);
           }
-          changes = view.command(1).with(new TaskCondition.IsStarted(task.key(), task.started()).toCondition());
+          changes = turn.command(1).with(new TaskCondition.IsStarted(task.key(), task.started()).toCondition());
           return Future.succeededFuture();
         });
   }
 
   private Future<Void> deliver(PartitionActor actor) {
     if (callback != null) {
-      return actor.turn(view).mapEmpty();
+      return actor.turn(turn).mapEmpty();
     }
     boolean tellsNothing = typed && result.succeeded() && result.payload().rawBody() == null;
-    return tellsNothing ? Future.succeededFuture() : actor.taskEnded(view, result);
+    return tellsNothing ? Future.succeededFuture() : actor.taskEnded(turn, result);
   }
 
   @Override
@@ -117,23 +117,23 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public Future<WriteReply> write(TurnChain chain, long nextMs) {
-    return changes == null ? chain.writeNothing(call, nextMs) : chain.writeUnasked(call, view, changes, nextMs);
+  public Future<WriteReply> write(OpenPipeline pipeline, long nextMs) {
+    return changes == null ? pipeline.writeNothing(call, nextMs) : pipeline.writeUnasked(call, turn, changes, nextMs);
   }
 
   @Override
   public void end(long revision) {
-    if (view == null) {
+    if (turn == null) {
       reply(new TaskTurnEnded(false, null));
     } else {
       call.triggerFailures().ended(this::trigger);
-      call.committed(view, revision, () -> reply(new TaskTurnEnded(true, null)));
+      call.committed(turn, revision, () -> reply(new TaskTurnEnded(true, null)));
     }
   }
 
   @Override
   public boolean hasCalledActor() {
-    return view != null;
+    return turn != null;
   }
 
   @Override
@@ -148,7 +148,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
 
   /** Returns what a listing says before the failure of a turn that had no callback, or an empty text. */
   private String missingCallback() {
-    return !typed || callback != null || view == null ? "" : result.succeeded() ? "the task has no onSuccess: "
+    return !typed || callback != null || turn == null ? "" : result.succeeded() ? "the task has no onSuccess: "
         : "the task has no onFailure for " + result.failure().reason() + ": ";
   }
 

@@ -49,7 +49,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   private StoredTimer stored;
   private Timer timer; // null until the actor is called
   private Command changes; // null before the turn's end
-  private TurnData view; // null when the actor was not called
+  private TurnData turn; // null when the actor was not called
   private int count = 1; // the timers that the write deals with
   private int outcome; // as TimerFired has it
 
@@ -61,17 +61,17 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public boolean mayFollow(TurnChain chain) {
-    return chain.isStored(due);
+  public boolean mayFollow(OpenPipeline pipeline) {
+    return pipeline.isStored(due);
   }
 
   @Override
-  public Future<Boolean> begin(TurnChain chain) {
+  public Future<Boolean> begin(OpenPipeline pipeline) {
     if (batched.failure() == null && batched.batch().isRefused()) { // it was queued before a former write failed
-      return Future.failedFuture(TurnChain.over(due.partition()));
+      return Future.failedFuture(OpenPipeline.over(due.partition()));
     }
     List<DueTimer> asked = batched.failure() != null ? List.of(due) : batched.batch().from(batched.index());
-    return chain.storedTimers(asked, call.request()).map(found -> {
+    return pipeline.storedTimers(asked, call.request()).map(found -> {
       if (found.get(0).value() == null) {
         count = (int) found.stream().filter(each -> each.value() == null).count();
         outcome = TimerFired.GONE;
@@ -103,24 +103,24 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public Future<Void> run(Activation active, TurnChain chain, PartitionData views) {
+  public Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data) {
     try {
       timer = stored.toTimer(due.id(), due.atMs());
     } catch (RuntimeException e) { // of a type or a time zone that this node does not know
       throw ErrorCode.TURN_FAILED.failure("the timer" + (stored.cron() == null ? "'s payload" : "")
           + " cannot be read: " + Failures.messageOf(e), e);
     }
-    views.reached(due.atMs());
-    view = views.ofTrigger(chain.leader(), timer.payload(), this, chain.pending());
+    data.reached(due.atMs());
+    turn = data.ofTrigger(pipeline.leader(), timer.payload(), this, pipeline.pending());
     Mutation succeeded = stored.succeeded(due.id(), due.atMs(), batched.batch().nowMs(), batched.batch().mayBeBehind(),
-        views.clusterWithCauses());
-    return call.runTurn(active, view, () -> active.call(views.dated(view), actor -> actor.timer(view, timer)))
-        .onComplete(done -> view.end())
+        data.clusterWithCauses());
+    return call.runTurn(active, turn, () -> active.call(data.dated(turn), actor -> actor.timer(turn, timer)))
+        .onComplete(done -> turn.end())
         .map(done -> {
-          if (view.aborted() != null) {
-            throw view.aborted();
+          if (turn.aborted() != null) {
+            throw turn.aborted();
           }
-          changes = view.command(1).withFirst(succeeded); // the turn's own changes of the timer come after it
+          changes = turn.command(1).withFirst(succeeded); // the turn's own changes of the timer come after it
           return null;
         });
   }
@@ -157,7 +157,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public boolean hasCalledActor() {
-    return view != null;
+    return turn != null;
   }
 
   @Override
@@ -168,16 +168,16 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
-  public Future<WriteReply> write(TurnChain chain, long nextMs) {
-    return chain.writeUnasked(call, view, changes, nextMs);
+  public Future<WriteReply> write(OpenPipeline pipeline, long nextMs) {
+    return pipeline.writeUnasked(call, turn, changes, nextMs);
   }
 
   @Override
   public void end(long revision) {
     Runnable stores = () -> call.ended(batched.batch().stored(batched.index(), count, outcome));
-    if (view != null) {
+    if (turn != null) {
       call.triggerFailures().ended(this::trigger);
-      call.committed(view, revision, stores);
+      call.committed(turn, revision, stores);
     } else {
       stores.run();
     }
@@ -201,7 +201,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
 
   /** An outbox may stay full until an operator acts, and the partition's later timers must not wait for that. */
   private boolean isFull(BoroughException failure) {
-    return failure.code() == ErrorCode.OVERLOADED && view != null && view.hasMessagesOrTasks();
+    return failure.code() == ErrorCode.OVERLOADED && turn != null && turn.hasMessagesOrTasks();
   }
 
   private TriggerFailures.Id trigger() {

@@ -17,14 +17,14 @@ import io.vertx.core.Future;
  * <p>Thread: the context of the partition's actor.
  */
 interface TriggeredTurn {
-  /** Returns whether the turn can begin while the writes of a chain are on their way to the log. */
-  boolean mayFollow(TurnChain chain);
+  /** Returns whether the turn can begin while the writes of a pipeline are on their way to the log. */
+  boolean mayFollow(OpenPipeline pipeline);
 
   /** Reads what the store has of the trigger. Completes with whether the actor is to be called. */
-  Future<Boolean> begin(TurnChain chain);
+  Future<Boolean> begin(OpenPipeline pipeline);
 
   /** Calls the actor. */
-  Future<Void> run(Activation active, TurnChain chain, PartitionData views);
+  Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data);
 
   /** Returns the request of the batch's next trigger, which is to be queued, or null. */
   TurnRequest following();
@@ -32,9 +32,9 @@ interface TriggeredTurn {
   /**
    * Proposes the write that ends the turn.
    *
-   * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
+   * @param nextMs how long the partition is kept for the next turn; 0 ends the pipeline
    */
-  Future<WriteReply> write(TurnChain chain, long nextMs);
+  Future<WriteReply> write(OpenPipeline pipeline, long nextMs);
 
   /** Ends the turn, whose write is applied with this revision. */
   void end(long revision);

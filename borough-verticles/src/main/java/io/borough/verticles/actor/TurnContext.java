@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.PartitionActor;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
@@ -33,17 +35,22 @@ import java.util.function.Supplier;
  * @param maxActorStreams the most streams that one actor may have open
  * @param budget returns the node's budget
  * @param streams creates the streams of a request from a peer, and of its reply
- * @param views creates the source of a partition's views
+ * @param data creates the source of a partition's data
  * @param pattern under which the actors are deployed
  * @param serves tells whether a partition belongs to the deployment now
  */
 record TurnContext(Context context, Supplier<? extends PartitionActor> actors, ActorOptions options,
     int maxActorStreams, TurnMetrics metrics, Supplier<ByteBudget> budget, Function<BusId, PayloadStreams> streams,
-    Function<String, PartitionData> views, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
+    Function<String, PartitionData> data, LocalReplicas replicas, RequestSlots slots, TakenRequests requests,
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
     Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies,
     VersionCheck versions, RunnerMeters meters) {
+
+  /** Checks the calling thread, for an assertion. The context of a stopped runner may take no more tasks. */
+  boolean isOnThread() {
+    return requests.isStopped() || onThreadOf(context);
+  }
 
   /**
    * Creates the shared parts of a runner without requests.

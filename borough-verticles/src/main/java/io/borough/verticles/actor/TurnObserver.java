@@ -44,26 +44,26 @@ final class TurnObserver {
    * @param discard takes a result of the actor that an interceptor has failed after
    * @return what is to be called in the place of {@code code}
    */
-  <T> Supplier<Future<T>> begin(Activation actor, ReadableData view, Supplier<Future<T>> code, Consumer<T> discard) {
-    TurnOrigin origin = view.origin();
+  <T> Supplier<Future<T>> begin(Activation actor, ReadableData data, Supplier<Future<T>> code, Consumer<T> discard) {
+    TurnOrigin origin = data.origin();
     if (origin.isMigration()) {
       return code;
     }
-    Payload payload = view.payload();
+    Payload payload = data.payload();
     String method = origin.methodOf(payload);
     Kind kind = origin.kind();
-    partition = view.partition();
+    partition = data.partition();
     meter = meterOf(kind, method, actor);
     begunNanos = shared.ticker().nanos();
     if (!ServedCall.isObserved(shared.context(), shared.interceptors())) {
       return code;
     }
     CallTarget target = new CallTarget(kind, partition, shared.pattern(), method, isKnown(kind, method, actor));
-    ServedCall call = new ServedCall(view.ownContext(), shared.interceptors(), target, payload.headers(),
-        new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false, view.principal()));
+    ServedCall call = new ServedCall(data.ownContext(), shared.interceptors(), target, payload.headers(),
+        new ServedCall.Origin(origin.sender(), origin.continuesTrace(), false, data.principal()));
     served = call;
-    view.observe(call);
-    return () -> call.run(code, view::hasEnded, discard);
+    data.observe(call);
+    return () -> call.run(code, data::hasEnded, discard);
   }
 
   /** Callers can name any method, so the names that the service lacks share one meter. */

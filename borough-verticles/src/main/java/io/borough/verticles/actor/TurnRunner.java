@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.TaskBatch;
@@ -122,6 +124,7 @@ public final class TurnRunner {
   }
 
   private void enqueue(TurnRequest request) {
+    assert shared.isOnThread();
     if (!shared.requests().admit(request)) {
       return;
     }
@@ -132,6 +135,7 @@ public final class TurnRunner {
       partition = resting != null ? resting : new ActivePartition(shared, name, onRest);
       active.put(name, partition);
     }
+    assert !idle.contains(name) || broken("a partition is both active and idle");
     partition.add(request);
     shared.slots().queued(partition);
   }
@@ -166,16 +170,17 @@ public final class TurnRunner {
   private void rest(ActivePartition partition) {
     String name = partition.name();
     boolean stopped = shared.requests().isStopped();
+    assert active.get(name) == partition || broken("a partition rests that its runner does not have as active");
     active.remove(name, partition);
     shared.slots().forget(partition);
     if (stopped || !(keepsIdle ? partition.hasActor() : partition.hasCachedValues())) {
-      partition.giveUp(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
+      partition.evict(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
       return;
     }
     idle.add(name, partition, shared.ticker().nanos());
     if (idle.size() > shared.options().getMaxActive()
         || idle.size() > MIN_IDLE && shared.metrics().actors() > MAX_ACTORS) {
-      idle.removeOldest(shared.ticker().nanos()).giveUp(ActorEnd.IDLE);
+      idle.removeOldest(shared.ticker().nanos()).evict(ActorEnd.IDLE);
     }
     sweepLater();
   }
@@ -196,7 +201,7 @@ public final class TurnRunner {
     CallerContext.run(shared.context(), () -> {
       long since = shared.ticker().nanos() - TimeUnit.MILLISECONDS.toNanos(forMs);
       for (ActivePartition next = idle.removeOldest(since); next != null; next = idle.removeOldest(since)) {
-        next.giveUp(ActorEnd.IDLE);
+        next.evict(ActorEnd.IDLE);
       }
     });
   }
@@ -215,7 +220,7 @@ public final class TurnRunner {
   }
 
   private void end(ActorEnd why, ShardId shard, Predicate<ActivePartition> which) {
-    idle.removeIf(shard, which).forEach(each -> each.giveUp(why));
+    idle.removeIf(shard, which).forEach(each -> each.evict(why));
     List.copyOf(active.values()).stream().filter(which).forEach(each -> each.end(why));
   }
 
@@ -229,7 +234,7 @@ public final class TurnRunner {
 
   private void stopActors() {
     shared.requests().stop();
-    idle.removeIf(null, each -> true).forEach(each -> each.giveUp(ActorEnd.UNDEPLOYED));
+    idle.removeIf(null, each -> true).forEach(each -> each.evict(ActorEnd.UNDEPLOYED));
     List.copyOf(active.values()).forEach(ActivePartition::stop);
     shared.deadlines().failAll(TakenRequests.undeployed());
     List.copyOf(active.values()).forEach(ActivePartition::next); // now: the context may take no later task

@@ -3,6 +3,10 @@
  * log.
  *
  * <p>Start reading at {@link io.borough.verticles.actor.TurnRunner}. It passes each request to the partition's
- * {@code ActivePartition}, whose {@code ActorTurns} run in a {@code TurnChain}. Thread: the runner's context.
+ * {@code ActivePartition}, whose {@code ActorTurns} write through a {@code WritePipeline}.
+ *
+ * <p>Thread: the runner's context.
+ *
+ * @see "docs/internals/turns.md"
  */
 package io.borough.verticles.actor;

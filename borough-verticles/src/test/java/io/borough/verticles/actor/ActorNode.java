@@ -72,7 +72,7 @@ final class ActorNode implements AutoCloseable {
   final Queue<Inbound<WriteRequest>> writes = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ConfirmReads>> questions = new ConcurrentLinkedQueue<>();
   final Queue<Inbound<ScanOpen>> scans = new ConcurrentLinkedQueue<>();
-  final AtomicInteger chains = new AtomicInteger(); // of turns, for which the gate was asked
+  final AtomicInteger pipelines = new AtomicInteger(); // of turns, for which the gate was asked
   final AtomicInteger closedGates = new AtomicInteger(); // these, less those ended by EndTurn
   final AtomicInteger storeReads = new AtomicInteger(); // by actors
   volatile long directWrite; // the number of the last one
@@ -111,7 +111,7 @@ final class ActorNode implements AutoCloseable {
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();
-          chains.incrementAndGet();
+          pipelines.incrementAndGet();
           begin.reply(new TurnBegun(1, directWrite, NOW_MS, NOW_MS, 1));
         })
         .on(EndTurn.class, end -> {
@@ -136,7 +136,7 @@ final class ActorNode implements AutoCloseable {
         keys.stream().map(key -> new ReadResult(stored == null ? null : Buffer.buffer(stored), 1)).toList()));
   }
 
-  /** Stops the node's ticker, so that a stall of the test ends no chain of turns. */
+  /** Stops the node's ticker, so that a stall of the test ends no pipeline of turns. */
   void freezeTime() {
     ticker.freeze();
   }

@@ -136,10 +136,10 @@ class ActorReadsTest {
   void aReadIsCalledWhenAllWritesAreAppliedAndTurnsPassItForOneRoundOfTheLog() {
     node.turn("");
     Inbound<WriteRequest> first = take(node.writes);
-    int chains = node.chains.get();
+    int pipelines = node.pipelines.get();
     Future<Payload> read = node.read("");
     Future<Payload> passed = node.turn("");
-    Awaitility.await().until(() -> node.chains.get() > chains);
+    Awaitility.await().until(() -> node.pipelines.get() > pipelines);
     first.reply(new WriteReply(2));
     Inbound<WriteRequest> second = take(node.writes);
     Awaitility.await().until(() -> commits.get() == 2);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How long the chain of a partition lasts whose requests come one by one, but faster than the log takes writes. */
+/** How long a pipeline stays open whose requests come one by one, but faster than the log takes writes. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class BusyPartitionTest {
@@ -83,8 +83,8 @@ class BusyPartitionTest {
     assertThat(lastOf(BUSY_WRITES + 1).nextMs()).as("how long the last write keeps the partition").isPositive();
   }
 
-  /** Runs up to so many turns while the log follows closely, and returns the number of the one that ends the chain. */
-  private int turnsOfChain(int most) {
+  /** Runs up to so many turns while the log follows closely, and returns the number of the pipeline's last one. */
+  private int turnsOfPipeline(int most) {
     makeBusy();
     int turns = unapplied.size();
     do {
@@ -95,7 +95,7 @@ class BusyPartitionTest {
   }
 
   @Test
-  void theLastOfFewWritesEndsItsChain() {
+  void theLastOfFewWritesEndsItsPipeline() {
     assertThat(lastOf(BUSY_WRITES).nextMs()).isZero();
   }
 
@@ -103,7 +103,7 @@ class BusyPartitionTest {
   void aRequestFollowsTheWritesOfABusyPartitionAndDependsOnThem() {
     makeBusy();
     WriteRequest next = turn(TIMEOUT_MS);
-    assertThat(node.closedGates).as("chains that have begun").hasValue(1);
+    assertThat(node.closedGates).as("pipelines that have begun").hasValue(1);
     assertThat(EncodedCommand.checked(next.command()).conditions()).hasSize(1);
   }
 
@@ -124,28 +124,28 @@ class BusyPartitionTest {
 
   /** The gate would open in the middle of its turn. */
   @Test
-  void aRequestWithMoreTimeThanTheGateBeginsAnotherChain() {
+  void aRequestWithMoreTimeThanTheGateBeginsAnotherPipeline() {
     makeBusy();
     node.sendOnce("actor-a", false, 10 * TIMEOUT_MS);
-    Awaitility.await().until(() -> node.chains.get() == 2);
+    Awaitility.await().until(() -> node.pipelines.get() == 2);
     unapplied.forEach(write -> write.reply(new WriteReply(2)));
     assertThat(EncodedCommand.checked(nextWrite().command()).conditions()).isEmpty();
   }
 
   @Test
-  void aChainGoesOnWhileNoDirectWriteWaits() {
-    assertThat(turnsOfChain(3 * MAX_TURNS)).isEqualTo(3 * MAX_TURNS);
+  void aPipelineGoesOnWhileNoDirectWriteWaits() {
+    assertThat(turnsOfPipeline(3 * MAX_TURNS)).isEqualTo(3 * MAX_TURNS);
   }
 
   @Test
-  void aChainEndsSoonForADirectWrite() {
+  void aPipelineEndsSoonForADirectWrite() {
     node.holdsDirectWrite = true;
-    assertThat(turnsOfChain(3 * MAX_TURNS)).isLessThan(MAX_TURNS / 4);
+    assertThat(turnsOfPipeline(3 * MAX_TURNS)).isLessThan(MAX_TURNS / 4);
   }
 
   @Test
-  void aChainEndsWhenManyKeysArePending() {
+  void aPipelineEndsWhenManyKeysArePending() {
     appends = true;
-    assertThat(turnsOfChain(3 * MAX_TURNS)).isLessThanOrEqualTo(2 * MAX_TURNS);
+    assertThat(turnsOfPipeline(3 * MAX_TURNS)).isLessThanOrEqualTo(2 * MAX_TURNS);
   }
 }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Which replies a leader stores in sessions, and what the next turn of a chain depends on. */
+/** Which replies a leader stores in sessions, and what the next turn of a pipeline depends on. */
 @UnitTest
 @ExtendWith(VertxExtension.class)
 class ReplyPlacementTest {
@@ -89,8 +89,8 @@ class ReplyPlacementTest {
     return EncodedCommand.checked(take(node.writes).message().command());
   }
 
-  /** Returns the writes of two requests that follow each other in a chain. */
-  private List<EncodedCommand> chain() {
+  /** Returns the writes of two requests that follow each other in a pipeline. */
+  private List<EncodedCommand> pipeline() {
     node.freezeTime();
     request(new RequestOptions());
     Awaitility.await().until(() -> !held.isEmpty());
@@ -104,9 +104,9 @@ class ReplyPlacementTest {
   }
 
   @Test
-  void aChainDoesNotDependOnAReplyThatItsCallerMayRelease() {
+  void aPipelineDoesNotDependOnAReplyThatItsCallerMayRelease() {
     setLevel(FeatureLevel.MESSAGES);
-    List<EncodedCommand> writes = chain();
+    List<EncodedCommand> writes = pipeline();
 
     assertThat(writes).extracting(write -> hex(write.answered().toBuffer())).containsExactlyElementsOf(ids);
     assertThat(writes).extracting(EncodedCommand::mutations).containsExactly(3, 2);
@@ -142,7 +142,7 @@ class ReplyPlacementTest {
   @Test
   void belowItsLevelNoReplyIsInASession() {
     setLevel(FeatureLevel.MESSAGES - 1);
-    List<EncodedCommand> writes = chain();
+    List<EncodedCommand> writes = pipeline();
 
     assertThat(writes).extracting(EncodedCommand::level).containsOnly(FeatureLevel.TURNS);
     assertThat(writes.get(1).conditions()).extracting(each -> hex(each.key())).containsExactly(ids.peek());

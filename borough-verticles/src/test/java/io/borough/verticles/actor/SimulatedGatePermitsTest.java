@@ -59,7 +59,7 @@ class SimulatedGatePermitsTest {
     calls = 0;
   }
 
-  /** A direct write comes before the lease is used, during its turn, or while that turn's write is in the log. */
+  /** A direct write comes before the permit is used, during its turn, or while that turn's write is in the log. */
   @Test
   void eachTurnRunsOnceAndSeesTheDirectWriteBeforeItInTheLog() {
     NavigableMap<Long, Buffer> written = new TreeMap<>();

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  */
 final class Leaks {
   private static final List<String> CHECKED = Stream.concat(Stream.of(Chores.class.getName()),
-      Stream.of("shard", "storage", "handler", "backup", "erasure").map(name -> "io.borough.verticles." + name + "."))
+      Stream.of("shard", "storage", "handler", "actor", "backup", "erasure")
+          .map(name -> "io.borough.verticles." + name + "."))
       .toList();
   private static final Pattern WALKED = Pattern.compile("io\\.borough\\.(?!.*\\.(simulation|kit)\\.).*");
 
@@ -55,7 +56,7 @@ final class Leaks {
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
       // Estimates, gauges and tables of a fixed size.
-      "RecentReads", "ReplyForecast", "ActorTurns.peakUnapplied", "CommandBatcher.(riderSweeps|allowedLevel)",
+      "RecentReads", "ReplyForecast", "WritePipeline.peakPending", "CommandBatcher.(riderSweeps|allowedLevel)",
       "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
       "ShardService.(polls|duties)",
       // A view always has a poll open, and a scan whose page was lost stays open until it is idle for too long.
@@ -126,7 +127,7 @@ final class Leaks {
       String[] sides = balance.split(" = ");
       excess.put(node + ": " + balance, sumOf(sides[0]) - sumOf(sides[1]));
     }
-    excess.put(node + ": leases without an actor",
+    excess.put(node + ": permits without an actor",
         Math.max(0, sums.getOrDefault("GatePermits.byPartition", 0L) - sums.getOrDefault("IdleActors.all", 0L)));
     excess.values().removeIf(amount -> amount == 0);
     return excess;

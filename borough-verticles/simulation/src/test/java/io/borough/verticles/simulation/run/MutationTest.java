@@ -38,7 +38,7 @@ class MutationTest {
 
   @Test
   void withoutTheLookUpOfStoredRepliesARequestTakesEffectTwice() throws Exception {
-    replace("actor/ActorTurns.java", "request.mayBeKnown() ? chain.storedReply", "false ? chain.storedReply");
+    replace("actor/ActorTurns.java", "if (request.mayBeKnown())", "if (false)");
     assertThat(failure("Transfers")).containsPattern("the effects of Payment.*SENT, SENT");
   }
 

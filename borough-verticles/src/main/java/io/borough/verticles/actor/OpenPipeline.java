@@ -1,5 +1,7 @@
 package io.borough.verticles.actor;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
@@ -54,18 +56,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Turns of one partition that follow each other while the partition is kept from direct writes. Each sees the writes of
- * those before, which are on their way to the log.
+ * What the turns of a {@code WritePipeline} share from its opening to its closing: one term, the gate, which holds
+ * direct writes back, and their pending writes, which each later turn sees.
  *
- * <p>Sound because a turn's write has a condition that the log checks: the stored reply of the turn before, the mark of
- * its message, or else its link ({@link SessionReplies}). If that is missing, the write changes nothing, nor does any
- * that builds on it. A reply that only reads is sent when all former writes are applied and this node was found to lead
- * in the same term.
+ * <p>A turn may build on a pending write because its own write has a condition that the log checks: the stored reply of
+ * the turn before, the mark of that turn's message, or else its link ({@code SessionReplies}). If that record is
+ * missing, the write changes nothing, nor does any that builds on it. A reply that only reads is sent when all former
+ * writes are applied and this node was found to lead in the same term.
  *
- * <p>Thread: the context of the partition's actor.
+ * <p>Thread: the runner's context.
  */
-final class TurnChain {
-  private static final Logger LOG = EscapingLogger.of(TurnChain.class);
+final class OpenPipeline {
+  private static final Logger LOG = EscapingLogger.of(OpenPipeline.class);
   private static final int MAX_TURNS = 256; // for which a direct write waits, and whose writes are on their way
   private static final int EXTEND_EVERY = 32; // writes
   private static final long MAX_BYTES = 4 << 20;
@@ -85,18 +87,20 @@ final class TurnChain {
   private final Map<Buffer, Written> replies = new HashMap<>(); // of the turns that have written, by request
   private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
   private final Set<String> changedTasks = new HashSet<>(); // likewise the keys of tasks
-  private final Map<String, Long> marks = new HashMap<>(); // as they are after the chain's writes, by sender
-  private final int maxTurns = Probes.limit("the turns of a chain", MAX_TURNS, 4);
+  private final Map<String, Long> marks = new HashMap<>(); // as they are after the pipeline's writes, by sender
+  private final int maxTurns = Probes.limit("the turns of a pipeline", MAX_TURNS, 4);
   private int writes;
   private int maxWrites = maxTurns;
   private Deadline kept; // until which the Raft group keeps the partition for the next turn
   private Condition link; // holds when the last write is applied
   private Future<WriteReply> lastWrite = Future.succeededFuture();
   private long otherBytes; // of the replies, timers, messages and tasks that are written
+  private boolean released; // whether the gate is released, or will be; only assertions use it
+  private long revision; // of the last applied write; only assertions use it
 
   private record Written(StoreReply reply, Future<WriteReply> applied) {}
 
-  private TurnChain(LocalReplicas replicas, CommitOrder order, BeginTurn begin, LeaderHint leader, TurnBegun begun,
+  private OpenPipeline(LocalReplicas replicas, CommitOrder order, BeginTurn begin, LeaderHint leader, TurnBegun begun,
       Ticker ticker) {
     this.replicas = replicas;
     this.order = order;
@@ -111,19 +115,26 @@ final class TurnChain {
   }
 
   /**
-   * Begins a chain when every former write to the partition is applied, and those of turns are reported.
+   * Begins a pipeline when every former write to the partition is applied, and those of turns are reported.
    *
-   * @param lease is tried before the shard is asked; null unless the writes of its turns are applied
+   * @param permit is tried before the shard is asked; null unless the writes of its turns are applied
    */
-  static Future<TurnChain> begin(LocalReplicas replicas, CommitOrder order, TurnRequest request, GatePermit lease) {
+  static Future<OpenPipeline> begin(LocalReplicas replicas, CommitOrder order, TurnRequest request, GatePermit permit) {
     LeaderHint leader = request.leader();
     String partition = request.message().partition();
     BeginTurn begin = new BeginTurn(leader.shard(), partition, leader.term(), request.read(), request.openMs(),
         request.trigger() instanceof MessageBatch.Item);
-    TurnBegun leased = lease == null ? null : lease.tryBegin(begin.openMs(), begin.takesMessages());
-    return (leased != null ? Future.succeededFuture(leased) : TurnChain.<TurnBegun>ask(replicas, request, begin))
-        .map(begun -> new TurnChain(replicas, order, begin, leader, begun, request.inbound().ticker()))
-        .compose(chain -> order.formerWrites().map(chain));
+    TurnBegun permitted = permit == null ? null : permit.tryBegin(begin.openMs(), begin.takesMessages());
+    Ticker ticker = request.inbound().ticker();
+    if (permitted != null) {
+      return new OpenPipeline(replicas, order, begin, leader, permitted, ticker).afterFormerWrites();
+    }
+    return OpenPipeline.<TurnBegun>ask(replicas, request, begin)
+        .compose(begun -> new OpenPipeline(replicas, order, begin, leader, begun, ticker).afterFormerWrites());
+  }
+
+  private Future<OpenPipeline> afterFormerWrites() {
+    return order.formerWrites().map(this);
   }
 
   private static <R extends WireMessage> Future<R> ask(LocalReplicas replicas, TurnRequest request, WireMessage asked) {
@@ -134,7 +145,7 @@ final class TurnChain {
     return start;
   }
 
-  /** Returns whether a backup waits for this chain before it holds the shard's messages. */
+  /** Returns whether a backup waits for this pipeline before it holds the shard's messages. */
   boolean takesMessages() {
     return takesMessages;
   }
@@ -148,15 +159,15 @@ final class TurnChain {
     return start.directWrite();
   }
 
-  /** Returns the writes of the chain's turns. */
+  /** Returns the writes of the pipeline's turns. */
   Overlay pending() {
     return pending;
   }
 
-  /** Returns whether the next write must end the chain, so that direct writes get their time. */
+  /** Returns whether the next write must end the pipeline, so that direct writes get their time. */
   boolean isFull() {
     return writes >= maxWrites - 1 || ticker.nanos() - begunNanos > MAX_NANOS
-        || pending.bytes() + otherBytes >= Probes.limit("the bytes of a chain", MAX_BYTES, 512);
+        || pending.bytes() + otherBytes >= Probes.limit("the bytes of a pipeline", MAX_BYTES, 512);
   }
 
   /** Returns whether the partition is kept from direct writes for as long as a request's turn may take. */
@@ -169,7 +180,7 @@ final class TurnChain {
     return ask(replicas, request, ReadRequest.confirmLeadership(leader.shard(), partition)).mapEmpty();
   }
 
-  /** Returns the reply that the store or a turn of the chain has for a request, or null. */
+  /** Returns the reply that the store or a turn of the pipeline has for a request, or null. */
   Future<StoredReply.Replay> storedReply(TurnRequest request) {
     Buffer id = request.message().requestId();
     String other = request.message().named() ? RequestIds.otherSpelling(id.toString()) : null;
@@ -180,12 +191,12 @@ final class TurnChain {
   private Future<StoredReply.Replay> storedReply(TurnRequest request, Buffer id) {
     Written waiting = replies.get(id);
     if (waiting != null) { // its write is on its way
-      Probes.reached("a repeated request finds its reply in the open chain");
+      Probes.reached("a repeated request finds its reply in the open pipeline");
       return waiting.applied()
           .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
           .map(applied -> StoredReply.replay(request.message(), waiting.reply().reply(), applied.revision()));
     }
-    return TurnChain.<ReadReply>ask(replicas, request, new StoredReplyRequest(leader.shard(), partition, id))
+    return OpenPipeline.<ReadReply>ask(replicas, request, new StoredReplyRequest(leader.shard(), partition, id))
         .map(reply -> {
           ReadResult found = reply.found().get(0);
           return found.value() == null ? null
@@ -196,16 +207,16 @@ final class TurnChain {
   /**
    * Proposes a turn's writes.
    *
-   * @param nextMs how long the partition is kept for the next turn; 0 ends the chain
+   * @param nextMs how long the partition is kept for the next turn; 0 ends the pipeline
    */
-  Future<WriteReply> write(ActorCall call, TurnData view, StoreReply reply, long nextMs) {
+  Future<WriteReply> write(ActorCall call, TurnData data, StoreReply reply, long nextMs) {
     TurnRequest request = call.request();
     StoreReply placed = call.sessionReplies().placed(reply, request.message(), request.inbound().remainingMs());
-    Command changes = view.command(1).withLast(List.of(placed));
+    Command changes = data.command(1).withLast(List.of(placed));
     if (placed.isInSession()) {
-      writeUnasked(call, view, changes, nextMs);
+      writeUnasked(call, data, changes, nextMs);
     } else {
-      propose(call, view, changes, repliedTo(reply.requestId()), nextMs);
+      propose(call, data, changes, repliedTo(reply.requestId()), nextMs);
     }
     otherBytes += reply.reply().length();
     replies.put(reply.requestId(), new Written(reply, lastWrite));
@@ -215,30 +226,33 @@ final class TurnChain {
   /**
    * Proposes the changes of a turn that needs a link for the next one, as {@link #write} does.
    *
-   * @param view null when no actor was called
+   * @param data null when no actor was called
    */
-  Future<WriteReply> writeUnasked(ActorCall call, TurnData view, Command changes, long nextMs) {
+  Future<WriteReply> writeUnasked(ActorCall call, TurnData data, Command changes, long nextMs) {
     if (nextMs == 0) {
-      return propose(call, view, changes, null, nextMs);
+      return propose(call, data, changes, null, nextMs);
     }
     return call.sessionReplies().linked(call.request().workMs(),
-        next -> propose(call, view, changes.withLast(List.of(next)), repliedTo(next.requestId()), nextMs));
+        next -> propose(call, data, changes.withLast(List.of(next)), repliedTo(next.requestId()), nextMs));
   }
 
   /**
    * Proposes the changes of a message's turn, as {@link #write} does, if the mark is as {@link #markOf} had it.
    *
-   * @param view null when the changes are not those of an actor
+   * @param data null when the changes are not those of an actor
    */
-  Future<WriteReply> writeMarked(ActorCall call, TurnData view, Command changes, SetMark mark, long nextMs) {
+  Future<WriteReply> writeMarked(ActorCall call, TurnData data, Command changes, SetMark mark, long nextMs) {
+    assert takesMessages || broken("a message's turn is in a pipeline that no backup waits for");
+    assert mark.number() > marks.get(mark.sender())
+        || broken("a sender's mark goes from " + marks.get(mark.sender()) + " to " + mark.number());
     Condition unchanged = new MarkIs(mark.sender(), marks.put(mark.sender(), mark.number())).toCondition();
-    return propose(call, view, changes.with(unchanged).withLast(List.of(mark)),
+    return propose(call, data, changes.with(unchanged).withLast(List.of(mark)),
         new MarkIs(mark.sender(), mark.number()).toCondition(), nextMs);
   }
 
   /**
-   * Proposes a write that changes nothing, and is applied if the chain's former writes are. It does not pass their link
-   * on, which may be released before the next write is proposed.
+   * Proposes a write that changes nothing, and is applied if the pipeline's former writes are. It does not pass their
+   * link on, which may be released before the next write is proposed.
    */
   Future<WriteReply> writeNothing(ActorCall call, long nextMs) {
     Command nothing = new Command.Builder(partition).build();
@@ -255,14 +269,22 @@ final class TurnChain {
   }
 
   /**
-   * Proposes a write, which counts in the chain's Raft term alone.
+   * Proposes a write, which counts in the pipeline's Raft term alone.
    *
-   * @param proof what holds right after this write only if the chain's changes so far are applied
+   * @param proof what holds right after this write only if the pipeline's changes so far are applied
    */
-  private Future<WriteReply> propose(ActorCall call, TurnData view, Command changes, Condition proof, long nextMs) {
-    Command command = (view == null ? changes : view.withVersion(changes)).with(unapplied()).withTerm(leader.term());
+  private Future<WriteReply> propose(ActorCall call, TurnData data, Command changes, Condition proof, long nextMs) {
+    Command command = (data == null ? changes : data.withVersion(changes)).with(unapplied()).withTerm(leader.term());
+    assert !released || broken("a write is proposed after the gate was released");
+    assert command.term() == call.request().leader().term() && (data == null || data.leader().equals(leader))
+        || broken("a write of another term is in the pipeline of term " + leader.term());
+    assert lastWrite.succeeded() || link == null || command.conditions().contains(link)
+        || broken("a write does not depend on the pending write before it");
     link = proof;
+    assert link != null || nextMs == 0 || command.mutations().isEmpty()
+        || broken("a write leaves no link for the next turn");
     byte[] bytes = command.toBytes();
+    assert call.audit().proposes(data != null);
     writes++;
     for (Mutation change : command.mutations()) {
       if (change instanceof Mutation.SetTimer set) {
@@ -277,23 +299,26 @@ final class TurnChain {
         otherBytes += task.roughBytes();
       }
     }
-    if (view != null && nextMs != 0) { // otherwise no turn reads them
-      view.addTo(pending);
+    if (data != null && nextMs != 0) { // otherwise no turn reads them
+      data.addTo(pending);
     }
     lastWrite = order.add(
         replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs), call.request().workMs()),
-        view == null || !view.hasCommitHandlers() ? null
-            : () -> awaitOutcome(bytes).map(applied -> () -> call.committed(view, applied.revision(), () -> { })));
+        data == null || !data.hasCommitHandlers() ? null
+            : () -> awaitOutcome(bytes).map(applied -> () -> call.committed(data, applied.revision(), () -> { })));
+    assert call.audit().awaits(lastWrite);
+    assert nextMs != 0 || noteRelease();
     kept = Deadline.after(ticker, nextMs);
-    if (writes % Probes.limit("the writes that extend a chain", EXTEND_EVERY, 1) == 0 && nextMs != 0) {
+    if (writes % Probes.limit("the writes that extend a pipeline", EXTEND_EVERY, 1) == 0 && nextMs != 0) {
       extendAfter(lastWrite, writes);
     }
     return lastWrite;
   }
 
   /**
-   * Ends the chain if a direct write waits when a write is applied, and otherwise counts its turns from that one on. A
-   * new chain must wait for the log. It is cheaper all the same when many keys are pending, as each scan copies them.
+   * Ends the pipeline if a direct write waits when a write is applied, and otherwise counts its turns from that one on.
+   * To open the pipeline again means to wait for the log. That is still cheaper when many keys are pending, because
+   * each scan copies them.
    */
   private void extendAfter(Future<WriteReply> write, int number) {
     if (pending.written().size() < maxTurns && !pending.hasCleared()) {
@@ -318,8 +343,10 @@ final class TurnChain {
    * @param timers the first of which is stored
    */
   Future<List<ReadResult>> storedTimers(List<DueTimer> timers, TurnRequest request) {
+    assert timers.isEmpty() || isStored(timers.get(0))
+        || broken("a timer is read from the store while a pending write changes it");
     List<DueTimer> stored = timers.stream().takeWhile(this::isStored).toList();
-    return TurnChain.<ReadReply>ask(replicas, request, new StoredTimerRequest(leader.shard(), partition, stored))
+    return OpenPipeline.<ReadReply>ask(replicas, request, new StoredTimerRequest(leader.shard(), partition, stored))
         .map(ReadReply::found);
   }
 
@@ -335,6 +362,7 @@ final class TurnChain {
 
   /** Reads a task of which {@link #isTaskStored} holds. */
   Future<FoundTask> storedTask(String key, TurnRequest request) {
+    assert isTaskStored(key) || broken("a task is read from the store while a pending write changes it");
     return ask(replicas, request, new FindTask(leader.shard(), partition, key));
   }
 
@@ -348,26 +376,35 @@ final class TurnChain {
       return Future.succeededFuture(marks.get(sender));
     }
     List<String> senders = coming.get().stream().filter(each -> !marks.containsKey(each)).toList();
-    return TurnChain.<Marks>ask(replicas, request, new MarksRequest(leader.shard(), partition, senders)).map(read -> {
+    Future<Marks> stored = ask(replicas, request, new MarksRequest(leader.shard(), partition, senders));
+    return stored.map(read -> {
       for (int i = 0; i < senders.size(); i++) {
+        assert !marks.containsKey(senders.get(i)) || broken("a stored mark replaces that of a pending write");
         marks.put(senders.get(i), read.numbers().get(i));
       }
       return marks.get(sender);
     });
   }
 
-  /** Ends the chain without another write. Completes when all that its turns have read is known to be current. */
-  Future<Void> end(TurnRequest request) {
+  /** Releases the gate without another write. Completes when all that the turns have read is known to be current. */
+  Future<Void> confirmAndRelease(ActorCall call) {
+    assert noteRelease();
     return lastWrite
         .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
-        .compose(written -> confirm(request))
-        .compose(current -> ask(replicas, request, new EndTurn(leader.shard(), partition, turn)))
-        .onFailure(cause -> abandon())
+        .compose(written -> {
+          assert lastWrite.succeeded() || broken("a turn's reads are confirmed before the writes that it has seen");
+          Future<Void> confirmed = confirm(call.request());
+          assert call.audit().awaits(confirmed);
+          return confirmed;
+        })
+        .compose(current -> ask(replicas, call.request(), new EndTurn(leader.shard(), partition, turn)))
+        .onFailure(cause -> releaseGate())
         .mapEmpty();
   }
 
-  /** Ends the chain without waiting; does nothing when it has ended. */
-  void abandon() {
+  /** Releases the gate without waiting. The shard ignores a second release. */
+  void releaseGate() {
+    assert noteRelease();
     try {
       replicas.send(new EndTurn(leader.shard(), partition, turn));
     } catch (UnavailableException e) { // the node was stopped, and its turns ended with it
@@ -375,6 +412,24 @@ final class TurnChain {
     }
   }
 
+  private boolean noteRelease() {
+    released = true;
+    return true;
+  }
+
+  /** Returns whether nothing has released the gate yet. Only assertions may ask. */
+  boolean holdsGate() {
+    return !released;
+  }
+
+  /** Checks the revision of the next applied write, for an assertion. */
+  boolean risesTo(long applied) {
+    long former = Math.max(revision, start.revision());
+    revision = applied;
+    return applied >= former || broken("the revision of a pipeline falls from " + former + " to " + applied);
+  }
+
+  /** Returns the failure of a turn that has built on a failed write. */
   static BoroughException over(String partition) {
     return ErrorCode.UNAVAILABLE.failure("a former turn of partition " + partition
         + " was not applied, so that this one has written nothing");
