@@ -27,9 +27,10 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Invariants {
   /** The system property that makes a broken invariant throw. */
   public static final String STRICT_PROPERTY = "borough.strictInvariants";
-
   /** The beginning of the message of every broken invariant. */
   public static final String PREFIX = "Broken invariant: ";
+  /** The most items that a frequent check looks at, so that a large backlog does not slow its test down. */
+  public static final int MAX_ITEMS = 32;
 
   private static final EscapingLog LOG = new EscapingLog(Invariants.class);
   private static final LogLimiter LINES = new LogLimiter(1, Duration.ofMinutes(1), 10);

@@ -1,5 +1,8 @@
 package io.borough.verticles.shard.outbox;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
+import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.OutboxMessages.Batch;
 import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.DeliveryFailure;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The queues of one shard whose messages are being delivered, by receiver, and the receivers by their shard. A queue
@@ -51,6 +55,7 @@ final class ActiveQueues {
   private final Supplier<Ring> ring;
   private final Map<String, Receiver> receivers = new HashMap<>();
   private final Map<ShardId, Destination> destinations = new HashMap<>();
+  private final long maxTailBytes;
   private long left; // how many queues have left
   private long freeTailBytes;
 
@@ -61,6 +66,7 @@ final class ActiveQueues {
    */
   ActiveQueues(Supplier<Ring> ring, long tailBytes) {
     this.ring = ring;
+    this.maxTailBytes = tailBytes;
     this.freeTailBytes = tailBytes;
   }
 
@@ -102,9 +108,22 @@ final class ActiveQueues {
       return removed < arrived;
     }
 
+    /** Returns whether the store has yet to learn of an arrival or a failure. */
+    boolean hasUnstoredOutcome() {
+      return arrived > removed || failure != null;
+    }
+
     /** Returns the failure that the store does not have yet, or null. */
     DeliveryFailure failure() {
       return failure;
+    }
+
+    /** Asserts that a message continues the tail without a gap. */
+    private boolean checkNext(NewMessage added) {
+      long last = tail.isEmpty() ? beforeTail : tail.get(tail.size() - 1).number();
+      assert added.predecessor() <= last && last < added.message().number() || broken("message "
+          + added.message().number() + " follows " + added.predecessor() + " in its queue, but " + last + " in memory");
+      return true;
     }
   }
 
@@ -130,6 +149,8 @@ final class ActiveQueues {
     }
 
     private void open(int maxQueues) {
+      assert state == State.OPEN && open.isEmpty()
+          || broken("a read begins while its receiver is " + state + " with " + open.size() + " open queues");
       open = new ArrayList<>(Math.min(maxQueues, unread.size()));
       for (Iterator<Queue> each = unread.iterator(); each.hasNext() && open.size() < maxQueues; each.remove()) {
         open.add(each.next());
@@ -145,6 +166,9 @@ final class ActiveQueues {
           unread.add(open.get(i));
         }
       }
+      assert IntStream.range(0, open.size())
+          .allMatch(i -> i < pages && !batch.queues().get(i).more() || unread.contains(open.get(i)))
+          || broken("a queue with further messages would not be read again");
     }
 
     /**
@@ -172,6 +196,7 @@ final class ActiveQueues {
         changed.accept(queue);
       }
       pauses = any ? 0 : pauses;
+      assert checkOutcomes(messages, outcome.arrived());
       return any;
     }
 
@@ -180,6 +205,42 @@ final class ActiveQueues {
       if (queue.failure == null) {
         unread.add(queue);
       }
+    }
+
+    private void move(State from, State to) {
+      assert state == from || broken("a receiver that is " + state + ", and not " + from + ", becomes " + to);
+      state = to;
+    }
+
+    /** Asserts that messages continue their queues in order, and that none of those queues waits for its pause. */
+    boolean checkDelivery(List<QueuedMessage> messages) {
+      assert state == State.OPEN || broken("messages are delivered to a receiver that is " + state);
+      Map<String, Long> lastNumbers = new HashMap<>();
+      open.stream().filter(each -> each.failure == null).forEach(each -> lastNumbers.put(each.sender, each.arrived));
+      for (QueuedMessage message : messages) {
+        Long last = lastNumbers.put(message.sender(), message.number());
+        assert last != null && last < message.number() || broken("message " + message.number() + " is delivered "
+            + (last == null ? "from a queue that is closed or has failed" : "after message " + last));
+      }
+      return true;
+    }
+
+    /** Asserts that only acknowledged messages will be removed, and that all others will be delivered again. */
+    private boolean checkOutcomes(List<QueuedMessage> messages, List<Boolean> acknowledged) {
+      Map<String, Long> marks = new HashMap<>();
+      for (int i = messages.size() - 1; i >= 0; i--) {
+        long number = messages.get(i).number();
+        Queue queue = queues.get(messages.get(i).sender());
+        if (i < acknowledged.size() && acknowledged.get(i)) {
+          marks.putIfAbsent(queue.sender, number);
+        }
+        Long mark = marks.get(queue.sender);
+        assert (mark == null ? queue.arrived < number : queue.arrived == mark)
+            || broken("a queue would be removed up to " + queue.arrived + ", which is not what was acknowledged");
+        assert mark != null || queue.failure != null || unread.contains(queue)
+            || broken("message " + number + " has no outcome, and would not be delivered again");
+      }
+      return true;
     }
   }
 
@@ -203,6 +264,7 @@ final class ActiveQueues {
         queue.tail = new ArrayList<>(1);
         queue.beforeTail = added.predecessor();
       }
+      assert queue.checkNext(added);
       queue.tail.add(message);
       queue.tailBytes += bytes;
       freeTailBytes -= bytes;
@@ -234,6 +296,7 @@ final class ActiveQueues {
       queue = new Queue(receiver, name.sender());
       receiver.queues.put(name.sender(), queue);
       destination.queues++;
+      assert receiver.queues.size() <= receiverQueues || broken("a receiver has too many active queues");
     }
     receiver.noteUnread(queue);
     schedule(receiver);
@@ -253,7 +316,7 @@ final class ActiveQueues {
       receiver.destination.queues -= receiver.queues.size();
       receiver.destination = destinationAt(receiver.point); // another one after a split
       receiver.destination.queues += receiver.queues.size();
-      receiver.state = State.READY;
+      receiver.move(State.IDLE, State.READY);
       receiver.destination.ready.add(receiver);
     }
   }
@@ -267,7 +330,7 @@ final class ActiveQueues {
           destination.open + Math.max(1, most / destinations.size()));
       while (destination.open < maxOpen && !destination.ready.isEmpty()) {
         Receiver receiver = destination.ready.poll();
-        receiver.state = State.OPEN;
+        receiver.move(State.READY, State.OPEN);
         destination.open++;
         taken.add(receiver);
       }
@@ -292,6 +355,8 @@ final class ActiveQueues {
     receiver.open(maxMessages);
     List<QueuedMessage> messages = new ArrayList<>(count);
     for (Queue queue : receiver.open) {
+      assert !queue.tail.isEmpty() && queue.beforeTail <= queue.arrived
+          || broken("a delivery from memory skips the stored messages after " + queue.arrived);
       for (QueuedMessage message : queue.tail) {
         if (message.number() > queue.arrived) { // a read of the store may have found it before it was reported
           messages.add(message);
@@ -323,14 +388,14 @@ final class ActiveQueues {
   }
 
   void resume(Receiver receiver) {
-    receiver.state = State.IDLE;
+    receiver.move(State.PAUSED, State.IDLE);
     schedule(receiver);
   }
 
   private void close(Receiver receiver, State next) {
     List<Queue> former = receiver.open;
     receiver.open = List.of();
-    receiver.state = next;
+    receiver.move(State.OPEN, next);
     receiver.destination.open--;
     former.forEach(this::removeIfDone);
   }
@@ -342,6 +407,9 @@ final class ActiveQueues {
    * @param failure the one that it has stored, or null
    */
   void stored(Queue queue, long upTo, DeliveryFailure failure) {
+    assert queue.removed <= upTo && upTo <= queue.arrived
+        || broken("a queue is removed up to " + upTo + ", outside " + queue.removed + " to " + queue.arrived);
+    assert failure == null || failure.equals(queue.failure) || broken("a failure is stored that its queue lacks");
     queue.removed = upTo;
     if (failure != null) {
       queue.failure = null;
@@ -349,6 +417,8 @@ final class ActiveQueues {
       queue.receiver.noteUnread(queue);
       schedule(queue.receiver);
     }
+    assert failure == null || queue.tail.isEmpty() && queue.receiver.unread.contains(queue)
+        || broken("a queue would not read its failure and its pause from the store");
     if (!queue.receiver.open.contains(queue)) {
       removeIfDone(queue);
     }
@@ -358,6 +428,8 @@ final class ActiveQueues {
     Receiver receiver = queue.receiver;
     if (!queue.hasArrived() && queue.failure == null && !receiver.unread.contains(queue)
         && receiver.queues.remove(queue.sender, queue)) {
+      assert !queue.hasUnstoredOutcome() && queue.tail.isEmpty() && !receiver.open.contains(queue)
+          || broken("a queue leaves with an unstored outcome, with messages in memory, or during its delivery");
       receiver.destination.queues--;
       left++;
       if (receiver.queues.isEmpty()) {
@@ -369,5 +441,63 @@ final class ActiveQueues {
   /** Returns how many queues have left so far, each of which has made room for another. */
   long left() {
     return left;
+  }
+
+  boolean contains(QueueName name) {
+    Receiver receiver = receivers.get(name.receiver());
+    return receiver != null && receiver.queues.containsKey(name.sender());
+  }
+
+  boolean hasOpenReceiver() {
+    return destinations.values().stream().anyMatch(destination -> destination.open > 0);
+  }
+
+  /**
+   * Asserts that every queue has a next step, and that the counts of places and bytes agree with the queues.
+   *
+   * @param storing whether outcomes are being stored
+   */
+  boolean checkState(boolean storing) {
+    int queues = 0;
+    int open = 0;
+    int ready = 0;
+    for (Destination destination : destinations.values()) {
+      assert destination.open >= 0 && destination.open + destination.ready.size() <= destination.queues
+          || broken("a shard counts " + destination.queues + " queues for " + destination.open + " open receivers");
+      queues += destination.queues;
+      open += destination.open;
+      ready += destination.ready.size();
+    }
+    assert freeTailBytes >= 0 || broken("the tails exceed their bound by " + -freeTailBytes + " bytes");
+    if (queues > Invariants.MAX_ITEMS) {
+      return true;
+    }
+    long bytes = maxTailBytes - freeTailBytes;
+    for (Receiver receiver : receivers.values()) {
+      assert checkReceiver(receiver, storing);
+      open -= receiver.state == State.OPEN ? 1 : 0;
+      ready -= receiver.state == State.READY ? 1 : 0;
+      for (Queue queue : receiver.queues.values()) {
+        queues--;
+        bytes -= queue.tailBytes;
+      }
+    }
+    assert queues == 0 && open == 0 && ready == 0 && bytes == 0 || broken("the counts are off by " + queues
+        + " queues, " + open + " open receivers, " + ready + " ready receivers and " + bytes + " bytes of tails");
+    return true;
+  }
+
+  private static boolean checkReceiver(Receiver receiver, boolean storing) {
+    assert !receiver.queues.isEmpty() || broken("a receiver stays without queues");
+    assert receiver.state != State.IDLE || receiver.unread.isEmpty() || broken("an idle receiver has unread queues");
+    assert receiver.queues.values().containsAll(receiver.unread) || broken("an unread queue has left");
+    for (Queue queue : receiver.queues.values()) {
+      boolean unread = receiver.unread.contains(queue);
+      assert !unread || queue.failure == null || broken("a queue would be read before its failure is stored");
+      assert unread || queue.failure != null || queue.tail.isEmpty() || broken("a queue that was read has a tail");
+      assert (queue.hasUnstoredOutcome() ? storing : unread || receiver.open.contains(queue))
+          || broken("a queue stays although nothing will read it or store its outcome");
+    }
+    return true;
   }
 }

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.outbox;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DueMessage;
@@ -49,9 +51,10 @@ final class DelayedMessages {
   }
 
   private void release(long nowMs) {
+    assert !releasing || broken("two rounds of releases overlap");
     releasing = true;
     led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs, round, null))
-        .compose(due -> Future.join(release(due.messages())).map(due.messages()))
+        .compose(due -> Future.join(release(due.messages(), nowMs)).map(due.messages()))
         .onComplete(done -> {
           releasing = false;
           if (done.succeeded() && !done.result().isEmpty()) { // otherwise at the next poll
@@ -76,12 +79,13 @@ final class DelayedMessages {
           List<DueMessage> due = next.stream().filter(each -> each.dueMs() <= nowMs).toList();
           Probes.reached("a turn waits for the release of its delayed messages", !due.isEmpty());
           return due.isEmpty() ? Future.succeededFuture(next.isEmpty() ? LOOK_AHEAD_MS : next.get(0).dueMs() - nowMs)
-              : Future.all(release(due)).compose(released -> releaseOf(sender, nowMs));
+              : Future.all(release(due, nowMs)).compose(released -> releaseOf(sender, nowMs));
         });
   }
 
   /** A sender's messages share one write: a later one must not pass one whose own write was refused. */
-  private List<Future<Void>> release(List<DueMessage> due) {
+  private List<Future<Void>> release(List<DueMessage> due, long nowMs) {
+    assert due.stream().allMatch(each -> each.dueMs() <= nowMs) || broken("a delayed message is released early");
     Map<String, List<Command.Mutation>> bySender = new LinkedHashMap<>();
     due.forEach(each -> bySender.computeIfAbsent(each.queue().sender(), sender -> new ArrayList<>())
         .add(new OutboxChange.Release(each.queue().receiver(), each.number(), each.dueMs())));

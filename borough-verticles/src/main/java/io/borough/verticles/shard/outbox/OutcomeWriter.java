@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.outbox;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.OutboxChange;
@@ -51,7 +53,12 @@ final class OutcomeWriter {
     plan(GATHER_MS);
   }
 
+  boolean isBusy() {
+    return busy;
+  }
+
   private void plan(long delayMs) {
+    assert led.checkThread();
     if (!busy && !waiting.isEmpty()) {
       busy = true;
       led.after(delayMs, this::writeRound);
@@ -59,14 +66,19 @@ final class OutcomeWriter {
   }
 
   private void writeRound() {
+    assert busy && !waiting.isEmpty() || broken("a second round of outcomes was planned");
     List<Queue> round = new ArrayList<>();
     for (Iterator<Queue> each = waiting.iterator(); each.hasNext() && round.size() < roundWrites; each.remove()) {
       round.add(each.next());
     }
     boolean rides = round.size() <= Probes.limit("the removals that ride in other entries", MAX_RIDERS, 1);
     Future.join(round.stream().map(queue -> write(queue, rides)).toList()).onComplete(done -> {
+      assert busy || broken("two rounds of outcomes have overlapped");
+      assert round.stream().allMatch(queue -> queue.hasUnstoredOutcome() == waiting.contains(queue))
+          || broken("the queues that wait for the next round are not those with unstored outcomes");
       busy = false;
       plan(done.failed() ? AGAIN_MS : waiting.size() >= roundWrites ? 1 : GATHER_MS);
+      assert busy != waiting.isEmpty() || broken("outcomes wait without a round, or a round has no outcomes");
       written.run();
     });
   }
@@ -83,6 +95,9 @@ final class OutcomeWriter {
       long pauseMs = failure.refusal() != null ? 0 : StoredTimer.pauseMs(failure.failures() - 1, led.random());
       changes.add(new OutboxChange.NoteFailure(name.receiver(), failure.number(), failure.toBuffer(), pauseMs));
     }
+    assert !changes.isEmpty() || broken("a queue without an outcome is written");
+    assert changes.stream().noneMatch(each -> each instanceof OutboxChange.RemoveArrived removal
+        && removal.upTo() != queue.arrived()) || broken("a removal does not end at the last acknowledged message");
     Future<Void> applied = rides && failure == null ? led.writeAsRider(name.sender(), changes)
         : led.write(name.sender(), changes);
     return applied.andThen(done -> {

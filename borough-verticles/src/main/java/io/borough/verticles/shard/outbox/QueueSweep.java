@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.outbox;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
@@ -45,6 +47,8 @@ final class QueueSweep {
   /** Makes the queue of a message active: now, or in a sweep when there is capacity. */
   void add(NewMessage message) {
     missed |= !active.add(message);
+    assert missed || active.contains(new QueueName(message.message().sender(), message.receiver()))
+        || broken("no sweep would find the queue of a message that has no place");
   }
 
   /** Plans a sweep for the end of a pause. */
@@ -71,6 +75,8 @@ final class QueueSweep {
   }
 
   private void take(List<WaitingQueue> page) {
+    assert led.checkThread();
+    assert sweeping || broken("two sweeps have overlapped");
     long nowMs = led.timersMs();
     for (WaitingQueue queue : page) {
       if (queue.pausedUntilMs() > nowMs) {
@@ -79,6 +85,8 @@ final class QueueSweep {
         missed |= !active.add(queue.name());
       }
     }
+    assert page.stream().allMatch(queue -> queue.pausedUntilMs() > nowMs ? dueMs <= queue.pausedUntilMs()
+        : missed || active.contains(queue.name())) || broken("a sweep passes a queue that no later sweep is due for");
     if (page.size() < pageQueues) {
       sweeping = false;
       first = false;

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.outbox;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.memory.MemoryPlan;
@@ -46,7 +48,9 @@ final class ShardOutbox implements TermDriver.Work {
   private final OutcomeWriter outcomes;
   private final DelayedMessages delayed;
   private final QueueSurvey survey;
-  private long freeBytes = Probes.limit("the bytes of open deliveries", MemoryPlan.ofJvm().deliveryBytes(), 4_000);
+  private final long maxBytes =
+      Probes.limit("the bytes of open deliveries", MemoryPlan.ofJvm().deliveryBytes(), 4_000);
+  private long freeBytes = maxBytes;
   private boolean reading;
 
   ShardOutbox(LedTerm led, RoutingTable routes, Courier courier, OutboxMetrics metrics, Executor eventLoop) {
@@ -80,6 +84,7 @@ final class ShardOutbox implements TermDriver.Work {
 
   @Override
   public void poll() {
+    assert !reading || active.hasOpenReceiver() || broken("the outbox waits for a read that has ended");
     if (routes.ring() != null) {
       sweep.poll();
     }
@@ -97,6 +102,7 @@ final class ShardOutbox implements TermDriver.Work {
 
   /** Delivers the next messages of the receivers that are ready, from memory or else from the store. */
   private void proceed() {
+    assert checkState();
     while (!reading && freeBytes > 0 && !routes.isResting()) {
       List<Receiver> ready = active.takeReady(Probes.limit("the receivers of a read", READ_RECEIVERS, 1));
       if (ready.isEmpty()) {
@@ -128,6 +134,7 @@ final class ShardOutbox implements TermDriver.Work {
         receivers.stream().map(each -> active.beginRead(each, batchMessages)).toList(), led.timersMs(), batchMessages,
         batchBytes(), Math.min(Probes.limit("the bytes of a read of messages", READ_BYTES, 200), freeBytes));
     led.<Batches>ask(request).onComplete(read -> {
+      assert reading || broken("two reads of an outbox have overlapped");
       for (int i = 0; i < receivers.size(); i++) {
         if (read.succeeded()) {
           deliver(receivers.get(i), read.result().batches().get(i));
@@ -152,6 +159,8 @@ final class ShardOutbox implements TermDriver.Work {
       active.release(receiver);
       return;
     }
+    assert led.isCurrent() || broken("messages are delivered after the term of their outbox");
+    assert receiver.checkDelivery(messages);
     long bytes = messages.stream().mapToLong(QueuedMessage::bytes).sum();
     freeBytes -= bytes;
     led.resultOf(courier.deliver(receiver.name(), messages)).onComplete(done -> {
@@ -173,5 +182,12 @@ final class ShardOutbox implements TermDriver.Work {
       active.resume(receiver);
       proceed();
     });
+  }
+
+  private boolean checkState() {
+    assert led.checkThread();
+    assert freeBytes == maxBytes || freeBytes < maxBytes && active.hasOpenReceiver()
+        || broken((maxBytes - freeBytes) + " bytes are counted for deliveries that are not open");
+    return active.checkState(outcomes.isBusy());
   }
 }

@@ -138,6 +138,7 @@ final class OutcomeTurns {
     } else {
       stored++;
       backlog.stored++;
+      assert stored <= maxStored || broken(stored + " stored outcomes are in memory");
       enqueue(backlog, new Outcome(task, null, 0));
     }
   }
@@ -221,6 +222,9 @@ final class OutcomeTurns {
 
   /** Forgets an outcome whose turn was open. */
   private void close(Backlog backlog, Outcome outcome) {
+    assert led.checkThread();
+    assert backlog.open > 0 && backlog.open <= openTurns && backlogs.get(outcome.task.partition()) == backlog
+        || broken("a turn of an outcome ends in a backlog that is forgotten or has " + backlog.open + " open turns");
     unstored.remove(outcome);
     backlog.starts.remove(outcome.task.started());
     backlog.open--;
@@ -228,6 +232,8 @@ final class OutcomeTurns {
       stored--;
       backlog.stored--;
     }
+    assert backlog.stored >= 0 && backlog.stored <= Math.min(stored, backlog.open + backlog.waiting.size())
+        || broken("a partition's stored outcomes are miscounted as " + backlog.stored);
     if (backlog.stored == 0) {
       nextPass = nextPass.min(backlog.skipped);
       backlog.skipped = TaskPosition.END;

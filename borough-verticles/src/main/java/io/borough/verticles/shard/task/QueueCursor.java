@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.task;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.DueTasks;
 import io.borough.impl.message.TaskMessages.DueTasksRequest;
@@ -37,6 +39,7 @@ final class QueueCursor {
 
   /** Has the queue read from a position on, if the cursor has passed it. */
   void include(TaskPosition position) {
+    assert led.checkThread();
     next = next.min(position);
   }
 
@@ -66,6 +69,7 @@ final class QueueCursor {
    * @param page called once: with the tasks, which may begin now; or with null, and then they are read again
    */
   void read(int limit, Consumer<List<DueTask>> page) {
+    assert !reading || broken("two reads of a queue of tasks overlap");
     TaskPosition from = next;
     next = TaskPosition.END;
     reading = true;
@@ -73,6 +77,7 @@ final class QueueCursor {
       boolean usable = read.succeeded() && led.mayBegin();
       reading = false;
       include(usable ? read.result().next() : from);
+      assert usable || next.min(from).equals(next) || broken("a cursor passes tasks that it has not handed over");
       page.accept(usable ? read.result().tasks() : null);
     });
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.task;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.TaskResult;
 import io.borough.error.Failures;
 import io.borough.error.RetryLater;
@@ -126,6 +128,9 @@ final class TaskAttempts implements TaskSlots.Taker {
 
   private void attempt(DueTask due) {
     StoredTask task = due.task();
+    assert led.isCurrent() || broken("an attempt begins after its term");
+    assert !isRunning(task) || broken("a task has two attempts at once");
+    assert open.size() < slots.running() || broken("an attempt begins without a slot");
     metrics.attemptBegun();
     TaskAttempt attempt = functions.caller().apply(due, led::isCurrent);
     open.put(task.position(), attempt);
@@ -138,6 +143,8 @@ final class TaskAttempts implements TaskSlots.Taker {
       return interrupted || !led.isCurrent() ? Future.succeededFuture()
           : done.succeeded() ? outcomes.add(task, done.result()) : failed(due, done.cause());
     }).onComplete(stored -> {
+      assert led.checkThread();
+      assert open.size() <= slots.running() || broken("a slot was released before its attempt's outcome was safe");
       open.remove(task.position());
       if (cursor.isReading()) {
         endedWhileReading.add(task.position());

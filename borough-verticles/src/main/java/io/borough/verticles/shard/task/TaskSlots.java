@@ -3,6 +3,7 @@ package io.borough.verticles.shard.task;
 import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.message.TaskMessages.SlotReport;
 import io.borough.impl.topology.BusId;
 import io.borough.options.TaskOptions;
@@ -28,6 +29,7 @@ final class TaskSlots {
   private static final double ROUNDING = 1e-6; // three thirds of the ring are a little less than the whole
 
   private final Set<Taker> waiting = new LinkedHashSet<>();
+  private final OwnerThread owner = new OwnerThread();
   private final String name;
   private final TaskOptions options;
   private final Supplier<TaskSetting> operators;
@@ -143,6 +145,7 @@ final class TaskSlots {
       return false;
     }
     if (limits.rate() > 0) {
+      assert bucket.tokens() > 0 || broken("an attempt begins without a token of its rate");
       bucket.take(1);
       claims.attemptBegun();
     }
@@ -150,12 +153,15 @@ final class TaskSlots {
       lastAttempts.write(name, clock.wallMs());
     }
     running++;
+    assert running <= options.getMaxRunning() && !limits.paused()
+        || broken("attempt number " + running + " begins beyond the bound of its name, or during a pause");
     return true;
   }
 
   /** Ends an offer, after its queue has begun what attempts it could. */
   void giveBack(int slots) {
     offered -= slots;
+    assert offered >= 0 || broken("more slots are given back than were offered");
     offer();
   }
 
@@ -213,12 +219,17 @@ final class TaskSlots {
     return lastAttempt.isComplete();
   }
 
+  int running() {
+    return running;
+  }
+
   /** Returns the load without the tasks that wait. */
   TaskLoad load() {
     return new TaskLoad(running, 0, 0, restraint(), heldMs());
   }
 
   private void offer() {
+    assert owner.isCurrent();
     Restraint restraint = Restraint.NONE;
     while (!waiting.isEmpty()) {
       restraint = restraint();

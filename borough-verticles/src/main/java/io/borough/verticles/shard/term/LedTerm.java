@@ -3,6 +3,7 @@ package io.borough.verticles.shard.term;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.command.Command;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.message.RaftMessages.WriteRequest;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
@@ -31,6 +32,7 @@ public final class LedTerm {
   private final Scheduler scheduler;
   private final long pollMs;
   private final LateResults late;
+  private final OwnerThread owner;
   private volatile boolean current = true;
 
   /** What becomes of the futures and timers that are open when the term ends. */
@@ -41,13 +43,15 @@ public final class LedTerm {
     DELIVERED
   }
 
-  LedTerm(Replica replica, long term, LateResults late, Messenger messenger, Scheduler scheduler, long pollMs) {
+  LedTerm(Replica replica, long term, LateResults late, Messenger messenger, Scheduler scheduler, long pollMs,
+      OwnerThread owner) {
     this.replica = replica;
     this.term = term;
     this.messenger = messenger;
     this.scheduler = scheduler;
     this.pollMs = pollMs;
     this.late = late;
+    this.owner = owner;
   }
 
   public ShardId shard() {
@@ -88,12 +92,18 @@ public final class LedTerm {
     return current;
   }
 
+  /** Asserts that the caller runs on the event loop of the term's driver. */
+  public boolean checkThread() {
+    return owner.isCurrent();
+  }
+
   /** Returns whether an attempt or a turn may begin: as far as this node knows, it can store what comes of it. */
   public boolean mayBegin() {
     return current && !replica.isClosed() && replica.servingTerm() == term && replica.mayWrite();
   }
 
   public void after(long delayMs, Runnable task) {
+    assert owner.isCurrent();
     scheduler.after(delayMs, () -> {
       if (current || late == LateResults.DELIVERED) {
         task.run();
@@ -120,6 +130,7 @@ public final class LedTerm {
   }
 
   public <R extends WireMessage> Future<R> ask(WireMessage request, long timeoutMs) {
+    assert owner.isCurrent();
     return resultOf(messenger.request(messenger.busId(), request, timeoutMs));
   }
 

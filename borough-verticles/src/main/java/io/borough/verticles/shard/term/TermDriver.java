@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.term;
 
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.transport.Messenger;
 import io.borough.verticles.shard.replica.Replica;
 import java.util.Collection;
@@ -18,6 +19,7 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   private final Messenger messenger;
   private final Scheduler scheduler;
   private final long pollMs;
+  private final OwnerThread owner = new OwnerThread();
   private final Map<Replica, W> shards = new LinkedHashMap<>();
 
   /** The work for one shard during one term. */
@@ -51,7 +53,7 @@ public abstract class TermDriver<W extends TermDriver.Work> {
   }
 
   protected final LedTerm ledTerm(Replica replica, long term, LedTerm.LateResults late) {
-    return new LedTerm(replica, term, late, messenger, scheduler, pollMs);
+    return new LedTerm(replica, term, late, messenger, scheduler, pollMs, owner);
   }
 
   /** Returns the work for a shard, or null. */
@@ -65,6 +67,7 @@ public abstract class TermDriver<W extends TermDriver.Work> {
 
   /** Begins or ends the work for a shard, as its leadership is now, and does what is due. */
   public final void poll(Replica replica) {
+    assert owner.isCurrent();
     boolean rests = replica.isClosed() || replica.shard().isSystem() || isHeld() || replica.isUntrimmed();
     long term = rests ? Replica.NO_TERM : replica.servingTerm();
     if (shards.containsKey(replica) && shards.get(replica).led().term() != term) {

@@ -7,6 +7,8 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.WriteId;
+import io.borough.impl.invariant.Invariants;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.RaftMessages.BeginTurn;
@@ -31,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * Combines one shard's writes into log entries.
@@ -78,6 +81,7 @@ public final class CommandBatcher {
   private final WriteShares shares;
   private final PartitionGates gates;
   private final TurnOutcomes outcomes = new TurnOutcomes();
+  private final OwnerThread owner = new OwnerThread();
   private int allowedLevel = FeatureLevel.BASE; // by the clock, which is asked once for the writes of one flush
   private long queuedBytes;
   private long queuedWrites; // so far: the number of the last write
@@ -116,7 +120,7 @@ public final class CommandBatcher {
         Math.max(options.getMaxEntryBytes(), MemoryPlan.ofJvm().queuedWriteBytes()));
     maxEntriesInFlight = options.getMaxEntriesInFlight();
     shares = new WriteShares(maxQueuedCommands, maxQueuedBytes);
-    gates = new PartitionGates(shares, overlap::isNetworkSlow, ticker);
+    gates = new PartitionGates(shares, overlap::isNetworkSlow, this::hasUnappliedChange, ticker);
     this.features = features;
     this.clockAllows = clockAllows;
     this.awaitsTime = awaitsTime;
@@ -131,6 +135,7 @@ public final class CommandBatcher {
    * @return the write's partition; null when the write was refused
    */
   public String add(Inbound<WriteRequest> write) {
+    assert owner.isCurrent();
     try {
       WriteId id = write.message().id();
       byte[] command = write.message().command();
@@ -149,6 +154,7 @@ public final class CommandBatcher {
       if (write.message().isOfLeader()) {
         enqueue(write, partition, bytes);
       } else if (gates.admits(write, checked)) {
+        assert gates.checkPassage(write.message(), checked);
         enqueue(write, partition, bytes);
         gates.queued(checked, queuedWrites, direct);
         if (!direct) {
@@ -166,6 +172,8 @@ public final class CommandBatcher {
     Waiting waiting = new Waiting(write, partition, bytes, ++queuedWrites);
     queue.add(waiting);
     count(waiting, 1);
+    assert queue.size() <= maxQueuedCommands && queuedBytes <= maxQueuedBytes
+        || broken("the queue exceeds its bounds with " + queue.size() + " writes of " + queuedBytes + " bytes");
     if (gathering.isOpen() && waiting.isUrgent()) {
       gathering.end();
     } else if (gathering.isOpen()) {
@@ -192,6 +200,7 @@ public final class CommandBatcher {
    * shard's time and revision are read when the turn has waited, and on any thread for the turns of its permit.
    */
   public void begin(Inbound<BeginTurn> turn, TurnReadings readings) {
+    assert owner.isCurrent();
     if (!makeRoom(turn.message().partition(), 0, false)) {
       turn.fail(overloaded());
       return;
@@ -205,11 +214,13 @@ public final class CommandBatcher {
    * @param term the term in which this node leads
    */
   public void end(Inbound<EndTurn> turn, long term) {
+    assert owner.isCurrent();
     gates.end(turn, term).forEach(this::add);
   }
 
   /** Makes the next turn of every partition ask, so that it can be refused before its code runs. */
   public void revokePermits() {
+    assert owner.isCurrent();
     gates.revokePermits();
   }
 
@@ -220,21 +231,27 @@ public final class CommandBatcher {
 
   /** Refuses to begin turns that take messages for some time; 0 ends the pause. */
   public void pauseMessages(long forMs) {
+    assert owner.isCurrent();
     gates.pauseMessages(forMs);
   }
 
   /** Returns whether the turn of a message may be open, or its write is not applied. */
   public boolean hasMessageTurns() {
-    return gates.hasMessageTurns(oldestWrite());
+    boolean any = gates.hasMessageTurns(oldestWrite());
+    assert any || someUnappliedCommands().map(EncodedCommand::checked).noneMatch(EncodedCommand::setsMark)
+        || broken("a backup would not wait for the write of a message's turn");
+    return any;
   }
 
   /** Tells whether a direct write waits for a turn, and fails it when the request withdraws it. */
   public void findHeld(Inbound<HeldWriteRequest> request) {
+    assert owner.isCurrent();
     gates.find(request);
   }
 
   /** Answers when this replica has applied a turn's write that had failed with an unknown outcome. */
   public void outcome(Inbound<TurnOutcomeRequest> question) {
+    assert owner.isCurrent();
     if (!outcomes.has(question.message())) { // its deadline may have passed in an entry that is still in flight
       long turn = question.message().turn();
       openEntries.forEach(flight -> flight.noteTurns(write -> write.message().turn() == turn, outcomes));
@@ -244,11 +261,13 @@ public final class CommandBatcher {
 
   /** Returns the number of the last direct write to each partition that was queued, as {@link PartitionGates} does. */
   public List<Long> directWrites(List<String> partitions) {
+    assert owner.isCurrent();
     return partitions.stream().map(gates::directWrite).toList();
   }
 
   /** Ends every turn, and passes on the writes that waited for them. */
   public void endTurns(Consumer<Inbound<WriteRequest>> refusal) {
+    assert owner.isCurrent();
     gates.clear().forEach(refusal);
   }
 
@@ -328,6 +347,8 @@ public final class CommandBatcher {
 
   /** Proposes the queued writes, as far as entries may be in flight. */
   public void flush() {
+    assert owner.isCurrent();
+    assert checkState();
     allowedLevel = FeatureLevel.BASE;
     while (!queue.isEmpty() && mayBegin() && !awaitsTime.getAsBoolean()) {
       gathering.end();
@@ -335,6 +356,7 @@ public final class CommandBatcher {
       List<Inbound<WriteRequest>> writes = nextEntry();
       if (!writes.isEmpty()) {
         InFlightEntry flight = new InFlightEntry(writes, first, features.level(), ticker.nanos());
+        assert checkNextEntry(flight);
         openEntries.add(flight);
         proposer.accept(flight);
       }
@@ -369,6 +391,7 @@ public final class CommandBatcher {
    * @param ended called once, when the entry was applied or has failed
    */
   public void propose(LongFunction<byte[]> encoder, Runnable ended) {
+    assert owner.isCurrent();
     InFlightEntry flight = new InFlightEntry(encoder, ended, ticker.nanos());
     openEntries.add(flight);
     proposer.accept(flight);
@@ -424,6 +447,7 @@ public final class CommandBatcher {
     flight.reply();
     flush();
     gates.poll(oldestWrite());
+    assert gates.checkBegun(oldestWrite());
   }
 
   private void gather(InFlightEntry applied) {
@@ -440,6 +464,7 @@ public final class CommandBatcher {
     flight.fail(failure);
     flush();
     gates.poll(oldestWrite());
+    assert gates.checkBegun(oldestWrite());
   }
 
   /** Fails every write that was not proposed yet, and ends the open turns. */
@@ -450,11 +475,14 @@ public final class CommandBatcher {
     queuedBytes = 0;
     riders = 0;
     shares.clear();
+    assert waiting() == 0 && gates.isEmpty() || broken("a write or a turn outlasts the leadership");
+    assert checkState();
     waiting.forEach(each -> refusal.accept(each.write()));
   }
 
   /** Fails every entry in flight, because this node will not know whether it is applied. */
   public void abandon(BoroughException failure) {
+    assert owner.isCurrent();
     openEntries.forEach(flight -> flight.fail(failure));
     openEntries.clear();
   }
@@ -474,6 +502,7 @@ public final class CommandBatcher {
     openEntries.forEach(InFlightEntry::expire);
     flush();
     gates.poll(oldestWrite());
+    assert gates.checkBegun(oldestWrite());
   }
 
   private static BoroughException waitedTooLong() {
@@ -487,10 +516,7 @@ public final class CommandBatcher {
 
   /** Returns whether no write waits for an answer. */
   public boolean isIdle() {
-    boolean idle = queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
-    assert !idle || shares.isEmpty() && (queuedBytes | riders | gates.held() | gates.heldBytes()) == 0
-        || broken("an idle batcher counts waiting writes");
-    return idle;
+    return queue.isEmpty() && openEntries.isEmpty() && gates.isEmpty();
   }
 
   /** Returns when the oldest entry in flight was sent, by the ticker; the present when there is none. */
@@ -500,6 +526,51 @@ public final class CommandBatcher {
       oldest = Math.min(oldest, flight.sentNanos());
     }
     return oldest;
+  }
+
+  /** Asserts that the queue is in order, and that all counts agree with the writes that wait. */
+  private boolean checkState() {
+    assert openEntries.stream().noneMatch(InFlightEntry::hasEnded) || broken("an entry stays in flight after its end");
+    if (waiting() <= Invariants.MAX_ITEMS) {
+      long number = 0;
+      long bytes = 0;
+      int riding = 0;
+      for (Waiting each : queue) {
+        assert each.number() > number || broken("write " + each.number() + " is queued behind write " + number);
+        number = each.number();
+        bytes += each.bytes();
+        riding += each.write().message().isRider() ? 1 : 0;
+      }
+      assert bytes == queuedBytes || broken(bytes + " queued bytes are counted as " + queuedBytes);
+      assert riding == riders || broken(riding + " queued riders are counted as " + riders);
+      assert shares.checkTotals(waiting(), bytes + gates.heldBytes());
+    }
+    return gates.checkState();
+  }
+
+  /** Asserts that an entry keeps the bounds, and the order of the writes. */
+  private boolean checkNextEntry(InFlightEntry next) {
+    long bytes = CommandBatch.HEADER_BYTES
+        + next.requests().mapToLong(write -> CommandBatch.lengthOf(write.id(), write.command().length)).sum();
+    assert next.writeCount() <= maxEntryCommands && bytes <= maxEntryBytes
+        || broken("an entry exceeds its bounds with " + next.writeCount() + " writes of " + bytes + " bytes");
+    assert openEntries.size() < maxEntriesInFlight || broken("an entry joins " + openEntries.size() + " in flight");
+    assert next.firstWrite() + next.writeCount() <= (queue.isEmpty() ? queuedWrites + 1 : queue.peek().number())
+        || broken("the entry that begins with write " + next.firstWrite() + " overtakes a queued write");
+    return true;
+  }
+
+  /** Looks at the writes themselves, and so is independent of the numbers by which the gates let a turn begin. */
+  private boolean hasUnappliedChange(String partition) {
+    return someUnappliedCommands().anyMatch(command -> EncodedCommand.partitionOf(command, 0, command.length)
+        .equals(partition) && EncodedCommand.checked(command).mutations() > 0);
+  }
+
+  /** Returns the oldest commands that have passed a gate, and are in flight or queued. */
+  private Stream<byte[]> someUnappliedCommands() {
+    return Stream.concat(openEntries.stream().flatMap(InFlightEntry::requests),
+            queue.stream().map(each -> each.write().message()))
+        .limit(Invariants.MAX_ITEMS).filter(write -> !write.isOfLeader()).map(WriteRequest::command);
   }
 
   /** A waiting write, the size that it counts as in an entry, and its place in the order of all writes. */

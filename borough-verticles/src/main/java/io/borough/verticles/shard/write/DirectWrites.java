@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.write;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.probe.Probes;
 import java.util.Arrays;
 
@@ -28,6 +30,7 @@ final class DirectWrites {
    */
   void add(long partition, long number) {
     int slot = slot(partition);
+    assert number > last[slot] || broken("direct write " + number + " follows direct write " + last[slot]);
     last[slot] = number;
     int at = find(known[slot], partition);
     if (at >= 0) {
@@ -53,7 +56,15 @@ final class DirectWrites {
     System.arraycopy(numbers, 0, numbers, 2, at);
     numbers[0] = partition;
     numbers[1] = number;
+    assert number == peek(partition) || broken("asking for the last direct write changes its number to " + number);
     return number;
+  }
+
+  /** Returns what {@link #of} would, and changes nothing. */
+  long peek(long partition) {
+    int slot = slot(partition);
+    int at = find(known[slot], partition);
+    return at < 0 ? last[slot] : known[slot][at + 1];
   }
 
   private static int find(long[] numbers, long partition) {

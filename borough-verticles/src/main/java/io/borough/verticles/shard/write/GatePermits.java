@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.write;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.GatePermit;
 import io.borough.impl.message.RaftMessages.TurnBegun;
@@ -38,6 +40,16 @@ final class GatePermits {
     return byPartition.isEmpty();
   }
 
+  boolean has(String partition) {
+    return byPartition.containsKey(partition);
+  }
+
+  /** Returns whether a partition's permit offers a turn, or has begun one that the shard has not seen. */
+  boolean hasOffer(String partition) {
+    Permit permit = byPartition.get(partition);
+    return permit != null && permit.offer.get() != 0;
+  }
+
   List<String> partitions() {
     return isEmpty() ? List.of() : List.copyOf(byPartition.keySet()); // an empty map keeps its table
   }
@@ -49,6 +61,7 @@ final class GatePermits {
    * @param readings are taken on the actor's thread
    */
   GatePermit grant(String partition, long term, long directWrite, TurnReadings readings) {
+    assert !has(partition) || broken("a partition gets a second permit");
     Permit permit = new Permit(partition, term, directWrite, readings);
     byPartition.put(partition, permit);
     return permit;
@@ -58,6 +71,7 @@ final class GatePermits {
   void offer(String partition, long turn) {
     Permit permit = byPartition.get(partition);
     if (permit != null) {
+      assert permit.offer.get() == 0 || broken("turn " + turn + " is offered beside turn " + permit.offer);
       permit.offer.set(turn);
     }
   }
@@ -71,6 +85,7 @@ final class GatePermits {
 
   /** Removes the permit of a partition that has no offer. */
   void revoke(String partition) {
+    assert !hasOffer(partition) || broken("a revoked permit keeps its offer, so a turn could run unseen");
     byPartition.remove(partition);
   }
 
@@ -108,7 +123,9 @@ final class GatePermits {
       }
       takesMessages = messages;
       deadlineNanos = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(openMs);
-      return offer.compareAndSet(turn, -turn) ? readings.begun(turn, directWrite, this) : null;
+      boolean taken = offer.compareAndSet(turn, -turn);
+      assert offer.get() != turn || broken("turn " + turn + " could begin twice");
+      return taken ? readings.begun(turn, directWrite, this) : null;
     }
 
     @Override

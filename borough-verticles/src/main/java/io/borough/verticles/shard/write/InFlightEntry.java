@@ -1,7 +1,10 @@
 package io.borough.verticles.shard.write;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.UnavailableException;
 import io.borough.impl.async.TaskBatch;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.EncodedCommand;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One log entry that is proposed: the writes that share it, its bytes, and their results.
@@ -36,7 +40,7 @@ public final class InFlightEntry {
 
   private final List<Inbound<WriteRequest>> writes;
   private final LongFunction<byte[]> encoder;
-  private Runnable ended; // called once, on the event loop
+  private Runnable ended; // called once, on the event loop; then null
   private final long firstWrite;
   private final long sentNanos;
   private final CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
@@ -133,6 +137,7 @@ public final class InFlightEntry {
 
   /** Notes that the log is about to append this entry. */
   public void markAppended() {
+    assert !appended || broken("an entry is appended to the log twice");
     appended = true;
   }
 
@@ -145,6 +150,8 @@ public final class InFlightEntry {
 
   /** Notes the results of the writes, in their order; none when this replica will not apply the entry. */
   void setResults(List<CommandResult> outcomes) {
+    assert writes.isEmpty() || outcomes.size() <= 1 || outcomes.size() == writes.size()
+        || broken("an entry of " + writes.size() + " writes gets the " + outcomes.size() + " results of another");
     results.complete(outcomes);
   }
 
@@ -167,6 +174,10 @@ public final class InFlightEntry {
   /** Returns the number of writes; 0 for an entry of the leader's own. */
   int writeCount() {
     return writes.size();
+  }
+
+  Stream<WriteRequest> requests() {
+    return writes.stream().map(Inbound::message);
   }
 
   /** Returns when the entry was made, by the ticker. */
@@ -226,13 +237,21 @@ public final class InFlightEntry {
   /** Fails every write. */
   void fail(BoroughException failure) {
     end();
+    assert !(appended && failure instanceof UnavailableException)
+        || broken("an entry that the log may commit fails with " + failure.code() + ", as if nothing was written");
     writes.forEach(write -> write.fail(failure));
   }
 
   private void end() {
     Runnable first = ended;
-    ended = () -> { };
-    first.run();
+    ended = null;
+    if (first != null) {
+      first.run();
+    }
+  }
+
+  boolean hasEnded() {
+    return ended == null;
   }
 
   /** Fails the writes whose deadline has passed. */

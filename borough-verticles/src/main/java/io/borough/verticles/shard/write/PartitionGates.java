@@ -1,9 +1,12 @@
 package io.borough.verticles.shard.write;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Deadline;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.command.EncodedCommand;
+import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
@@ -23,6 +26,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Makes the turns of a partition and the direct writes to it happen one after the other, on the leader of their shard.
@@ -51,6 +56,7 @@ final class PartitionGates {
   private final GatePermits permits;
   private final WriteShares shares;
   private final Ticker ticker;
+  private final Predicate<String> hasUnappliedChange;
   private final int maxHeld = Probes.limit("the writes that wait for a turn", MAX_HELD, 3);
   private long turns;
   private int held;
@@ -59,7 +65,7 @@ final class PartitionGates {
   private Deadline messagePause; // until which no turn begins that takes messages; null for none
 
   /** One partition with a turn that is open or about to begin. */
-  private static final class Gate {
+  private final class Gate {
     private final String partition;
     private final long turn;
     private final long term;
@@ -78,6 +84,8 @@ final class PartitionGates {
 
     void beginIfApplied(long oldest) {
       if (begin != null && begin.after < oldest && !begin.asked.expiresWithin(0)) { // expire() removes a late one
+        assert !hasUnappliedChange.test(partition)
+            || broken("turn " + turn + " begins before an earlier write to its partition is applied");
         Begin due = begin;
         begin = null;
         deadlineNanos = due.asked.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(due.asked.message().openMs());
@@ -95,8 +103,10 @@ final class PartitionGates {
    *
    * @param shares counts the writes that are held back
    * @param slowNetwork answers {@link GatePermit#isNetworkSlow}, on any thread
+   * @param hasUnappliedChange tells assertions whether a write that changes a partition is queued or in flight
    */
-  PartitionGates(WriteShares shares, BooleanSupplier slowNetwork, Ticker ticker) {
+  PartitionGates(WriteShares shares, BooleanSupplier slowNetwork, Predicate<String> hasUnappliedChange, Ticker ticker) {
+    this.hasUnappliedChange = hasUnappliedChange;
     this.permits = new GatePermits(slowNetwork, ticker);
     this.shares = shares;
     this.ticker = ticker;
@@ -147,6 +157,7 @@ final class PartitionGates {
       permits.revoke(gate.partition); // so the actor learns that it should not keep the gate for a slow network
       gate.writes.add(write);
       count(gate, write, 1);
+      assert checkGate(gate);
     }
     return false;
   }
@@ -166,8 +177,14 @@ final class PartitionGates {
       return null;
     }
     gate = new Gate(partition, taken.turn(), taken.term(), taken.takesMessages(), taken.deadlineNanos());
-    gates.put(partition, gate);
+    add(gate);
     return gate;
+  }
+
+  private void add(Gate gate) {
+    Gate other = gates.put(gate.partition, gate);
+    assert other == null || broken("the turns " + other.turn + " and " + gate.turn + " of one partition overlap");
+    assert checkGate(gate);
   }
 
   /** Makes the next turn of every partition ask. Open turns go on. */
@@ -176,6 +193,7 @@ final class PartitionGates {
       gateOf(partition);
       permits.revoke(partition);
     }
+    assert permits.isEmpty() || broken("a permit outlasts the revocation of all permits");
   }
 
   /** Removes the last write that is held back for a partition, or returns null. */
@@ -228,6 +246,8 @@ final class PartitionGates {
     } else if (command.mutations() > 0) { // others have only compared
       directWrites.add(hash, number);
     }
+    assert (direct && command.mutations() > 0) == (directWrites.peek(hash) == number)
+        || broken("an actor would be misled about whether write " + number + " has changed its partition directly");
   }
 
   private static int slot(long hash) {
@@ -247,7 +267,7 @@ final class PartitionGates {
   void begin(Inbound<BeginTurn> begin, long oldest, TurnReadings readings) {
     BeginTurn asked = begin.message();
     String partition = asked.partition();
-    boolean paused = messagePause != null && !messagePause.hasPassed();
+    boolean paused = areMessagesPaused();
     if (gateOf(partition) != null) {
       begin.fail(ErrorCode.UNAVAILABLE.failure("another turn of partition " + partition + " has not ended"));
       return;
@@ -261,8 +281,12 @@ final class PartitionGates {
     GatePermit permit = paused || asked.reads() ? null : permits.grant(partition, asked.term(), directWrite, readings);
     Gate gate = new Gate(partition, ++turns, asked.term(), asked.takesMessages(), begin.deadlineNanos());
     gate.begin = new Begin(begin, lastWrites[slot(hash)], directWrite, readings, permit);
-    gates.put(partition, gate);
+    add(gate);
     gate.beginIfApplied(oldest);
+  }
+
+  private boolean areMessagesPaused() {
+    return messagePause != null && !messagePause.hasPassed();
   }
 
   void pauseMessages(long forMs) {
@@ -332,12 +356,15 @@ final class PartitionGates {
       return release(gate);
     }
     permits.offer(gate.partition, ++turns);
+    assert gate.writes.isEmpty() && !gates.containsKey(gate.partition) && turns > gate.turn
+        || broken("turn " + turns + " is offered while turn " + gate.turn + " is open or holds writes back");
     return List.of();
   }
 
   private List<Inbound<WriteRequest>> release(Gate gate) {
     permits.revoke(gate.partition);
     gate.writes.forEach(write -> count(gate, write, -1));
+    assert !permits.has(gate.partition) || broken("the permit of turn " + gate.turn + " outlasts its gate");
     return new ArrayList<>(gate.writes);
   }
 
@@ -366,6 +393,7 @@ final class PartitionGates {
       }
       return over;
     });
+    assert someGates().allMatch(gate -> gate.deadlineNanos - now > 0) || broken("a turn outlasts its deadline");
     return free;
   }
 
@@ -380,6 +408,64 @@ final class PartitionGates {
       all.addAll(release(gate));
     });
     gates.clear();
+    assert isEmpty() && permits.isEmpty() || broken("a turn or a permit outlasts the leadership");
     return all;
+  }
+
+  /** Asserts that a write may pass its partition's gate. */
+  boolean checkPassage(WriteRequest write, EncodedCommand command) {
+    String partition = command.partition();
+    Gate gate = gates.get(partition);
+    if (write.turn() == 0) {
+      assert command.mutations() == 0 || gate == null && !permits.has(partition)
+          || broken("a direct write passes a turn of its partition, or a permit for one");
+    } else {
+      assert gate != null && gate.turn == write.turn() && gate.begin == null
+          || broken("turn " + write.turn() + " writes although it is not open");
+      // The log fences an earlier term, which a turn from before the replica was reopened may have.
+      assert gate == null || command.term() <= gate.term
+          || broken("a pipeline of term " + gate.term + " goes on in term " + command.term());
+    }
+    return true;
+  }
+
+  /** Asserts that every turn has begun whose earlier writes are applied. */
+  boolean checkBegun(long oldest) {
+    assert someGates().map(gate -> gate.begin)
+        .allMatch(begin -> begin == null || begin.after >= oldest || begin.asked.expiresWithin(0))
+        || broken("a turn waits although the writes before it are applied");
+    return true;
+  }
+
+  /** Asserts that the gates agree with the permits, and with the counts of the writes that are held back. */
+  boolean checkState() {
+    assert permits.isEmpty() || !areMessagesPaused() || broken("a permit could begin a turn during a backup's pause");
+    if (gates.size() + held <= Invariants.MAX_ITEMS) {
+      int writes = 0;
+      long bytes = 0;
+      for (Gate gate : gates.values()) {
+        assert checkGate(gate);
+        for (Inbound<WriteRequest> write : gate.writes) {
+          writes++;
+          bytes += write.message().command().length;
+        }
+      }
+      assert writes == held && bytes == heldBytes
+          || broken(writes + " held writes of " + bytes + " bytes are counted as " + held + " of " + heldBytes);
+    }
+    return true;
+  }
+
+  private boolean checkGate(Gate gate) {
+    assert gate.turn > 0 && gate.turn <= turns || broken("turn " + gate.turn + " is open, but the last is " + turns);
+    assert !permits.hasOffer(gate.partition) || broken("a permit offers another turn beside turn " + gate.turn);
+    assert gate.writes.isEmpty() || !permits.has(gate.partition)
+        || broken("turn " + gate.turn + " keeps its permit although a direct write waits");
+    assert gate.writes.size() <= maxHeld || broken(gate.writes.size() + " writes wait for one turn");
+    return true;
+  }
+
+  private Stream<Gate> someGates() {
+    return gates.values().stream().limit(Invariants.MAX_ITEMS);
   }
 }

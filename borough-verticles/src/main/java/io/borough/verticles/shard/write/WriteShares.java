@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.write;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -46,6 +48,8 @@ final class WriteShares {
     Share share = shares.computeIfAbsent(partition, Share::new);
     share.commands += change;
     share.bytes += (long) change * bytes;
+    assert share.commands > 0 && share.bytes > 0 || share.commands == 0 && share.bytes == 0
+        || broken("a partition has " + share.commands + " waiting writes of " + share.bytes + " bytes");
     Set<Share> next = share.commands < 2 ? null : classOf(share);
     if (next != share.filed) {
       if (share.filed != null) {
@@ -85,8 +89,12 @@ final class WriteShares {
     return null;
   }
 
-  boolean isEmpty() {
-    return shares.isEmpty();
+  /** Asserts that the shares add up to the writes that wait. */
+  boolean checkTotals(int commands, long bytes) {
+    assert shares.size() <= commands && shares.values().stream().mapToInt(share -> share.commands).sum() == commands
+        && shares.values().stream().mapToLong(share -> share.bytes).sum() == bytes
+        || broken("the partitions' shares do not add up to " + commands + " writes of " + bytes + " bytes");
+    return true;
   }
 
   void clear() {
