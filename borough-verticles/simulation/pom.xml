@@ -66,6 +66,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- A run reads what its nodes log, and fails for an error there. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for the order: beside a search, which takes all cores, the real nodes of the examples would starve. -->
     <dependency>
       <groupId>io.borough</groupId>

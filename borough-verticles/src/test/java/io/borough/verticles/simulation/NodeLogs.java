@@ -7,6 +7,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLoggerFactory;
 
 /**
  * Takes the lines that simulated nodes log from {@code System.err} into the trace. A node repairs some faults of its
@@ -26,6 +28,9 @@ final class NodeLogs implements AutoCloseable {
   private final World world;
 
   NodeLogs(World world) {
+    if (LoggerFactory.getILoggerFactory() instanceof NOPLoggerFactory) {
+      throw new IllegalStateException("a run cannot check its nodes' logs without slf4j-simple on the class path");
+    }
     this.world = world;
     OF_THREAD.set(this);
     divert();
