@@ -354,6 +354,9 @@ final class ActorTurns {
     assert active == null || broken("a partition gets a second writing actor");
     active =
         new Activation(own, shared.metrics(), name, actor, open.leader(), open.directWrite(), shared.maxActorStreams());
+    if (!pipeline.isOpen()) { // a write has failed since the activation began, which still reads that write
+      judge(Work.ACTIVATION, Outcome.WRITE_FAILED, false);
+    }
     return active;
   }
 

@@ -1,5 +1,6 @@
 package io.borough.verticles.actor;
 
+import static io.borough.testing.Futures.await;
 import static io.borough.verticles.actor.ActorNode.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -11,19 +12,30 @@ import io.borough.ReadTurn;
 import io.borough.Turn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.message.RaftMessages.ConfirmReads;
+import io.borough.impl.message.RaftMessages.ReadsConfirmed;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.StoredReplyRequest;
+import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.MessageDispatcher;
 import io.borough.options.ActorOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -120,6 +132,65 @@ class AwaitingActorsTest {
   void anActivationEndsAtItsTime(Vertx vertx) {
     start(vertx, "activate", SHORT_MS);
     assertThat(failure(node.turn(""))).isEqualTo(ErrorCode.ACTIVATION_FAILED);
+  }
+
+  /** Its activation reads the pending write, so its fields would keep what the log has lost. */
+  @Test
+  void anActorEndsIfAPendingWriteFailsWhileItsSupplierWaits(Vertx vertx) {
+    Promise<Payload> firstTurn = Promise.promise();
+    Promise<Void> supplied = Promise.promise();
+    AtomicInteger made = new AtomicInteger();
+    Queue<Inbound<StoredReplyRequest>> lookUps = new ConcurrentLinkedQueue<>();
+    node = new ActorNode(vertx, () -> {
+      if (made.incrementAndGet() == 2) {
+        awaiting.add("supplier");
+        supplied.future().await();
+      }
+      return new PartitionActor() {
+        private String field;
+
+        @Override
+        public Future<Void> activate(ReadTurn state) {
+          return state.get(Buffer.buffer("key")).map(value -> field = value == null ? "empty" : "written").mapEmpty();
+        }
+
+        @Override
+        public Future<Payload> read(ReadTurn read) {
+          return Future.succeededFuture(Payload.of(field));
+        }
+
+        @Override
+        public Future<Payload> turn(Turn turn) {
+          turn.put(Buffer.buffer("key"), Buffer.buffer("lost"));
+          awaiting.add("turn");
+          return firstTurn.future();
+        }
+      };
+    }, options(ActorOptions.DEFAULT_TURN_TIMEOUT_MS));
+    node.freezeTime();
+    await(node.client.messenger()
+        .handle(new MessageDispatcher(Service.STORAGE).on(StoredReplyRequest.class, lookUps::add)));
+    node.answered(node.read(""));
+    Future<Payload> read = node.read("");
+    Inbound<ConfirmReads> question = take(node.questions);
+    Future<?> lost = node.sendOnce("actor-a", false, 60_000);
+    take(awaiting);
+    node.client.request("actor-a", Payload.of(""), new RequestOptions().setRequestId("joins"));
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
+    firstTurn.complete();
+
+    Inbound<StoredReplyRequest> lookUp = take(lookUps); // the second turn has joined
+    question.reply(new ReadsConfirmed(List.of(1L))); // ends the first actor, and queues the read again
+    Awaitility.await().until(() -> node.metric("actors") == 0);
+    ReadReply absent = new ReadReply(List.of(new ReadResult(null, 0)));
+    lookUp.reply(absent);
+    take(lookUps).reply(absent); // for the id's other spelling
+    take(awaiting);
+    take(node.writes).fail(ErrorCode.NOT_LEADER.failure("not proposed"));
+    ActorNode.failureOf(lost);
+    supplied.complete();
+
+    assertThat(node.answered(read).<String>body()).isEqualTo("empty");
   }
 
   /** The late actor was never activated: with its empty fields it could overwrite what is stored. */
