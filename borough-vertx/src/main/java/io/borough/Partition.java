@@ -271,10 +271,10 @@ public interface Partition {
    * <p>Readers see the whole blob or what was there before. The blob takes the key and all keys that begin with the key
    * and a zero byte: scans show them, and {@link #delete} of the key alone leaves them. When the stream or a write
    * fails, or this node dies, nothing is changed. What was stored of the blob by then is removed at once where that can
-   * be written, and otherwise by the shard when the upload's anchor ends: after 30 seconds by default, and 5 to 60
-   * seconds more than the deadline in general. An upload that could not renew its anchor for that long, or whose
-   * verticle was undeployed that long ago, fails with {@code UNAVAILABLE}. Below feature level 9 there is no anchor,
-   * and the parts go with a change of the same blob a day later.
+   * be written, and otherwise by the shard when the upload expires: after 30 seconds by default, and 5 to 60 seconds
+   * more than the deadline in general. A running upload keeps extending that time. One that could not do so for that
+   * long, or whose verticle was undeployed that long ago, fails with {@code UNAVAILABLE}. Below feature level 9 an
+   * upload does not expire, and the parts go with a change of the same blob a day later.
    *
    * <p>The stream may take any time, so the deadline holds for each write, and not for the call.
    *

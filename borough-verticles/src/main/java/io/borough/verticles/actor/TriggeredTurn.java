@@ -7,6 +7,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.queue.RequestQueue;
+import io.borough.verticles.actor.queue.Trigger;
 import io.borough.verticles.actor.queue.TurnRequest;
 import io.vertx.core.Future;
 

@@ -156,7 +156,7 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
    * Reads a head.
    *
    * @return null when the entry is something else
-   * @throws BoroughException {@code FORMAT_TOO_NEW}
+   * @throws io.borough.error.BoroughException {@code FORMAT_TOO_NEW}
    */
   static ViewHead decode(Entry entry) {
     int format = 0;

@@ -45,7 +45,8 @@ public final class BackupVerifier {
   /**
    * Verifies a backup.
    *
-   * @throws BoroughException when the target cannot be read, or the backup is too new or deleted: that is no damage
+   * @throws io.borough.error.BoroughException when the target cannot be read, or the backup is too new or deleted: that
+   *     is no damage
    */
   public List<Found> verify(Manifest backup) throws IOException {
     Restore.requireReadable(backup);

@@ -89,7 +89,7 @@ public final class PartitionReplay implements AutoCloseable {
    * Opens a partition with all writes up to a time, those of that very millisecond included.
    *
    * @param any any id of the cluster that is meant
-   * @throws BoroughException {@code NOT_FOUND} when the log does not reach the time
+   * @throws io.borough.error.BoroughException {@code NOT_FOUND} when the log does not reach the time
    */
   public static PartitionReplay open(BackupTarget target, BackupId any, String partition, long timeMs, Path scratch,
       LongConsumer progress) throws IOException {
@@ -176,7 +176,8 @@ public final class PartitionReplay implements AutoCloseable {
   /**
    * Passes on the lines of the partition's export, from the header to the end.
    *
-   * @throws BoroughException {@code NOT_FOUND}, before any line, when the partition was erased after the time reached
+   * @throws io.borough.error.BoroughException {@code NOT_FOUND}, before any line, when the partition was erased after
+   *     the time reached
    */
   public ExportInfo export(Consumer<ExportLine> lines) {
     if (isErasedLater()) {

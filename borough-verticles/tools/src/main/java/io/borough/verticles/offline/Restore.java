@@ -87,8 +87,8 @@ public final class Restore {
   /**
    * Restores, and returns the new cluster's ring. After a failure no node starts from the folder.
    *
-   * @throws BoroughException as {@link RestoredFolder#open} and {@link BackupTarget#download} do; {@code DISK_FULL};
-   *     {@code FORMAT_TOO_NEW}
+   * @throws io.borough.error.BoroughException as {@link RestoredFolder#open} and {@link BackupTarget#download} do;
+   *     {@code DISK_FULL}; {@code FORMAT_TOO_NEW}
    */
   public Ring into(Path data, String clusterName) throws IOException {
     return into(data, clusterName, backup.redundancy());
