@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The pages for contributors name classes, methods and packages that exist, and their lists are complete.
@@ -43,6 +45,7 @@ class InternalsDocTest {
   private static final Map<String, List<Type>> TYPES = new HashMap<>(); // by simple name
   private static final Set<String> PACKAGES = new TreeSet<>();
   private static final Set<String> TOP_PACKAGES = new TreeSet<>(); // of the product, as the source map names them
+  private static final Set<String> PRODUCT_TYPES = new TreeSet<>(); // their full names below io.borough
   private static final Set<String> VERTICLES = new TreeSet<>(); // of a node
 
   /** A class in a source file; a nested one has that file too. */
@@ -76,6 +79,9 @@ class InternalsDocTest {
     PACKAGES.add(pkg);
     if (tree.equals("main") && !pkg.startsWith("io.borough.examples")) {
       TOP_PACKAGES.add(pkg.replaceFirst("^io\\.borough\\.(?:verticles\\.)?((?:impl\\.)?\\w+).*", "$1"));
+      String file = (pkg + "." + top).substring("io.borough.".length());
+      TYPE.matcher(source).results().map(found -> found.group(1))
+          .forEach(name -> PRODUCT_TYPES.add(name.equals(top) ? file : file + "." + name));
       if (pkg.matches("io\\.borough\\.(impl|verticles).*") && source.contains(top + " extends VerticleBase")) {
         VERTICLES.add(top);
       }
@@ -106,6 +112,24 @@ class InternalsDocTest {
   @Test
   void theSourceMapHasExactlyTheTopPackages() throws IOException {
     assertThat(listed(MAP, "Packages")).containsExactlyInAnyOrderElementsOf(TOP_PACKAGES);
+  }
+
+  /** A search for one of these words finds one subject. The source map's glossary has the words for the others. */
+  @ParameterizedTest
+  @CsvSource({
+      "Chain, verticles.backup impl.security",
+      "Lease, cluster",
+      "Mark, impl.command.Outbox impl.message.Outbox",
+      "Lane, impl.transport",
+      "View, View impl.spi.RangedView impl.view info.View verticles.bench.BenchView verticles.cli.data.View"
+          + " verticles.erasure verticles.gateway.route.View verticles.gateway.syntax.View verticles.handler.View"
+          + " verticles.node.View verticles.status.UnkeptViews"})
+  void aReservedWordNamesOnlyClassesOfItsSubject(String word, String prefixes) {
+    Pattern hasWord = Pattern.compile(word + "s?(?![a-z])");
+    assertThat(PRODUCT_TYPES).contains("impl.command.OutboxChange.SetMark");
+    assertThat(PRODUCT_TYPES.stream().filter(hasWord.asPredicate())
+        .filter(name -> Stream.of(prefixes.split(" ")).noneMatch(name::startsWith)))
+        .as("classes with %s in their names outside its subject", word).isEmpty();
   }
 
   @Test

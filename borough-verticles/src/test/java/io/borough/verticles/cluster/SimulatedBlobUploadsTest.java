@@ -25,10 +25,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What an upload leaves in its partition when it breaks off, or waits for longer than its anchor. */
+/** What an upload leaves in its partition when it breaks off, or waits for longer than its anchor lasts. */
 @NodeTest
 class SimulatedBlobUploadsTest {
-  private static final long TIMEOUT_MS = 1_000; // an upload's anchor is a multiple of it
+  private static final long TIMEOUT_MS = 1_000; // an upload's anchor lasts for a multiple of it
 
   @RegisterExtension
   private final Scenario scenario = new Scenario();

@@ -91,7 +91,7 @@ class StepFunctionsTest {
   }
 
   @Test
-  void anUndoWithAChainOfCallsWaitsForCorrectedCode() {
+  void anUndoWithASequenceOfCallsWaitsForCorrectedCode() {
     RunInMemory memory = new RunInMemory((flow, input) -> flow.callBlockingTask("pay", Bank.class, Bank::pay)
         .undo(bank -> bank.find().compose(bank::reverse)).await());
     memory.cancel();

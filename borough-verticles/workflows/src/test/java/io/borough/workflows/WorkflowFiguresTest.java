@@ -83,14 +83,14 @@ class WorkflowFiguresTest {
   /** Runs share the receivers of their calls. */
   record Job(int steps, String adder) {}
 
-  interface Chain {
+  interface Sequence {
     Future<Void> start(Job job);
 
     @Shared
     Future<Count> count();
   }
 
-  interface Callbacks extends Chain {
+  interface Callbacks extends Sequence {
     @Internal
     Future<Void> stepped(Count count);
 
@@ -253,23 +253,23 @@ class WorkflowFiguresTest {
 
   private Cost measure(Contender contender, int inFlight) throws InterruptedException {
     int runs = STEPS / contender.steps();
-    List<Chain> chains = IntStream.range(0, runs)
-        .mapToObj(each -> node.service(Chain.class, contender.prefix() + started++, PATIENT)).toList();
+    List<Sequence> sequences = IntStream.range(0, runs)
+        .mapToObj(each -> node.service(Sequence.class, contender.prefix() + started++, PATIENT)).toList();
     List<Future<Void>> starts = new ArrayList<>();
     ENDS.drainPermits();
     ENDS.release(inFlight);
     Cost before = Cost.soFar();
     for (int each = 0; each < runs; each++) {
       awaitEnds(1);
-      starts.add(chains.get(each).start(new Job(contender.steps(), "adder/" + each % inFlight))
+      starts.add(sequences.get(each).start(new Job(contender.steps(), "adder/" + each % inFlight))
           .onFailure(cause -> ENDS.release()));
     }
     awaitEnds(inFlight);
     Cost step = Cost.soFar().since(before, runs * contender.steps());
     await(Future.all(starts));
-    for (Chain chain : chains.subList(runs - inFlight, runs)) {
+    for (Sequence sequence : sequences.subList(runs - inFlight, runs)) {
       Awaitility.await().pollDelay(Duration.ZERO).atMost(Futures.PATIENCE)
-          .until(() -> new Count(contender.steps()).equals(await(chain.count())));
+          .until(() -> new Count(contender.steps()).equals(await(sequence.count())));
     }
     System.out.printf("%s, %d in flight: %,.1f runs a second; a step takes %,.0f us of processor time and %,.0f kB%n",
         contender, inFlight, 1 / step.seconds() / contender.steps(), step.cpuMicros(), step.allocatedKb());

@@ -78,7 +78,7 @@ class IdentityTest {
   private static final Set<String> INTERCEPTED = ConcurrentHashMap.newKeySet();
   private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  /** What a caller might take for the marks of a principal, a message, a timer or a task. */
+  /** What a caller might take for the signs of a principal, a message, a timer or a task. */
   private static final List<String> POSING = List.of("Borough-Principal", "ada", "Principal", "ada", "X-Principal",
       "ada", "Borough-Calls-Method", "true", "Borough-Sender", "witness/a", "Borough-Inherited", "Borough-Principal");
 
@@ -387,7 +387,7 @@ class IdentityTest {
   }
 
   @Test
-  void aMarkIsInheritedAndOneThatWouldHaveNoEffectIsRefused(Borough borough) {
+  void anAnnotationIsInheritedAndOneThatWouldHaveNoEffectIsRefused(Borough borough) {
     await(borough.deployService("redeclared", Redeclared.class, MarkedActor::new, new DeploymentOptions()));
     assertThat(failureOf(borough.service(Redeclared.class, "redeclared").paid())).contains("has no method paid");
 
@@ -399,7 +399,7 @@ class IdentityTest {
   }
 
   @Test
-  void anActorWithAMarkThatItsDeploymentCouldNotSeeFailsEveryCall(Borough borough) {
+  void anActorWithAnAnnotationThatItsDeploymentCouldNotSeeFailsEveryCall(Borough borough) {
     AtomicBoolean ready = new AtomicBoolean();
     await(borough.deployService("unseen", Unmarked.class, () -> ready.get() ? new MarkedActor() : null,
         new DeploymentOptions()));

@@ -524,7 +524,7 @@ class TracingTest {
   }
 
   @Test
-  void anEndlessChainOfMessagesBeginsANewTraceAfter64AlsoWithARequestInIt() {
+  void anEndlessSequenceOfMessagesBeginsANewTraceAfter64AlsoWithARequestInIt() {
     String trace = traced(() -> account("account/loop").countDown(66));
     Supplier<List<SpanData>> turns = () -> SPANS.getFinishedSpanItems().stream()
         .filter(span -> is(span, SpanKind.CONSUMER, "account/* countDown")).toList();

@@ -115,7 +115,7 @@ class TypeScriptClientTest {
     assertThat(doomed.await()).as("the exit code of SIGKILL").isEqualTo(137);
   }
 
-  /** A mark without an error fails the first compilation. This one shows that the file is compiled at all. */
+  /** A directive without an error fails the first compilation. This one shows that the file is compiled at all. */
   @Test
   void wrongCallsDoNotCompile() throws IOException {
     Path file = project.file("test/types.ts");
