@@ -37,12 +37,14 @@ import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.wire.WireMessage;
 import io.borough.info.NodeState;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.AdjustableTicker;
 import io.borough.testing.RunningTime;
+import io.borough.verticles.TestInbound;
 import io.borough.verticles.handler.ActorVerticle;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;
@@ -50,6 +52,7 @@ import io.borough.verticles.handler.HandlerPool;
 import io.borough.verticles.handler.RequestDispatcherVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
@@ -58,6 +61,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -82,6 +86,7 @@ final class ActorNode implements AutoCloseable {
   final DeploymentRegistry turns = new DeploymentRegistry(RunningTime.TICKER);
   final HandlerPool handlers = new HandlerPool(RunningTime.TICKER);
   final TurnMetrics metrics;
+  final AtomicLong revision = new AtomicLong(1);
   final Deployment.Actors kind;
   private final Vertx vertx;
   private final String deployment;
@@ -112,7 +117,7 @@ final class ActorNode implements AutoCloseable {
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();
           pipelines.incrementAndGet();
-          begin.reply(new TurnBegun(1, directWrite, NOW_MS, NOW_MS, 1));
+          begin.reply(new TurnBegun(1, directWrite, NOW_MS, NOW_MS, revision.get()));
         })
         .on(EndTurn.class, end -> {
           closedGates.decrementAndGet();
@@ -121,9 +126,18 @@ final class ActorNode implements AutoCloseable {
         .on(HeldWriteRequest.class, asked -> asked.reply(new HeldWriteReply(holdsDirectWrite)))
         .on(ScanOpen.class, scans::add)
         .on(ReadRequest.class, this::answer)
-        .on(WriteRequest.class, writes::add)
+        .on(WriteRequest.class, this::queue)
         .on(ConfirmReads.class, questions::add)));
     Awaitility.await().until(() -> client.membership().turnsOf("actor-a") != null);
+  }
+
+  /** Leaves a write to the test. Its answer can only raise the revision, as in a real shard. */
+  private void queue(Inbound<WriteRequest> write) {
+    Promise<WireMessage> answer = Promise.promise();
+    answer.future().map(WriteReply.class::cast).onComplete(
+        applied -> write.reply(new WriteReply(revision.accumulateAndGet(applied.revision(), Math::max))),
+        cause -> write.fail(Failures.of(cause)));
+    writes.add(new TestInbound<>(write.message(), write.from(), write.deadlineNanos(), answer, write.ticker()));
   }
 
   private void answer(Inbound<ReadRequest> read) {

@@ -126,6 +126,7 @@ class BusyPartitionTest {
   @Test
   void aRequestWithMoreTimeThanTheGateBeginsAnotherPipeline() {
     makeBusy();
+    node.revision.set(2); // the writes are applied, and the gate's answer overtakes theirs
     node.sendOnce("actor-a", false, 10 * TIMEOUT_MS);
     Awaitility.await().until(() -> node.pipelines.get() == 2);
     unapplied.forEach(write -> write.reply(new WriteReply(2)));

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.data;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.ThreadingModel;
@@ -80,6 +82,7 @@ final class OperationQueue {
     add(() -> {
       OperationQueue own = new OperationQueue(this);
       synchronized (root) {
+        assert update == null || broken("an update begins before the update ahead of it has ended");
         update = own;
       }
       operation.accept(own);
@@ -110,6 +113,7 @@ final class OperationQueue {
   void close() {
     add(() -> {
       synchronized (root) {
+        assert parent.update == this || broken("an update ends that its queue does not wait for");
         parent.update = null;
       }
       parent.proceed();
@@ -130,6 +134,7 @@ final class OperationQueue {
       Runnable operation = update == null ? waiting.poll() : null;
       running = operation != null;
       root.size -= running ? 1 : 0;
+      assert root.size >= waiting.size() || broken("a turn counts fewer waiting operations than one queue has");
       return operation;
     }
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.data;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.Payload;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.client.partition.Overlay;
@@ -36,6 +38,8 @@ public final class PartitionData {
 
   /** Takes the time and the revision at which a pipeline of turns has begun. */
   public void begun(TurnBegun start) {
+    assert start.revision() >= revision
+        || broken("a pipeline begins at revision " + start.revision() + " after its partition has seen " + revision);
     begunMs = start.nowMs();
     begunNanos = host.clock().nanos();
     clockLagMs = start.nowMs() - start.logMs();
@@ -66,6 +70,7 @@ public final class PartitionData {
 
   /** Frees what an idle actor does not need. No pipeline of turns is open. */
   public void rest() {
+    assert pipelineWrites.isComplete() || broken("a partition rests while its write is pending");
     pipelineWrites = Future.succeededFuture();
     partition = null;
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.data;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.KeyRange;
 import io.borough.ReadTurn;
 import io.borough.error.ErrorCode;
@@ -174,6 +176,7 @@ public final class ValueCache {
 
   /** Caches a value in place of the least recently used ones, unless other caches have all of the node's capacity. */
   private void add(Buffer key, Buffer value) {
+    assert open && !isDeclared(key) || broken("a value is cached after its actor's end, or although it is declared");
     if (cached.isEmpty()) {
       cached = new LinkedHashMap<>(2, 0.75f, true);
     }
@@ -190,6 +193,7 @@ public final class ValueCache {
     if (cached.isEmpty()) { // the node's capacity does not count an empty map
       cached = Collections.emptyMap();
     }
+    assert checkBytes();
   }
 
   private void evict(Buffer key) {
@@ -197,7 +201,14 @@ public final class ValueCache {
       long freed = bytesOf(key, cached.remove(key));
       bytes -= freed;
       node.release(freed);
+      assert checkBytes();
     }
+  }
+
+  /** Checks the bounds of the byte count. Only {@link #close} takes the time to add up the values. */
+  private boolean checkBytes() {
+    return bytes >= (long) ENTRY_BYTES * cached.size() && bytes <= (cached.isEmpty() ? 0 : ValueCaches.MAX_CACHE_BYTES)
+        || broken("a cache counts " + bytes + " bytes for " + cached.size() + " values");
   }
 
   private static long bytesOf(Buffer key, Buffer value) {
@@ -212,6 +223,8 @@ public final class ValueCache {
   /** Frees the cached values, and takes no more. Declared values stay for a call that is still open. */
   public synchronized void close() {
     if (open) {
+      assert bytes == cached.entrySet().stream().mapToLong(each -> bytesOf(each.getKey(), each.getValue())).sum()
+          || broken("a cache counts " + bytes + " bytes, which is not the sum of its values");
       open = false;
       cached.clear();
       node.release(bytes);

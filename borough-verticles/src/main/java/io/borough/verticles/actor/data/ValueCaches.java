@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.data;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -38,7 +40,8 @@ public final class ValueCaches implements MetricSource {
   }
 
   void closed() {
-    caches.decrementAndGet();
+    long left = caches.decrementAndGet();
+    assert left >= 0 || broken("more caches are closed than were opened");
   }
 
   /** Returns the bytes that one cache may hold now. */
@@ -57,7 +60,8 @@ public final class ValueCaches implements MetricSource {
   }
 
   void release(long fewer) {
-    bytes.addAndGet(-fewer);
+    long left = bytes.addAndGet(-fewer);
+    assert left >= 0 || broken("the caches release " + -left + " bytes more than they have reserved");
   }
 
   void hit(int keys) {

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.deadlock;
 
+import static io.borough.impl.invariant.Invariants.onThreadOf;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
@@ -160,6 +162,7 @@ public final class DeadlockDetector {
    * @param queue that of the called partition
    */
   public void report(Inbound<WaitProbe> inbound, BlockedRequests queue) {
+    assert onThreadOf(context);
     WaitProbe probe = inbound.message();
     OpenCall call = probe.call();
     if (!waiters.containsKey(call.partition())) {
@@ -190,6 +193,7 @@ public final class DeadlockDetector {
    * @param queue that of the called partition
    */
   public void withdraw(Inbound<WithdrawCalls> inbound, BlockedRequests queue) {
+    assert onThreadOf(context);
     WithdrawCalls message = inbound.message();
     BoroughException failure = ErrorCode.WOULD_DEADLOCK.failure(message.reason());
     for (OpenCall call : message.calls()) {

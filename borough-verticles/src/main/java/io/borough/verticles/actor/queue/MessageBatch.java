@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.queue;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.OutboxMessages.Delivered;
@@ -82,6 +84,8 @@ public final class MessageBatch extends TurnBatch {
 
   /** Ends a turn after which the receiver's mark is stored. Returns whether the batch has its reply now. */
   public boolean stored(Item item, long mark) {
+    assert item.index() <= lastQueued() && mark >= item.message().number()
+        || broken("message " + item.message().number() + " is acknowledged without a turn, or at the mark " + mark);
     Collections.fill(arrived.subList(item.index(), behind(item.index(), mark)), true);
     return turnEnded();
   }

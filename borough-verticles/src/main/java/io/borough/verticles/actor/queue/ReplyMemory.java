@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.queue;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Ticker;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.transport.Inbound;
@@ -29,6 +31,8 @@ public final class ReplyMemory {
   public void countRunning(int before, int after) {
     running += after - before;
     runningPartitions += Integer.signum(after) - Integer.signum(before);
+    assert after >= 0 && runningPartitions >= Integer.signum(running) && running >= Math.max(after, runningPartitions)
+        || broken(running + " calls run in " + runningPartitions + " partitions, and " + after + " in one of them");
   }
 
   /** Notes the size of an actor's reply. */
@@ -53,6 +57,11 @@ public final class ReplyMemory {
   public void hold(TurnRequest request, int bytes) {
     holding.add(request.inbound());
     request.inbound().holdReply(bytes);
+  }
+
+  /** Returns how many replies count in the budget. */
+  int waiting() {
+    return holding.size();
   }
 
   /** Forgets a request whose answer has released its bytes. */

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.queue;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,6 +122,7 @@ public final class RequestQueue {
 
   /** Removes a request that {@link #find} has returned. */
   public void remove(TurnRequest request) {
+    assert find(each -> each == request) != null || broken("a request is removed that is not queued");
     List.of(aside, deferred, ordered).forEach(queue -> queue.removeIf(each -> each == request));
     counted(request, -1);
   }
@@ -167,7 +170,14 @@ public final class RequestQueue {
       onChange.accept(change);
       bytes += (long) change * request.bytes();
       reads += request.mayShare() ? change : 0;
+      assert checkCounts(size() + Math.max(0, change)); // a new request is counted before it is added
     }
     return request;
+  }
+
+  private boolean checkCounts(int requests) {
+    assert UNUSED.isEmpty() || broken("a request is in the placeholder that all partitions share");
+    return reads >= 0 && reads <= requests && (requests == 0 ? bytes == 0 : bytes >= 0)
+        || broken("a queue of " + requests + " requests counts " + reads + " reads and " + bytes + " bytes");
   }
 }

@@ -1,8 +1,13 @@
 package io.borough.verticles.actor.queue;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.probe.Probes;
+import io.borough.impl.transport.Inbound;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +34,9 @@ public final class RequestSlots {
   private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
   private final Set<Queue> crowded = new LinkedHashSet<>(); // whose queue is long, or has been
   private final Set<Queue> busy = new LinkedHashSet<>(); // that have a queue, or have had one
+  /** The requests that have a slot. Only assertions fill this set. */
+  private final Set<Inbound<?>> holders = Collections.synchronizedSet(
+      Collections.newSetFromMap(new IdentityHashMap<>()));
 
   /** The queue of one partition. */
   public interface Queue {
@@ -66,6 +74,7 @@ public final class RequestSlots {
   }
 
   private boolean took(TurnRequest request) {
+    assert holders.add(request.inbound()) || broken("a request takes a second slot");
     if (request.trigger() != null) {
       timers.incrementAndGet();
     }
@@ -91,7 +100,8 @@ public final class RequestSlots {
    * @param own the request's partition; null when it has no requests
    */
   public boolean contend(TurnRequest request, Queue own) {
-    contenders.decrementAndGet();
+    int others = contenders.decrementAndGet();
+    assert others >= 0 || broken("a request contends for a slot without having been counted");
     List.copyOf(crowded).forEach(Queue::failExpired);
     if (tryTake(request)) {
       return true;
@@ -126,10 +136,18 @@ public final class RequestSlots {
 
   /** Frees the slot of a request that has its reply or its failure. Any thread. */
   void release(TurnRequest request) {
+    assert holders.remove(request.inbound()) || broken("a request frees a slot that it does not have");
     taken.decrementAndGet();
     if (request.trigger() != null) {
       timers.decrementAndGet();
     }
+    assert taken.get() >= 0 && timers.get() >= 0 || broken("more slots are freed than were taken");
+  }
+
+  /** Checks that a new request has a slot, and that there is another taken slot for each waiting reply. */
+  boolean checkAdmitted(TurnRequest request, int waitingReplies) {
+    assert holders.contains(request.inbound()) || broken("a request is admitted without a slot");
+    return waitingReplies < holders.size() || broken("a reply counts in the budget after its request was answered");
   }
 
   /** Notes that a request was added to a partition's queue. */
@@ -144,6 +162,7 @@ public final class RequestSlots {
 
   /** Forgets a partition that has no requests any more. */
   public void forget(Queue partition) {
+    assert partition.waiting() == 0 || broken("a partition is forgotten with " + partition.waiting() + " requests");
     busy.remove(partition);
     crowded.remove(partition);
   }

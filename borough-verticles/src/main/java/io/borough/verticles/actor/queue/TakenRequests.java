@@ -37,6 +37,7 @@ public final class TakenRequests {
       fail(request, undeployed());
       return false;
     }
+    assert slots.checkAdmitted(request, replies.waiting());
     if (request.trigger() != null) {
       batches.add(request.inbound());
     }

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.queue;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
@@ -72,6 +74,8 @@ public final class TimerBatch extends TurnBatch {
    * @return whether the batch has its reply now
    */
   public boolean stored(int index, int count, int outcome) {
+    assert index <= lastQueued() && outcomes.get(index) == TimerFired.NOT_RUN
+        || broken("timer " + index + " of a batch gets a second outcome, or one without a turn");
     Collections.fill(outcomes.subList(index, index + count), outcome);
     return turnEnded();
   }

@@ -1,5 +1,7 @@
 package io.borough.verticles.actor.queue;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.impl.probe.Probes;
 
@@ -38,6 +40,7 @@ abstract class TurnBatch {
         || elapsedMs() > Probes.limit("the milliseconds of a batch of turns", MAX_MS, 3)) {
       return false;
     }
+    assert open > 0 || broken("a turn is queued after its batch was answered");
     lastQueued = index;
     open++;
     return true;
@@ -55,6 +58,7 @@ abstract class TurnBatch {
 
   /** Ends a turn. Returns whether the batch has its reply now. */
   final boolean turnEnded() {
+    assert open > 0 || broken("a turn ends after its batch was answered");
     if (--open > 0) {
       return false;
     }

@@ -10,6 +10,7 @@ import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.BrokenInvariants;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
@@ -46,6 +47,16 @@ class TurnRequestTest {
     assertThat(request(true, 7, false, false).mayBeKnown()).isTrue();
     assertThat(request(false, 7, false, true).mayBeKnown()).isTrue();
     assertThat(request(true, 5, true, false).mayBeKnown()).as("reads run again").isFalse();
+  }
+
+  /** The slots of other requests keep the count above zero, so the count alone would not show it. */
+  @Test
+  void aRequestThatFreesItsSlotTwiceBreaksAnInvariant() {
+    RequestSlots slots = new RequestSlots(2);
+    TurnRequest read = request(false, 7, true, false);
+    assertThat(List.of(slots.tryTake(read), slots.tryTake(timer(1)))).containsOnly(true);
+    slots.release(read.again());
+    assertThat(BrokenInvariants.during(() -> slots.release(read))).singleElement().asString().contains("frees a slot");
   }
 
   /** Otherwise a turn that hangs would come again each second, and keep its partition from all others. */

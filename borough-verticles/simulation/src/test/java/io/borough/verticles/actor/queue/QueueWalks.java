@@ -201,7 +201,10 @@ public final class QueueWalks {
     taken.stop();
     assertThat(held.get().allMatch(each -> answerOf(each).failed() == (each.trigger() != null)))
         .as("whether a stop fails the batches of triggers").isTrue();
-    assertThat(taken.admit(request())).as("whether a stopped runner admits a request").isFalse();
+    lines.stream().filter(line -> line.waiting() > 0).map(line -> line.requests.removeLast()).forEach(taken::answered);
+    TurnRequest late = request();
+    assertThat(slots.tryTake(late)).as("whether an answer frees a slot").isTrue();
+    assertThat(taken.admit(late)).as("whether a stopped runner admits a request").isFalse();
   }
 
   /** A batch runs its timers in order for a second, and none after a refusal. It is answered after its last turn. */
