@@ -81,7 +81,7 @@ class SimulatedDeadlocksTest extends DeadlocksFixture {
 
   /** Such a circle is a bug of the application, which no retry repairs. */
   @Test
-  void aPathOfNestedCallsThatReturnsToItsStartFailsAsAnyOtherTurn() {
+  void aStackOfNestedCallsThatReturnsToItsStartFailsAsAnyOtherTurn() {
     Future<Payload> request = ask(1, name("p"), script(turn -> call(turn, turn.partition(), nothing)));
     await(request.otherwiseEmpty());
     assertThat(Failures.of(request.cause()).code()).isEqualTo(ErrorCode.TURN_FAILED);

@@ -193,11 +193,11 @@ public final class ClusterClient {
   /**
    * Sends a request of a turn.
    *
-   * @param callPath the partitions whose turns wait for the reply
+   * @param callStack the partitions whose turns wait for the reply
    * @param origin the turn, or null
    */
   public Future<Payload> request(String partition, Payload payload, RequestOptions requestOptions,
-      List<String> callPath, CallOrigin origin) {
+      List<String> callStack, CallOrigin origin) {
     if (requestOptions == null) {
       return unsent(payload, ErrorCode.INVALID_ARGUMENT.failure("the options are null"));
     }
@@ -209,8 +209,8 @@ public final class ClusterClient {
     try {
       SentStreams.requireUnspent(payload);
       RequestOptions options = withPrincipal(requestOptions, origin);
-      return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, callPath, origin)
-          : state.parts().requests().request(partition, payload, options, callPath, origin);
+      return SentRequest.isObserved(interceptors) ? requestObserved(partition, payload, options, callStack, origin)
+          : state.parts().requests().request(partition, payload, options, callStack, origin);
     } catch (Throwable e) {
       return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
     }
@@ -229,7 +229,7 @@ public final class ClusterClient {
 
   /** Sends a request within a span, and through the interceptors. */
   private Future<Payload> requestObserved(String partition, Payload payload, RequestOptions given,
-      List<String> callPath, CallOrigin origin) {
+      List<String> callStack, CallOrigin origin) {
     ClientState.Parts parts = state.parts();
     Payload own = payload == null ? Payload.of(null) : PayloadCopies.of(payload);
     PayloadCopies.replaceHeaders(own, given.getHeaders());
@@ -239,7 +239,7 @@ public final class ClusterClient {
     Deadline deadline = Deadline.after(state.ticker(), options.getTimeoutMs());
     return new SentRequest(parts.vertx(), target, own, given.getPrincipal()).send(interceptors, deadline, timeoutMs -> {
       try {
-        return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), callPath, origin);
+        return state.parts().requests().request(partition, own, options.setTimeoutMs(timeoutMs), callStack, origin);
       } catch (Throwable e) {
         return unsent(payload, RequestClient.metIn(partition, Failures.of(e)));
       }

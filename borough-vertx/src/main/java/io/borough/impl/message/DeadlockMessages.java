@@ -66,9 +66,9 @@ public sealed interface DeadlockMessages extends RecordMessage {
   record OpenCall(String partition, @Nullable Buffer requestId, @Nullable WriteId writeId) {
     /** Returns whether a request is this call, made by a turn of the partition {@code caller}. */
     public boolean isRequest(HandlerRequest request, String caller) {
-      List<String> callPath = request.callPath();
-      return request.requestId().equals(requestId) && !callPath.isEmpty()
-          && callPath.get(callPath.size() - 1).equals(caller);
+      List<String> callStack = request.callStack();
+      return request.requestId().equals(requestId) && !callStack.isEmpty()
+          && callStack.get(callStack.size() - 1).equals(caller);
     }
   }
 }

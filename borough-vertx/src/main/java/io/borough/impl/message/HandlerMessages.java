@@ -30,7 +30,7 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param requestId the same for every attempt of the request; empty from an earlier build
    * @param named whether the caller has chosen the id, and so may have sent the request before
    * @param readsRefusals whether the caller's build reads {@link HandlerRefusal}
-   * @param callPath the partitions whose turns wait for this request, the first one first
+   * @param callStack the partitions whose turns wait for this request, the first one first
    * @param term the Raft term of the leader that the sender knew; 0 when it knew none, and from an earlier build. A
    *     request that arrives in another term may come late, after another attempt was answered
    * @param digests of the streams whose bytes the sender of a named request holds completely in memory; empty from an
@@ -41,43 +41,43 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param idleTimeoutMs how far each progress of the streams moves the deadline; 0 for a fixed deadline
    */
   record HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-      boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests, long firstOpen,
+      boolean readsRefusals, List<String> callStack, long term, List<StreamDigest> digests, long firstOpen,
       @Nullable Principal principal, long idleTimeoutMs) implements HandlerMessages {
     public HandlerRequest {
-      callPath = List.copyOf(callPath);
+      callStack = List.copyOf(callStack);
       digests = List.copyOf(digests);
     }
 
     /** A request with a fixed deadline. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests, long firstOpen,
+        boolean readsRefusals, List<String> callStack, long term, List<StreamDigest> digests, long firstOpen,
         Principal principal) {
-      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests, firstOpen,
+      this(shard, partition, payload, requestId, named, readsRefusals, callStack, term, digests, firstOpen,
           principal, 0);
     }
 
     /** A request without a principal. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests, long firstOpen) {
-      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests, firstOpen, null);
+        boolean readsRefusals, List<String> callStack, long term, List<StreamDigest> digests, long firstOpen) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callStack, term, digests, firstOpen, null);
     }
 
     /** A request without a session. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> callPath, long term, List<StreamDigest> digests) {
-      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests, 0);
+        boolean readsRefusals, List<String> callStack, long term, List<StreamDigest> digests) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callStack, term, digests, 0);
     }
 
     /** A request without digests. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> callPath, long term) {
-      this(shard, partition, payload, requestId, named, readsRefusals, callPath, term, List.of());
+        boolean readsRefusals, List<String> callStack, long term) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callStack, term, List.of());
     }
 
     /** A request whose sender knows no leader. */
     public HandlerRequest(ShardId shard, String partition, PayloadParts payload, Buffer requestId, boolean named,
-        boolean readsRefusals, List<String> callPath) {
-      this(shard, partition, payload, requestId, named, readsRefusals, callPath, 0);
+        boolean readsRefusals, List<String> callStack) {
+      this(shard, partition, payload, requestId, named, readsRefusals, callStack, 0);
     }
 
     @Override
@@ -85,8 +85,8 @@ public sealed interface HandlerMessages extends RecordMessage {
       wire.message(shard).text(partition).message(payload).bytes(requestId).bool(named).bool(readsRefusals);
       boolean followsDigests = firstOpen != 0 || principal != null || idleTimeoutMs != 0;
       boolean followsTerm = !digests.isEmpty() || followsDigests;
-      if (!callPath.isEmpty() || term != 0 || followsTerm) {
-        wire.list(callPath, WireWriter::text);
+      if (!callStack.isEmpty() || term != 0 || followsTerm) {
+        wire.list(callStack, WireWriter::text);
       }
       if (term != 0 || followsTerm) {
         wire.int64(term);
@@ -119,7 +119,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       for (StreamDigest digest : digests) {
         bytes += StorageMessages.ITEM_BYTES + digest.name().length() + digest.sha256().length();
       }
-      for (String waiting : callPath) {
+      for (String waiting : callStack) {
         bytes += StorageMessages.ITEM_BYTES + waiting.length();
       }
       return (int) Math.min(Integer.MAX_VALUE, bytes);
@@ -133,7 +133,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       UUID id = ids.get();
       Buffer made = Buffer.buffer(17).appendByte((byte) 0).appendLong(id.getMostSignificantBits())
           .appendLong(id.getLeastSignificantBits());
-      return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, callPath, term, List.of(), 0,
+      return new HandlerRequest(shard, partition, payload, made, false, readsRefusals, callStack, term, List.of(), 0,
           principal, idleTimeoutMs);
     }
 
@@ -144,7 +144,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       Buffer requestId = wire.remaining() == 0 ? Buffer.buffer() : wire.buffer();
       boolean named = wire.remaining() > 0 && wire.bool();
       boolean readsRefusals = wire.remaining() > 0 && wire.bool();
-      List<String> callPath = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
+      List<String> callStack = wire.remaining() == 0 ? List.of() : wire.list(WireReader::text);
       long term = wire.remaining() == 0 ? 0 : wire.int64();
       List<StreamDigest> digests = wire.remaining() == 0 ? List.of() : wire.list(StreamDigest::readFrom);
       long firstOpen = wire.remaining() == 0 ? 0 : wire.int64();
@@ -152,7 +152,7 @@ public sealed interface HandlerMessages extends RecordMessage {
       String claims = name == null ? null : wire.text();
       long idleTimeoutMs = wire.remaining() == 0 ? 0 : wire.int64();
       Principal principal = name == null || name.isEmpty() && idleTimeoutMs != 0 ? null : principalOf(name, claims);
-      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, callPath, term, digests,
+      return new HandlerRequest(shard, partition, payload, requestId, named, readsRefusals, callStack, term, digests,
           firstOpen, principal, idleTimeoutMs);
     }
 

@@ -67,7 +67,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   private final PartitionCalls partition;
   private final Payload payload;
   private final List<Overlay> writes;
-  private final List<String> callPath;
+  private final List<String> callStack;
   private final OpenOperations operations = new OpenOperations();
   private Consumer<Object> discard = unused -> { };
   private StoredReads storedReads; // null outside of the test kit
@@ -109,7 +109,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   public ReadableData(LocalPartition partition, LeaderHint leader, Payload payload, Inbound<?> inbound,
       HandlerRequest request, List<Overlay> writes) {
     super(partition.callers(), inbound, request);
-    this.callPath = request == null ? List.of() : request.callPath();
+    this.callStack = request == null ? List.of() : request.callStack();
     this.awaitedBy = request;
     this.cluster = partition.cluster();
     this.leader = leader;
@@ -121,7 +121,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   /** Creates data with the call, the time and the revision of the model. */
   ReadableData(ReadableData model, Payload payload, List<Overlay> writes) {
     super(model);
-    this.callPath = model.callPath;
+    this.callStack = model.callStack;
     this.served = model.served;
     this.ownContext = model.ownContext == null ? null : Contexts.copy(model.ownContext);
     this.awaitedBy = model.awaitedBy;
@@ -341,7 +341,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   public Future<Payload> request(String otherPartition, Payload request, RequestOptions options) {
     List<String> waiting = new ArrayList<>();
     if (!hasEnded()) { // otherwise nothing waits any more, as when a turn's commit is told to others
-      waiting.addAll(callPath);
+      waiting.addAll(callStack);
       waiting.add(partition.name());
     }
     if (waiting.contains(otherPartition) || waiting.size() > MAX_CALL_DEPTH) {

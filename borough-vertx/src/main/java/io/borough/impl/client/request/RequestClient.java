@@ -75,10 +75,10 @@ public final class RequestClient {
   /**
    * Does what {@link io.borough.Borough#request(String, Payload, RequestOptions)} says.
    *
-   * @param callPath the partitions whose turns wait for the reply
+   * @param callStack the partitions whose turns wait for the reply
    * @param origin the turn that sends the request, or null
    */
-  public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> callPath,
+  public Future<Payload> request(String partition, Payload payload, RequestOptions options, List<String> callStack,
       CallOrigin origin) {
     String named = options.getRequestId();
     if (!named.isEmpty() && !RequestIds.isValid(named)) {
@@ -95,7 +95,7 @@ public final class RequestClient {
     long longestMs = options.getIdleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : timeoutMs; // of a turn
     RequestSession.Numbered turn = policy == RetryPolicy.TURN && named.isEmpty() ? turns.begin(longestMs) : null;
     Buffer requestId = turn != null ? turn.id().toBuffer() : named.isEmpty() ? nextId() : Buffer.buffer(named);
-    Sending sending = new Sending(partition, sent, requestId, turn, options, callPath);
+    Sending sending = new Sending(partition, sent, requestId, turn, options, callStack);
     if (origin == null) {
       return send(sending, policy, timeoutMs);
     }
@@ -166,7 +166,7 @@ public final class RequestClient {
     private final boolean named;
     private final boolean read;
     private final Principal principal; // null for nobody
-    private final List<String> callPath;
+    private final List<String> callStack;
     private final List<StreamDigest> digests;
     private final OfferedStreams offered; // null without streams
     private final long idleMs;
@@ -177,11 +177,11 @@ public final class RequestClient {
     private BusId receiver; // of the last attempt
 
     Sending(String partition, Payload payload, Buffer requestId, RequestSession.Numbered turn, RequestOptions options,
-        List<String> callPath) {
+        List<String> callStack) {
       this.turn = turn;
       this.read = options.isRead();
       this.principal = options.getPrincipal();
-      this.callPath = callPath;
+      this.callStack = callStack;
       this.partition = partition;
       this.payload = payload;
       this.requestId = requestId;
@@ -235,7 +235,7 @@ public final class RequestClient {
         parts = streams.add(offered.offerTo(busId, idle), parts);
       }
       LeaderHint leader = router.routes().leaderOf(shard);
-      HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, callPath,
+      HandlerRequest request = new HandlerRequest(shard, partition, parts, requestId, named, true, callStack,
           leader == null ? 0 : leader.term(), digests, turn == null ? 0 : turn.firstOpen(), principal,
           moves ? idleMs : 0);
       return read ? new ReadTurnRequest(request) : request;
