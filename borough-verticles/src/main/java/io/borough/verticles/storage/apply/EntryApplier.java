@@ -100,7 +100,7 @@ public final class EntryApplier {
   public static LogEntry decode(ShardId shard, long index, byte[] entry) {
     try {
       LogEntry decoded = LogEntry.of(entry);
-      if (decoded instanceof LogEntry.Malformed || decoded.commands().stream().anyMatch(EncodedCommand::isMalformed)) {
+      if (hasMalformedPart(decoded)) {
         LOG.warn("shard {}: entry {} is undamaged, but its leader wrote something into it that no replica can read; "
             + "every replica refuses that and goes on", shard, index);
       }
@@ -110,6 +110,15 @@ public final class EntryApplier {
     } catch (RejectedException e) { // a later version reads it, and the store is intact until then
       throw ErrorCode.STORAGE_FAILED.failure("entry " + index + " of shard " + shard + ": " + e.getMessage(), e);
     }
+  }
+
+  private static boolean hasMalformedPart(LogEntry entry) {
+    for (EncodedCommand command : entry.commands()) {
+      if (command.isMalformed()) {
+        return true;
+      }
+    }
+    return entry instanceof LogEntry.Malformed;
   }
 
   /**
