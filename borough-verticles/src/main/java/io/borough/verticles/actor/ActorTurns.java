@@ -36,6 +36,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -114,7 +115,9 @@ final class ActorTurns {
     OpenPipeline open = pipeline.current();
     TurnData turn = data.ofTurn(open.leader(), call.request(), call.receive(called), open.pending());
     Future<Payload> reply = call.runTurn(called, turn, () -> called.call(turn, actor -> actor.turn(turn)));
-    return reply.succeeded() ? endTurn(call, turn, reply) : reply.transform(done -> endTurn(call, turn, done));
+    // The end of a stream may have begun this turn on another call's context, whose locals a codec must not see.
+    return reply.succeeded() && Vertx.currentContext() == shared.context() ? endTurn(call, turn, reply)
+        : reply.transform(done -> endTurn(call, turn, done));
   }
 
   private Future<Void> endTurn(ActorCall call, TurnData turn, AsyncResult<Payload> reply) {

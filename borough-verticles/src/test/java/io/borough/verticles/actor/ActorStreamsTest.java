@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.verticles.actor.ActorNode.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
@@ -22,6 +23,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.actor.reply.StoredReply;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -49,12 +51,23 @@ class ActorStreamsTest {
   private final AtomicInteger rooms = new AtomicInteger();
   private final Queue<Promise<Void>> held = new ConcurrentLinkedQueue<>(); // of slow turns and reads
   private final Promise<Payload> told = Promise.promise();
+  private volatile Room room; // the last one
   private ActorNode node;
+
+  /** A body whose encoding names the context on which it was encoded. */
+  public record Witness(int context) {
+    @Override
+    public int context() {
+      return System.identityHashCode(Vertx.currentContext());
+    }
+  }
 
   private final class Room extends PartitionActor {
     private final Subscribers<Buffer> members = new Subscribers<>();
+    private final Context created = Vertx.currentContext();
 
     Room() {
+      room = this;
       rooms.incrementAndGet();
     }
 
@@ -81,6 +94,8 @@ class ActorStreamsTest {
           return Future.succeededFuture();
         case "ask a":
           return turn.request("actor-a", Payload.of("hello"), new RequestOptions());
+        case "witness":
+          return Future.succeededFuture(Payload.of(new Witness(0)));
         case "fail":
           return Future.failedFuture("on purpose");
         default:
@@ -244,6 +259,27 @@ class ActorStreamsTest {
     Awaitility.await().until(ended.get(1)::isComplete);
     assertThat(((BoroughException) ended.get(1).cause()).code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(ended.get(0).isComplete()).isFalse();
+  }
+
+  /** The end of a stream may start a queued turn, and the stream's context has the locals of another caller. */
+  @Test
+  void aReplyIsNotEncodedOnTheContextOfAStreamThatHasJustEnded() {
+    node.freezeTime();
+    Object usual = node.answered(node.turn("witness")).body();
+    Member member = join("join");
+    node.answered(node.turn("hello"));
+    take(member.heard);
+    node.turn("slow");
+    Promise<Void> slow = take(held);
+    Future<Payload> queued = node.turn("witness");
+    Awaitility.await().until(() -> node.metric("turns.waiting") == 1);
+
+    room.created.runOnContext(now -> {
+      slow.complete();
+      catchThrowable(() -> room.members.publish(null)); // fails the stream before the task of the queued turn runs
+    });
+
+    assertThat(node.answered(queued).<Object>body()).isEqualTo(usual);
   }
 
   @Test
