@@ -49,7 +49,7 @@ final class WritePipeline {
     this.order = new CommitOrder(shared.context(), proceed);
   }
 
-  /** Takes a transition. No other method changes the state. */
+  /** Takes a transition. No other method changes the state. An event without a row is a bug, and changes nothing. */
   private void on(Event event) {
     assert shared.isOnThread();
     Transition transition = state.on(event);
