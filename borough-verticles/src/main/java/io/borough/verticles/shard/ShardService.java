@@ -206,7 +206,6 @@ public final class ShardService implements MetricSource {
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
     tasks = new TaskDriver(messenger, peers, routes, functions, scheduler, eventLoop, pollMs, setup);
     duties = duties(electionTimeoutMs);
-    messenger.gatherWhile(resources.load()::isSaturated);
   }
 
   /** Begins the polls. */

@@ -7,7 +7,6 @@ import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -75,11 +74,4 @@ public interface Messenger {
    * Calls back on the current context when a node has left the bus or fallen silent; calls to it have failed by then.
    */
   void onPeerLost(Handler<BusId> handler);
-
-  /**
-   * Allows frequent requests to actors to wait a moment, so that they share frames.
-   *
-   * @param isSaturated whether this node's processors have hardly any idle time; any thread may call it
-   */
-  default void gatherWhile(BooleanSupplier isSaturated) {}
 }

@@ -29,7 +29,7 @@ public final class WriteLoad {
   private final DoubleSupplier processors;
   private final Executor workers;
   private final Ticker ticker;
-  private volatile long periodStartNanos;
+  private long periodStartNanos;
   private long writeNanos; // the sum of the times for which the period's writes were in flight
   private boolean manyWrites; // in the last period
   private volatile double usedProcessors; // 0 without many writes
@@ -74,12 +74,9 @@ public final class WriteLoad {
     return manyWrites && usedProcessors >= BUSY_PROCESSORS;
   }
 
-  /**
-   * Returns whether the processors have hardly any idle time, which is known only with many writes. Only an applied
-   * entry ends a period, so a reading lapses when the entries stop. Any thread.
-   */
-  public boolean isSaturated() {
-    return usedProcessors >= SATURATED_PROCESSORS && ticker.nanos() - periodStartNanos < 2 * PERIOD_NANOS;
+  /** Returns whether the processors have hardly any idle time. It is known only while many writes are in flight. */
+  boolean isSaturated() {
+    return usedProcessors >= SATURATED_PROCESSORS;
   }
 
   private void readProcessors() {

@@ -179,15 +179,6 @@ class EntryGatheringTest {
   }
 
   @Test
-  void aNodeWhoseWritesHaveStoppedIsNotSaturated() {
-    becomeBusy();
-    assertThat(load.isSaturated()).isTrue();
-
-    pass(500);
-    assertThat(load.isSaturated()).isFalse();
-  }
-
-  @Test
   void writesDoNotProlongTheWaitWhileProcessorsHaveIdleTime() {
     processors = 0.9;
     beginWait();

@@ -32,7 +32,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -155,11 +154,6 @@ public final class FrameMessenger implements Messenger {
   /** Sets the check whether a bus id is of a node of this cluster; it is called on the messenger's event loop. */
   public void memberCheck(Predicate<BusId> known) {
     connections.memberCheck(known);
-  }
-
-  @Override
-  public void gatherWhile(BooleanSupplier isSaturated) {
-    connections.gatherWhile(isSaturated);
   }
 
   @Override

@@ -28,8 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Fills one frame per tick for each lane of each node and sends it. A frame that has only requests which
- * {@linkplain FrameGathering wait} leaves with the next other message, when it is full, or when their wait ends.
+ * Fills one frame per tick for each lane of each node and sends it.
  *
  * <p>Thread: the messenger's. A sent frame waits in the carrier until the socket accepts it. The waiting bytes are
  * bounded here, because the carriers have no bound: messages for each lane, and answers for each node. On the event bus
@@ -48,8 +47,6 @@ final class FrameSender {
   private final long maxOneWayBytes;
   private final Ticker ticker;
   private final Set<PeerLane> filling = new LinkedHashSet<>(); // those with a frame that is not sent yet
-  private final Set<PeerLane> held = new LinkedHashSet<>(); // those whose frames a timer sends at the latest
-  private final FrameGathering gathering = new FrameGathering();
   private final Set<PeerLane> cutOff = new LinkedHashSet<>();
 
   FrameSender(Context context, ConnectionTable table, ClientBacklog backlog, PendingCalls pending,
@@ -63,10 +60,6 @@ final class FrameSender {
     maxOutboxBytes = options.getMaxOutboxBytes();
     // the credit of all streams, and twice the bound of calls
     maxOneWayBytes = 2 * maxOutboxBytes + options.getPeerBudgetBytes() + options.getMaxStreams() * LEAST_WINDOW;
-  }
-
-  FrameGathering gathering() {
-    return gathering;
   }
 
   void request(PendingCalls.Call call, WireMessage message) {
@@ -83,12 +76,10 @@ final class FrameSender {
       call.fail(ErrorCode.OVERLOADED.failure(lane.outboxBytes() + " bytes wait to be sent to " + call.busId));
       return;
     }
-    long nowNanos = ticker.nanos();
-    long remainingMs = (call.deadlineNanos - nowNanos + 999_999) / 1_000_000;
+    long remainingMs = (call.deadlineNanos - ticker.nanos() + 999_999) / 1_000_000;
     try {
       refuseOwn(message);
-      boolean waits = MessageType.of(message) == MessageType.HANDLER_REQUEST && gathering.waits(nowNanos);
-      (waits ? heldFrame(lane) : frame(lane)).call(call.id, Math.max(1, remainingMs), message);
+      frame(lane).call(call.id, Math.max(1, remainingMs), message);
       call.sent(lane, lane.linkId(), lane.seq());
     } catch (RuntimeException e) {
       call.fail(Failures.of(e));
@@ -240,7 +231,7 @@ final class FrameSender {
     return backlog.processOf(lane.link().busId(), table.nodes());
   }
 
-  /** Sends every frame that is being filled, except those that wait. */
+  /** Sends every frame that is being filled. */
   void flushAll() {
     while (!filling.isEmpty()) {
       flush(filling.iterator().next());
@@ -274,18 +265,6 @@ final class FrameSender {
 
   private FrameWriter frame(PeerLane lane) {
     filling.add(lane);
-    return lane.frame();
-  }
-
-  private FrameWriter heldFrame(PeerLane lane) {
-    if (held.isEmpty()) {
-      context.owner().setTimer(FrameGathering.WAIT_MS, due -> {
-        held.stream().filter(PeerLane::hasFrame).forEach(filling::add);
-        held.clear();
-        flushAll();
-      });
-    }
-    held.add(lane);
     return lane.frame();
   }
 

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -125,10 +124,6 @@ final class PeerConnections {
 
   void addDataNode(BusId peer) {
     tasks.add(() -> backlog.addDataNode(peer));
-  }
-
-  void gatherWhile(BooleanSupplier isSaturated) {
-    sender.gathering().gatherWhile(isSaturated);
   }
 
   void memberCheck(Predicate<BusId> known) {
