@@ -17,6 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
  * <p>What these tasks send on is gathered too: the receivers are {@linkplain #wake woken} after the last task.
  * Otherwise a receiver would wake for each message, and send a frame for each reply.
  *
+ * <p>It serves bursts of turns in many partitions, whose hand-overs between threads {@code HandOversTest} counts.
+ *
  * <p>Thread: the one that adds the tasks, which must call {@link #flush} before it hands the same loops anything else.
  */
 public final class TaskBatch {

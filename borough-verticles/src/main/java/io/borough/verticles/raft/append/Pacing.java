@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
  * the place of a slower one. While a reply is late, another follower is prompt too. An entry after a pause goes to all.
  * A wrong decision delays a commit by the time of one batch, and affects nothing else.
  *
+ * <p>It serves low rates, at which few writes share the cost of an entry.
+ *
  * <p>Thread: any. Times are monotonic nanoseconds.
  */
 final class Pacing {

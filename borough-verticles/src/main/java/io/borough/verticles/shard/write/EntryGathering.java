@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * that has come, and the wait may be {@value #SATURATED_FACTOR} times as long. It still ends early when all callers
  * wait for the entries of other shards, because no write comes then.
  *
+ * <p>It serves hundreds of concurrent writes, and saves processor time.
+ *
  * <p>Thread: the event loop.
  *
  * @see "docs/internals/decisions/0003-group-commit.md"

@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
  * and the round trip to a majority must be half of the last one's time. The entries are then spread over that time,
  * because one that followed at once would carry only the second write of a burst.
  *
+ * <p>It serves moderate rates between distant nodes, where it spends processor time to lower the latency.
+ *
  * <p>Thread: the event loop, except {@link #isNetworkSlow}.
  *
  * @see "docs/internals/decisions/0003-group-commit.md"
