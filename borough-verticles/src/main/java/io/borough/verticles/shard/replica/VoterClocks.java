@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
  * What the clocks of the other voters said last, for all groups of this node. Asks before this node leads anything, so
  * that a new leader can set its clock at once.
  *
- * <p>A clock is kept as its distance from this node's even clock, which stays right for as long as both run: also that
- * of a voter that has died. Thread: the event loop asks, and any thread may read the clocks. Bound: the peers of the
- * open groups.
+ * <p>A clock is kept as its distance from this node's monotonic clock, which stays right for as long as both run: also
+ * that of a voter that has died. Thread: the event loop asks, and any thread may read the clocks. Bound: the peers of
+ * the open groups.
  */
 public final class VoterClocks {
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);

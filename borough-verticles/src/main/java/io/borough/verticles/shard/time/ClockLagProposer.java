@@ -1,5 +1,8 @@
 package io.borough.verticles.shard.time;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.chore.Chores;
 import io.borough.verticles.entry.LogEntry;
@@ -32,6 +35,7 @@ public final class ClockLagProposer {
 
   private final FeatureLevel features;
   private final Chores<LedShard> proposing = new Chores<>();
+  private final OwnerThread owner = new OwnerThread();
 
   public ClockLagProposer(FeatureLevel features) {
     this.features = features;
@@ -50,9 +54,11 @@ public final class ClockLagProposer {
    */
   public static boolean isUnrecorded(LedShard shard) {
     Long lagMs = shard.clockLagMs();
-    long saidMs = shard.appliedClockLagMs();
-    return lagMs != null
-        && lagMs - (LogEntry.isUnknownLag(lagMs) ? saidMs : LogEntry.timersMs(0, saidMs)) >= MAX_UNRECORDED_MS;
+    return lagMs != null && isUnrecorded(shard.appliedClockLagMs(), lagMs);
+  }
+
+  private static boolean isUnrecorded(long saidMs, long lagMs) {
+    return lagMs - (LogEntry.isUnknownLag(lagMs) ? saidMs : LogEntry.timersMs(0, saidMs)) >= MAX_UNRECORDED_MS;
   }
 
   /**
@@ -67,12 +73,21 @@ public final class ClockLagProposer {
 
   /** Proposes the lag of a shard's clock, if this node leads the shard and the log says another one. */
   public void poll(LedShard shard) {
+    assert owner.isCurrent();
     int level = features.level();
     if (level < FeatureLevel.ENTRY_KINDS || !shard.mayPropose() || proposing.isRunning(shard)) {
       return;
     }
     Long lagMs = shard.clockLagMs();
-    if (lagMs != null && isWrong(shard.appliedClockLagMs(), lagMs)) {
+    if (lagMs == null) {
+      return;
+    }
+    long saidMs = shard.appliedClockLagMs();
+    boolean proposes = isWrong(saidMs, lagMs);
+    assert proposes || !isUnrecorded(saidMs, lagMs)
+        || broken("writes wait for the lag " + lagMs + ", which is not proposed in place of " + saidMs);
+    assert !isWrong(lagMs, lagMs) || broken("the lag " + lagMs + " would be proposed for ever");
+    if (proposes) {
       proposing.run(shard, () -> Future.<Void>future(ended ->
               shard.propose(timeMs -> LogEntry.setClockLag(level, timeMs, lagMs), ended::complete)))
           .onFailure(cause -> LOG.error("A shard cannot propose the lag of its clock", cause));

@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.options.RaftOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class DueAlarm<Q> {
   private final Scheduler scheduler;
   private final long pollMs;
   private final Map<Q, Long> plannedMs = new LinkedHashMap<>(); // the earliest time for which a timer is set
+  private final OwnerThread owner = new OwnerThread();
 
   public DueAlarm(Scheduler scheduler, long pollMs) {
     this.scheduler = scheduler;
@@ -35,6 +37,7 @@ public final class DueAlarm<Q> {
    * @param askAgain called when the work should have become due, if that is before the next poll
    */
   public boolean isDue(Q queue, long dueMs, long nowMs, Runnable askAgain) {
+    assert owner.isCurrent();
     if (dueMs > nowMs && dueMs <= nowMs + pollMs && dueMs < plannedMs.getOrDefault(queue, Long.MAX_VALUE)) {
       plannedMs.put(queue, dueMs);
       scheduler.after(dueMs - nowMs, () -> {

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.time;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
@@ -236,6 +238,8 @@ final class DueTimerQueue {
     } while (!mayBegin(line));
     retries -= line == refused ? 1 : 0;
     Backlog backlog = line.remove();
+    assert backlog.ready && backlog.taken == 0 && !backlog.timers.isEmpty()
+        || broken("a partition begins a batch with " + backlog.taken + " open timers of " + backlog.timers.size());
     List<DueTimer> batch = new ArrayList<>();
     while (batch.size() < (line == refused ? 1 : limit) && !backlog.timers.isEmpty()) {
       batch.add(backlog.timers.pollFirst());
@@ -253,7 +257,7 @@ final class DueTimerQueue {
    * @param left those of its timers that have to be fired again
    */
   void ended(List<DueTimer> batch, List<DueTimer> left) {
-    Backlog backlog = backlogs.get(batch.get(0).partition());
+    Backlog backlog = backlogOf(batch);
     for (DueTimer timer : batch) {
       if (backlog.timers.remove(timer)) { // it was read again meanwhile: the store knows whether its turn has set it
         backlog.addUnread(new TimerRange(timer, timer));
@@ -267,7 +271,7 @@ final class DueTimerQueue {
 
   /** Ends a partition's batch of which no timer has an outcome. */
   void refused(List<DueTimer> batch) {
-    Backlog backlog = backlogs.get(batch.get(0).partition());
+    Backlog backlog = backlogOf(batch);
     backlog.timers.addAll(batch);
     backlog.taken = 0;
     if (++backlog.refusals % Probes.limit("the refused batches between two reads", REFUSALS_PER_READ, 1) == 0) {
@@ -275,5 +279,12 @@ final class DueTimerQueue {
       backlog.timers.clear();
     }
     file(backlog);
+  }
+
+  private Backlog backlogOf(List<DueTimer> batch) {
+    Backlog backlog = backlogs.get(batch.get(0).partition());
+    assert backlog != null && backlog.taken == batch.size() && !backlog.ready
+        || broken("a batch of " + batch.size() + " timers ends in shard " + shard + ", but is not open");
+    return backlog;
   }
 }

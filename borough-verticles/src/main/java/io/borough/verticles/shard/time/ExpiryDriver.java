@@ -1,6 +1,9 @@
 package io.borough.verticles.shard.time;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.Scheduler;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.verticles.entry.LogEntry;
@@ -49,6 +52,7 @@ public final class ExpiryDriver {
   private final FeatureLevel features;
   private final DueAlarm<LedShard> alarm;
   private final Set<LedShard> busy = new LinkedHashSet<>(); // with an entry in flight, or in the pause after it
+  private final OwnerThread owner = new OwnerThread();
 
   /**
    * Creates a driver.
@@ -74,6 +78,7 @@ public final class ExpiryDriver {
   }
 
   private void proceed(LedShard shard, Pace pace) {
+    assert owner.isCurrent();
     long dueMs = busy.contains(shard) ? ShardStore.NEVER : dueMs(shard);
     if (dueMs != ShardStore.NEVER && alarm.isDue(shard, dueMs, shard.clockMs(), () -> poll(shard))) {
       propose(shard, shard.isExpiring() ? Pace.fastest() : pace);
@@ -82,6 +87,9 @@ public final class ExpiryDriver {
 
   private void propose(LedShard shard, Pace pace) {
     int level = features.level();
+    assert !busy.contains(shard) || broken("shard " + shard.shard() + " gets a second entry of expiry at once");
+    assert pace.limit() > 0 && pace.limit() <= LAST_LIMIT && pace.pauseMs() >= SHORTEST_PAUSE_MS
+        || broken("expiry runs beyond its bounds, at " + pace);
     busy.add(shard);
     shard.propose(timeMs -> LogEntry.expire(level, timeMs, pace.limit()), () -> {
       Pace next = shard.nextExpiryMs() <= shard.clockMs() ? pace.faster() : Pace.first();

@@ -1,5 +1,7 @@
 package io.borough.verticles.shard.time;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.impl.async.NodeClock;
 
 /**
@@ -10,12 +12,12 @@ import io.borough.impl.async.NodeClock;
  * <p>Threads: one at a time calls {@link #heard}; any thread may read.
  */
 public final class ReplicaClock {
-  /** How much faster or slower than the machine's even clock a log's clock may run. */
+  /** How much faster or slower than the machine's monotonic clock a log's clock may run. */
   static final double MAX_SLEW = 0.01;
 
   private static final double MS = 1_000_000;
 
-  /** A time of the log's clock and when it was, by the machine's even clock. */
+  /** A time of the log's clock and when it was, by the machine's monotonic clock. */
   record Reading(double ms, long nanos) {
     /** Returns the time to which the clock goes on at the least. */
     double earliest(long nowNanos) {
@@ -25,18 +27,17 @@ public final class ReplicaClock {
     /**
      * Returns a later reading, which is as near to a wanted time as the clock may have gone since this one.
      *
-     * @param wantedMs null when no time is wanted: then the clock runs evenly
+     * @param wantedMs null when no time is wanted: then the clock runs with the monotonic one
      */
     Reading towards(Long wantedMs, long nowNanos) {
-      double even = (nowNanos - nanos) / MS;
-      double latest = ms + (1 + MAX_SLEW) * even;
-      double next = wantedMs == null ? ms + even : Math.max(earliest(nowNanos), Math.min(latest, wantedMs));
+      double passedMs = (nowNanos - nanos) / MS;
+      double latest = ms + (1 + MAX_SLEW) * passedMs;
+      double next = wantedMs == null ? ms + passedMs : Math.max(earliest(nowNanos), Math.min(latest, wantedMs));
       return new Reading(next, nowNanos);
     }
   }
 
   private final NodeClock node;
-  private long timeMs; // the latest time of any entry
   private volatile Reading reading; // null while no entry had a time
   private volatile boolean current;
 
@@ -51,11 +52,16 @@ public final class ReplicaClock {
    *     the time of day
    */
   public void heard(long nextMs, boolean isNew) {
-    if (nextMs > timeMs) { // it stands still in entries of a leader that does not know the time
-      timeMs = nextMs;
+    Reading last = reading;
+    boolean wasCurrent = current;
+    if (nextMs > (last == null ? 0 : last.ms())) { // the time stands still in the entries of an unset clock
       reading = new Reading(nextMs, node.nanos());
       current |= isNew;
     }
+    assert reading == last || reading.ms() > (last == null ? 0 : last.ms())
+        || broken("a replica's clock goes from " + last + " to " + reading);
+    assert current == (wasCurrent || isNew && reading != last)
+        || broken("a replica's clock must be current exactly from its first new time on");
   }
 
   /** Returns the last reading, or null when no entry of the log had a time. */

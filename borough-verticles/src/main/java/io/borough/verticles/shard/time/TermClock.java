@@ -1,45 +1,38 @@
 package io.borough.verticles.shard.time;
 
+import static io.borough.impl.invariant.Invariants.broken;
+import static io.borough.verticles.shard.time.ClockState.SYNCED;
+
 import io.borough.impl.async.NodeClock;
 import io.borough.verticles.entry.EntryDate;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.shard.time.ClockRules.Start;
+import io.borough.verticles.shard.time.ClockState.Event;
 import io.borough.verticles.shard.time.ReplicaClock.Reading;
-import java.util.Collections;
 import java.util.List;
-import java.util.LongSummaryStatistics;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clock of a shard's log as its leader continues it: the time that the leader writes into each entry, by which
- * entries and sessions expire on every replica. Wrong clocks of single machines do not move it, nor do changes of
- * leader.
+ * A shard's time, as its leader tells it.
  *
- * <p>What holds for the times that leaders write into a log:
+ * <p>All replicas must expire the same values, so the leader writes a time into each entry. Its wall clock will not do:
+ * one step of an hour would delete an hour's values for good. So this <i>log clock</i> continues from the last entry by
+ * the monotonic clock, and approaches the median of the voters' wall clocks by one percent at most.
  *
- * <ol>
- *   <li>Between any two entries the clock goes on by the time that has passed, and at most one percent more. It follows
- *       the median of the voters' clocks only within that percent. So nothing expires early, however wrong they are.
- *   <li>A new leader goes on from the last entry that it has applied, as if it had led before. The time since then it
- *       has from its machine's even clock. If the replica applied that entry late, with the next heartbeat or because
- *       it had been down, the clock is behind by as much: what expires lives longer.
- *   <li>Only a replica that has applied no entry since it was opened asks for the time of day, as after a night
- *       without a cluster: it adds what has passed by the median of the voters' clocks. The log says how far its clock
- *       was behind that median ({@link io.borough.verticles.entry.LogEntry.SetClockLag}), so that this error is not
- *       taken for time that has passed. Neither the lag nor the median is exact, so the leader withholds up to
- *       {@link #START_ERROR_MS} if an entry could otherwise expire early.
- *   <li>When no majority agrees on the time of day, the clock goes on without it after a while. Then what expires lives
- *       longer by the time for which all replicas were down. A leader that has not obtained the time of day in its term
- *       says in the log that the lag is unknown, and how large it is at most.
- *   <li>If a majority's clocks are only seconds apart, the true time is between them. The log then says the lag behind
- *       the latest, from which delays begin, and timers run by the {@linkplain #earliestMs earliest}.
- * </ol>
+ * <p>Such a clock can be far behind the time of day, which timers need. So the leader measures that <i>lag</i>, and
+ * {@link ClockLagProposer} records it in the log. Timers run by the log clock plus the lag. After a restart, which no
+ * monotonic clock survives, the log clock starts at the median minus the lag.
  *
- * <p>Any thread.
+ * <p>A new leader may have no median, and must serve nevertheless. {@link ClockState} names what it knows,
+ * {@link ClockRules} decides what it does meanwhile, and {@link ClockInvariants} checks the answers. The page
+ * {@code docs/internals/clock.md} has the reasons and an example.
+ *
+ * <p>Thread: any, under this object's lock. The clock has no timer: a call brings it up to date, and a call with
+ * another term than the last one starts it again.
  */
 public final class TermClock {
-  /** Tells what this node knows of the voters' clocks. */
+  /** Tells what this node knows of the voters' wall clocks. */
   public interface Voters {
     /** Returns the median, or null while no majority agrees. */
     Long medianMs();
@@ -51,265 +44,297 @@ public final class TermClock {
     int count();
   }
 
-  /** How long a leader without a time waits for the voters to agree, and takes no value with a time to live. */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /** How often the log clock is steered towards the median. In between it runs at its slowest rate. */
+  static final long ADJUST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** How long such a leader lets other writes wait. With an election, that fits into the default deadline of a call. */
-  static final long WRITE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-  /** By how much an outage may seem too long: the lag that the log need not say, and a second for the median. */
-  static final long START_ERROR_MS = ClockLagProposer.MAX_UNRECORDED_MS + 1_000;
-
-  private static final long DOUBT_MS = 500; // half of what a delay may be off by; the median may need the other half
-  private static final long MAX_SPREAD_MS = 60_000; // by so much a delay may be longer, so that it need not be refused
-  private static final long ADJUST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  /**
+   * What is fixed when a term begins.
+   *
+   * @param floorMs later than all former entries, because a {@link ReplicaClock} ignores a time that stands still
+   */
+  private record Term(long number, long begunNanos, long floorMs) {}
 
   private final NodeClock node;
   private final ReplicaClock replica;
-  private final LongSupplier lagMs;
+  private final LongSupplier recordedLagMs;
   private final LongSupplier nextExpiryMs;
   private final Voters voters;
-  private long term = Long.MIN_VALUE;
-  private long leastMs; // later than all former terms: replicas do not hear an entry in which the clock stands still
+  private final TurnGuesses guesses = new TurnGuesses();
+  private final ClockInvariants invariants = new ClockInvariants();
+  private Term term = new Term(Long.MIN_VALUE, 0, 0);
+  private ClockState state = ClockState.UNSET;
+  private Reading reading; // of the log clock, once it is set
   private long withheldMs;
-  private long begunNanos;
-  private Long awaitedNanos; // when the last wait of writes for the voters began; null before the first
-  private Reading reading; // null while the clock is not set
-  private boolean blind; // whether nobody has told the time of day since the term began
-  private Long knownLagMs; // by the last median of this term; null before the first
-  private LongSummaryStatistics guesses = new LongSummaryStatistics(); // of turnMs, as distances from the even clock
-  private boolean alone; // whether writes have gone on without the voters' clocks in this term
+  private long measuredLagMs; // by the last median, once the clock is synced
+  private Term waitingTerm; // the last term that has begun a wait of writes, or null
 
   /**
    * Creates a clock.
    *
-   * @param replica what this node's replica has observed of the log's clock
-   * @param lagMs how far the log's clock was behind the voters' median, as the log last said
-   * @param nextExpiryMs when the replica's first entry expires
+   * @param replica what this node's replica has observed of the log clock
+   * @param recordedLagMs the last lag that the replica has applied
+   * @param nextExpiryMs when the replica's first value expires
    */
-  public TermClock(NodeClock node, ReplicaClock replica, LongSupplier lagMs, LongSupplier nextExpiryMs, Voters voters) {
+  public TermClock(NodeClock node, ReplicaClock replica, LongSupplier recordedLagMs, LongSupplier nextExpiryMs,
+      Voters voters) {
     this.node = node;
     this.replica = replica;
-    this.lagMs = lagMs;
+    this.recordedLagMs = recordedLagMs;
     this.nextExpiryMs = nextExpiryMs;
     this.voters = voters;
   }
 
   /**
-   * Returns the time of an entry that is proposed now, in milliseconds since 1970; 0 until the clock is set. The log's
+   * Returns the time of an entry that is proposed now, in milliseconds since 1970; 0 until the clock is set. The log
    * clock stands still in an entry with an earlier time.
    *
    * @param leaderTerm the term in which this node leads the shard; within a term the time never goes back
    */
   public synchronized long nowMs(long leaderTerm) {
-    long nanos = node.nanos();
-    if (leaderTerm != term) {
-      term = leaderTerm;
-      begunNanos = nanos;
-      blind = true;
-      knownLagMs = null;
-      alone = false;
-      withheldMs = 0;
-      reading = replica.isCurrent() ? replica.reading() : null;
-      leastMs = replica.reading() == null ? 0 : (long) replica.reading().ms() + 1;
-    }
-    if (reading == null) {
-      reading = begin(nanos);
-    } else if (nanos - reading.nanos() >= ADJUST_NANOS) {
-      reading = reading.towards(voters.medianMs(), nanos);
-    }
-    return reading == null ? 0 : Math.max(leastMs, (long) reading.earliest(nanos));
+    return advance(leaderTerm, node.nanos());
   }
 
-  /** Returns the first reading of a replica that does not know how much time has passed, or null. */
-  private Reading begin(long nanos) {
-    Reading last = replica.reading();
-    Long median = voters.medianMs();
-    if (median == null && nanos - begunNanos < PATIENCE_NANOS) {
-      return null;
-    }
-    double heardMs = last == null ? 0 : last.earliest(nanos);
-    if (median != null) {
-      double likelyMs = Math.max(heardMs, median - lagMs.getAsLong());
-      withheldMs = last == null ? 0 : (long) Math.min(likelyMs - heardMs, uncoveredErrorMs(last.ms(), likelyMs));
-      return new Reading(likelyMs - withheldMs, nanos);
-    }
-    return new Reading(last == null ? node.wallMs() : heardMs, nanos); // a log without entries may begin at any time
+  /** Returns whether the log clock runs. Until then it may jump ahead, which would end a new time to live early. */
+  public synchronized boolean isSet(long leaderTerm) {
+    advance(leaderTerm, node.nanos());
+    return state.isSet();
   }
 
-  /**
-   * Returns the part of {@link #START_ERROR_MS} that exceeds the percent by which an entry may be early. Every entry
-   * lives through the outage, and until the first expiry; but after the outage, catching up a lag uses that percent.
-   */
-  private double uncoveredErrorMs(double lastMs, double likelyMs) {
-    double fromMs = lastMs + START_ERROR_MS;
-    double coveredMs = Math.max(ReplicaClock.MAX_SLEW * (likelyMs - fromMs),
-        ReplicaClock.MAX_SLEW * (nextExpiryMs.getAsLong() - fromMs) - Math.max(0, lagMs.getAsLong()));
-    return Math.max(0, START_ERROR_MS - Math.max(0, coveredMs));
-  }
-
-  /** Returns how much of an outage the clock has not counted when it was set in the present term. */
+  /** Returns how much of an outage the log clock has left out when it was set in the present term. */
   public synchronized long withheldMs() {
     return withheldMs;
   }
 
   /**
-   * Returns whether the clock has been set in a term. Until then it may jump ahead, so that nothing may be given a time
-   * to live: it would end early.
+   * Measures how far the log clock is behind the median; null while it is not set. When the median is lost, the log
+   * clock runs with the monotonic one and so keeps its last lag, which the log may have yet to record. Before the
+   * term's first median this returns {@link ClockRules#mostLagMs}.
    */
-  public synchronized boolean isSet(long leaderTerm) {
-    return nowMs(leaderTerm) != 0;
+  public synchronized Long lagMs(long leaderTerm) {
+    long nanos = node.nanos();
+    long logMs = advance(leaderTerm, nanos);
+    return state.isSet() ? measureLag(logMs, nanos) : null;
   }
 
-  /**
-   * Returns whether the voters have not told the time of day in a term, and a clock contradicts the lag that the log
-   * says: this node's, or a later one, since this node's may have missed the same outage as the log's. The time by
-   * which timers run may then jump ahead, so that none may be set. The doubt ends after {@link #PATIENCE_NANOS}.
-   */
+  /** Returns the least that an unknown lag can be. Any majority has a correct clock, so its earliest is not ahead. */
+  public synchronized long leastLagMs(long leaderTerm) {
+    WallClocks clocks = wallClocks();
+    if (!clocks.hasMajority()) {
+      return 0;
+    }
+    long logMs = nowMs(leaderTerm);
+    long leastMs = Math.max(0, clocks.earliestMs() - logMs);
+    assert invariants.hasSurelyCome(logMs + leastMs, logMs, clocks);
+    return leastMs;
+  }
+
+  /** Measures the lag if there is a median, and returns whether that has ever succeeded in the term. */
+  public synchronized boolean hasHadMedian(long leaderTerm) {
+    lagMs(leaderTerm);
+    return state == SYNCED;
+  }
+
+  /** Returns the time up to which timers may run, or {@link Long#MAX_VALUE} once the clock is synced. */
+  public synchronized long earliestMs(long leaderTerm) {
+    long nanos = node.nanos();
+    long logMs = advance(leaderTerm, nanos);
+    if (state == SYNCED) {
+      return Long.MAX_VALUE;
+    }
+    WallClocks clocks = wallClocks();
+    long earliestMs = ClockRules.earliestMs(logMs, nanos - term.begunNanos(), clocks);
+    assert invariants.limitedTimers(earliestMs, clocks);
+    return earliestMs;
+  }
+
+  /** Returns whether no timer may be set yet, because the leader {@linkplain ClockRules#doubtsLag doubts} the lag. */
   public synchronized boolean doubtsLag(long leaderTerm) {
-    long timersMs = LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong());
-    return blind && node.nanos() - begunNanos < PATIENCE_NANOS
-        && (Math.abs(node.wallMs() - timersMs) >= DOUBT_MS || isVoterAheadOf(timersMs)) && voters.medianMs() == null;
+    return doubtsLag(leaderTerm, node.nanos());
   }
 
-  /**
-   * Returns whether a clock that is still unknown may move the time of timers ahead, which would shorten a delay. That
-   * has no time limit. Any majority has a correct clock, so the time holds if a majority has no later one. When all
-   * clocks are known and yet give no median, no majority is correct, and there is nothing to wait for.
-   */
-  public synchronized boolean mayMissOutage(long leaderTerm) {
-    return mayBeBehind(LogEntry.timersMs(nowMs(leaderTerm), lagMs.getAsLong()));
-  }
-
-  private boolean mayBeBehind(long timersMs) {
-    if (!blind) {
+  private boolean doubtsLag(long leaderTerm, long nanos) {
+    long timersMs = recordedTimersMs(advance(leaderTerm, nanos));
+    if (state == SYNCED) {
       return false;
     }
-    int known = voters.knownMs().size();
-    return known < voters.count() && (known <= voters.count() / 2 || isVoterAheadOf(timersMs))
-        && voters.medianMs() == null;
+    WallClocks clocks = wallClocks();
+    boolean doubts = ClockRules.doubtsLag(timersMs, nanos - term.begunNanos(), clocks);
+    assert invariants.doubted(doubts, timersMs, clocks);
+    return doubts;
   }
 
-  private boolean isVoterAheadOf(long timersMs) {
-    return voters.knownMs().stream().anyMatch(clockMs -> clockMs - timersMs >= DOUBT_MS);
+  /** Returns whether a late median may shorten a delay that begins now. That danger has no time limit. */
+  public synchronized boolean mayMissOutage(long leaderTerm) {
+    long timersMs = recordedTimersMs(nowMs(leaderTerm));
+    if (state == SYNCED) {
+      return false;
+    }
+    WallClocks clocks = wallClocks();
+    boolean mayMiss = ClockRules.mayMissOutage(timersMs, clocks);
+    assert invariants.judgedDelay(mayMiss, timersMs, clocks);
+    return mayMiss;
   }
 
   /**
-   * Returns the time that a turn sees: that of timers, as it will be once the lag is recorded. Until the leader knows
-   * the lag it guesses. If the log's clock {@linkplain #mayMissOutage may have missed an outage}, it takes the earliest
-   * known one, because a workflow's time never goes back from a guess that was ahead.
+   * Returns whether writes must wait for a median to date them: while the leader doubts the lag, for at most
+   * {@link ClockRules#WRITE_PATIENCE_NANOS}. Terms that begin within {@link ClockRules#PATIENCE_NANOS} share one wait,
+   * because leaders that reach no voter's clock pass the leadership around.
+   */
+  public synchronized boolean awaitsVoters(long leaderTerm) {
+    long nanos = node.nanos();
+    boolean doubts = doubtsLag(leaderTerm, nanos);
+    if (doubts && (waitingTerm == null || term.begunNanos() - waitingTerm.begunNanos() >= ClockRules.PATIENCE_NANOS)) {
+      waitingTerm = term;
+    }
+    boolean awaits = doubts && nanos - waitingTerm.begunNanos() < ClockRules.WRITE_PATIENCE_NANOS;
+    if (!awaits) {
+      on(Event.RELEASE);
+    }
+    assert invariants.judgedWrite(awaits, state);
+    return awaits;
+  }
+
+  /** Returns the {@link EntryDate} of an entry that is proposed now, which is the median if there is one. */
+  public synchronized long dateMs(long leaderTerm) {
+    Long medianMs = voters.medianMs();
+    if (medianMs != null) {
+      return medianMs;
+    }
+    long nanos = node.nanos();
+    long logMs = advance(leaderTerm, nanos);
+    long timersMs = state.isSet() ? LogEntry.timersMs(logMs, measureLag(logMs, nanos)) : term.floorMs();
+    long ownMs = node.wallMs();
+    long dateMs = switch (state) {
+      case UNSET, UNSYNCED -> EntryDate.NONE;
+      case UNSET_SELF_DATING, UNSYNCED_SELF_DATING -> Math.max(timersMs, ownMs);
+      case SYNCED -> timersMs;
+    };
+    assert invariants.dated(dateMs, timersMs, ownMs);
+    return dateMs;
+  }
+
+  /**
+   * Returns the time that a turn sees: that of timers, as it will be once the lag is recorded. Until the clock is
+   * synced that time is a {@linkplain ClockRules#guessMs guess}.
    */
   public synchronized long turnMs(long leaderTerm) {
-    long nowMs = nowMs(leaderTerm);
-    long timersMs = nowMs == 0 ? leastMs : comingTimersMs(nowMs);
-    if (knownLagMs != null) {
-      return Math.min(timersMs, dateMs(leaderTerm)); // or a rewind to before a turn's time would keep its write
+    long nanos = node.nanos();
+    long logMs = advance(leaderTerm, nanos);
+    long timersMs = state.isSet() ? comingTimersMs(logMs) : term.floorMs();
+    if (state == SYNCED) {
+      long dateMs = dateMs(leaderTerm);
+      long turnMs = Math.min(timersMs, dateMs);
+      assert turnMs <= dateMs || broken("a rewind to before the turn at " + turnMs + " keeps its write at " + dateMs);
+      return turnMs;
     }
-    long clockMs = nowMs == 0 || mayBeBehind(timersMs) ? voters.knownMs().stream().reduce(node.wallMs(), Math::min) : 0;
-    long guessMs = Math.max(timersMs, Objects.requireNonNullElse(voters.medianMs(), clockMs));
-    guesses.accept(guessMs - TimeUnit.NANOSECONDS.toMillis(node.nanos()));
+    WallClocks clocks = wallClocks();
+    long guessMs = ClockRules.guessMs(state.isSet(), timersMs, clocks);
+    guesses.add(guessMs, nanos);
+    assert invariants.guessed(guessMs, timersMs, clocks);
     return guessMs;
   }
 
   /** Returns whether a guess of {@link #turnMs} has proved wrong. It reports each guess once. */
   public synchronized boolean takeWrongGuess(long leaderTerm) {
-    if (guesses.getCount() == 0 || lagMs(leaderTerm) == null) {
+    assert invariants.keeps(guesses);
+    if (guesses.isEmpty() || lagMs(leaderTerm) == null) {
       return false;
     }
-    long rightMs = comingTimersMs(nowMs(leaderTerm)) - TimeUnit.NANOSECONDS.toMillis(node.nanos());
-    boolean wrong = rightMs - guesses.getMin() >= DOUBT_MS || guesses.getMax() - rightMs >= DOUBT_MS;
-    if (wrong || knownLagMs != null) {
-      guesses = new LongSummaryStatistics();
+    long nanos = node.nanos();
+    boolean wrong = guesses.contradict(comingTimersMs(advance(leaderTerm, nanos)), nanos);
+    if (wrong || state == SYNCED) {
+      guesses.clear();
     }
+    assert invariants.judgedGuesses(wrong, guesses);
     return wrong;
   }
 
-  private long comingTimersMs(long nowMs) {
-    long saidMs = LogEntry.timersMs(0, lagMs.getAsLong());
-    boolean unrecorded = knownLagMs != null && knownLagMs - saidMs >= ClockLagProposer.MAX_UNRECORDED_MS;
-    return nowMs + (unrecorded ? knownLagMs : saidMs);
+  synchronized ClockState state() {
+    return state;
   }
 
-  /** Returns the time up to which timers may run without a median, or {@link Long#MAX_VALUE} if there was one. */
-  public synchronized long earliestMs(long leaderTerm) {
-    long nowMs = nowMs(leaderTerm);
-    if (!blind) {
-      return Long.MAX_VALUE;
+  /** Brings the log clock up to a moment and returns its time, or 0 if it cannot be set yet. */
+  private long advance(long leaderTerm, long nanos) {
+    assert Thread.holdsLock(this) || broken("the clock is used without its lock");
+    if (leaderTerm != term.number()) {
+      beginTerm(leaderTerm, nanos);
     }
-    LongSummaryStatistics clocks = closeClocks();
-    return clocks == null ? nowMs : Math.max(nowMs, clocks.getMin());
+    if (!state.isSet()) {
+      startAfterOutage(nanos);
+    } else if (nanos - reading.nanos() >= ADJUST_NANOS) {
+      Long medianMs = voters.medianMs();
+      reading = reading.towards(medianMs, nanos);
+      assert invariants.slewed(reading, medianMs);
+    }
+    long logMs = state.isSet() ? Math.max(term.floorMs(), (long) reading.earliest(nanos)) : 0;
+    assert invariants.isIn(leaderTerm, state, withheldMs) && invariants.advanced(logMs, nanos);
+    return logMs;
   }
 
-  /** Returns the clocks of a majority if they are close, and the leader has waited in vain for a median; or null. */
-  private LongSummaryStatistics closeClocks() {
-    LongSummaryStatistics clocks = voters.knownMs().stream().mapToLong(Long::longValue).summaryStatistics();
-    return node.nanos() - begunNanos >= PATIENCE_NANOS && clocks.getCount() > voters.count() / 2
-        && clocks.getMax() - clocks.getMin() <= MAX_SPREAD_MS ? clocks : null;
+  private void beginTerm(long number, long nanos) {
+    boolean isCurrent = replica.isCurrent(); // first, because another thread applies entries
+    Reading last = replica.reading();
+    term = new Term(number, nanos, (last == null ? 0 : (long) last.ms()) + 1);
+    state = ClockState.UNSET;
+    withheldMs = 0;
+    if (isCurrent) {
+      reading = last;
+      on(Event.SET);
+    }
+    assert invariants.begunTerm(number, nanos, last, isCurrent);
   }
 
-  /**
-   * Returns whether the leader {@linkplain #doubtsLag doubts} the time by which a write would be dated, and its term
-   * began less than {@link #WRITE_PATIENCE_NANOS} ago. Terms that begin within {@link #PATIENCE_NANOS} share one wait,
-   * because leaders that reach no voter's clock pass the leadership around.
-   */
-  public synchronized boolean awaitsVoters(long leaderTerm) {
-    boolean doubts = doubtsLag(leaderTerm);
-    if (doubts && (awaitedNanos == null || begunNanos - awaitedNanos >= PATIENCE_NANOS)) {
-      awaitedNanos = begunNanos;
+  private void startAfterOutage(long nanos) {
+    Reading last = replica.reading();
+    WallClocks clocks = wallClocks();
+    long lagMs = recordedLagMs.getAsLong();
+    long expiryMs = nextExpiryMs.getAsLong();
+    Start start = ClockRules.start(last, nanos, nanos - term.begunNanos(), clocks, lagMs, expiryMs);
+    assert invariants.started(start, last, nanos, clocks, lagMs, expiryMs);
+    if (start != null) {
+      reading = new Reading(start.logMs(), nanos);
+      withheldMs = start.withheldMs();
+      on(Event.SET);
     }
-    boolean awaits = doubts && node.nanos() - awaitedNanos < WRITE_PATIENCE_NANOS;
-    alone |= blind && !awaits;
-    return awaits;
   }
 
-  /**
-   * Returns the {@link EntryDate} of an entry that is proposed now: the voters' median. A leader that has had none
-   * gives no date while writes wait for one, and then takes the later of its own clock and the log's.
-   */
-  public synchronized long dateMs(long leaderTerm) {
-    Long median = voters.medianMs();
-    if (median != null) {
-      return median;
+  private long measureLag(long logMs, long nanos) {
+    Long medianMs = voters.medianMs();
+    if (medianMs != null) {
+      measuredLagMs = medianMs - logMs;
+      on(Event.MEASURE);
     }
-    Long presentLagMs = lagMs(leaderTerm);
-    long logMs = presentLagMs == null ? leastMs : LogEntry.timersMs(nowMs(leaderTerm), presentLagMs);
-    if (!blind) {
-      return logMs;
+    assert invariants.measured(measuredLagMs, medianMs, state);
+    if (state == SYNCED) {
+      return measuredLagMs;
     }
-    return alone ? Math.max(logMs, node.wallMs()) : EntryDate.NONE;
+    WallClocks clocks = wallClocks();
+    long mostMs = ClockRules.mostLagMs(logMs, nanos - term.begunNanos(), clocks);
+    assert invariants.boundedLag(mostMs, clocks);
+    return mostMs;
   }
 
-  /**
-   * Returns how many milliseconds the clock is behind the median of the voters' clocks, or null while it is not set.
-   * When they cease to agree, the clock runs evenly and so keeps its last lag, which the log may have yet to record.
-   * Before the term's first median it is the lag behind the latest clock, which is marked as
-   * {@linkplain LogEntry#UNKNOWN_LAG_MS unknown} unless the clocks are close.
-   */
-  public synchronized Long lagMs(long leaderTerm) {
-    long nowMs = nowMs(leaderTerm);
-    Long median = voters.medianMs();
-    blind &= median == null;
-    if (nowMs == 0) {
-      return null;
-    }
-    if (median != null) {
-      knownLagMs = median - nowMs;
-    }
-    if (!blind) {
-      return knownLagMs;
-    }
-    long mostMs = voters.knownMs().stream().reduce(node.wallMs(), Math::max) - nowMs;
-    return closeClocks() == null ? LogEntry.UNKNOWN_LAG_MS + Math.max(0, mostMs) : mostMs;
+  private void on(Event event) {
+    ClockState next = state.after(event);
+    assert next != null || broken("the event " + event + " meets a clock that is " + state);
+    state = next == null ? state : next;
   }
 
-  /** Returns the least that an unknown lag can be. Any majority has a correct clock, so its earliest is not ahead. */
-  public synchronized long leastLagMs(long leaderTerm) {
-    List<Long> clocks = voters.knownMs();
-    return clocks.size() > voters.count() / 2 ? Math.max(0, Collections.min(clocks) - nowMs(leaderTerm)) : 0;
+  private long recordedTimersMs(long logMs) {
+    return LogEntry.timersMs(logMs, recordedLagMs.getAsLong());
   }
 
-  /** Returns whether the voters have told the time of day in a term. */
-  public synchronized boolean hasHadMedian(long leaderTerm) {
-    return lagMs(leaderTerm) != null && !blind;
+  /** Returns the time of timers that the next write will meet, since that write waits for an unrecorded lag. */
+  private long comingTimersMs(long logMs) {
+    long recordedMs = recordedTimersMs(logMs);
+    long measuredMs = logMs + measuredLagMs;
+    boolean isUnrecorded = state == SYNCED && measuredMs - recordedMs >= ClockLagProposer.MAX_UNRECORDED_MS;
+    long comingMs = isUnrecorded ? measuredMs : recordedMs;
+    assert invariants.foresaw(comingMs, recordedMs);
+    return comingMs;
+  }
+
+  private WallClocks wallClocks() {
+    return WallClocks.of(node.wallMs(), voters.medianMs(), voters.knownMs(), voters.count());
   }
 }

@@ -1,8 +1,11 @@
 package io.borough.verticles.shard.time;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.Timer;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.invariant.OwnerThread;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
@@ -61,6 +64,7 @@ public final class TimerDriver {
   private final DueAlarm<LedShard> alarm;
   private final Map<LedShard, ShardTimers> shards = new LinkedHashMap<>(); // whose timers are due
   private final TimerStats stats;
+  private final OwnerThread owner = new OwnerThread();
 
   /**
    * Creates a driver.
@@ -76,6 +80,7 @@ public final class TimerDriver {
 
   /** Plans the timers that are due before the next call. Those that are set meanwhile wait for that call. */
   public void poll(LedShard shard) {
+    assert owner.isCurrent();
     long nextMs = shard.nextTimerMs();
     if (nextMs != ShardStore.NEVER && !shards.containsKey(shard) && shard.mayWrite()
         && alarm.isDue(shard, nextMs, shard.timersMs(), () -> poll(shard))) {
@@ -85,6 +90,7 @@ public final class TimerDriver {
 
   /** Forgets the timers that were read from a shard, some of whose partitions are leaving it. */
   public void forget(LedShard shard) {
+    assert owner.isCurrent();
     ShardTimers read = shards.remove(shard);
     if (read != null) {
       read.over = true;
@@ -148,6 +154,8 @@ public final class TimerDriver {
     }
 
     private void proceed() {
+      assert owner.isCurrent();
+      assert over != (shards.get(shard) == this) || broken("shard " + shard.shard() + " has a stray round of timers");
       if (over || !shard.mayWrite()) {
         return;
       }
@@ -178,6 +186,7 @@ public final class TimerDriver {
       if (request == null) {
         return;
       }
+      assert !reading || broken("shard " + shard.shard() + " reads its due timers twice at once");
       reading = true;
       services.<DueTimers>request(request, READ_MS).onComplete(page -> {
         reading = false;
@@ -192,6 +201,10 @@ public final class TimerDriver {
     }
 
     private void fire(List<DueTimer> batch, long nowMs, boolean mayBeBehind) {
+      assert batch.get(batch.size() - 1).atMs() <= nowMs
+          || broken("a timer for " + batch.get(batch.size() - 1).atMs() + " fires at " + nowMs);
+      assert batches >= 0 && followers >= 0
+          || broken("a round is left with " + batches + " batches and " + followers + " further timers");
       FireTimer due = new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs, mayBeBehind);
       services.<TimerFired>request(due, FIRE_MS)
           .onSuccess(fired -> fired(batch, fired.failures()))

@@ -1,6 +1,7 @@
 package io.borough.verticles.shard.time;
 
 import io.borough.impl.async.NodeClock;
+import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.shard.replica.VoterClocks;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,6 +174,26 @@ final class SimulatedLog implements TermClock.Voters {
   private void append(Long lagMs) {
     log.add(new Entry(leader.clock.nowMs(term), lagMs));
     voters.forEach(Machine::catchUp);
+  }
+
+  /** Returns the leader's clock. */
+  TermClock clock() {
+    return leader.clock;
+  }
+
+  long term() {
+    return term;
+  }
+
+  /** Returns the time from which a delay counts that is written now. */
+  long delaysFromMs() {
+    return LogEntry.timersMs(clock().nowMs(term), leader.lagMs);
+  }
+
+  /** Returns the time up to which the leader runs timers, as its replica does. The clock must be set. */
+  long timersMs() {
+    long lagMs = Math.min(leader.lagMs, clock().lagMs(term));
+    return Math.min(LogEntry.timersMs(clock().nowMs(term), lagMs), clock().earliestMs(term));
   }
 
   long trueMs() {

@@ -37,6 +37,14 @@ class TermClockTest {
     assertThat(log.write()).isCloseTo(log.trueMs(), within(50L));
   }
 
+  /** The time 0 stands for a clock that is not set. */
+  @Test
+  void aLogBeginsAlsoOnAMachineWhoseClockSays1970() {
+    log.lead(log.join(-log.trueMs()));
+    assertThat(log.leader().isSet()).isTrue();
+    assertThat(log.write()).isEqualTo(1);
+  }
+
   /** A correction that was chosen for a second must not go on through a night. */
   @Test
   void theClockIsRightAfterLongQuietGaps() {
@@ -74,7 +82,7 @@ class TermClockTest {
       restartAll(all, downMs);
       log.pass(300);
       log.lead(all.get(1));
-      assertThat(log.write() - beforeMs).isBetween(Math.max(297, downMs - TermClock.START_ERROR_MS), downMs + 300);
+      assertThat(log.write() - beforeMs).isBetween(Math.max(297, downMs - ClockRules.START_ERROR_MS), downMs + 300);
     }
   }
 
@@ -132,7 +140,7 @@ class TermClockTest {
     assertThat(log.write() - putMs).as("the former night is not added later").isBetween(0L, MINUTE_MS + 1_050);
   }
 
-  /** Its process went on, and so did its even clock: the time must not count twice, nor be lost. */
+  /** Its process went on, and so did its monotonic clock: the time must not count twice, nor be lost. */
   @Test
   void aReplicaThatInstalledASnapshotGoesOnWithTheLogsClock() {
     List<Machine> all = three(0);
