@@ -59,9 +59,9 @@ public final class ReplyMemory {
     request.inbound().holdReply(bytes);
   }
 
-  /** Returns how many replies count in the budget. */
-  int waiting() {
-    return holding.size();
+  /** Returns how many replies of other requests count in the budget. A read that runs again may still have its own. */
+  int waitingBesides(TurnRequest request) {
+    return holding.size() - (holding.contains(request.inbound()) ? 1 : 0);
   }
 
   /** Forgets a request whose answer has released its bytes. */

@@ -144,7 +144,7 @@ public final class RequestSlots {
     assert taken.get() >= 0 && timers.get() >= 0 || broken("more slots are freed than were taken");
   }
 
-  /** Checks that a new request has a slot, and that there is another taken slot for each waiting reply. */
+  /** Checks that a request has a slot, and that there is another taken slot for each waiting reply of the others. */
   boolean checkAdmitted(TurnRequest request, int waitingReplies) {
     assert holders.contains(request.inbound()) || broken("a request is admitted without a slot");
     return waitingReplies < holders.size() || broken("a reply counts in the budget after its request was answered");

@@ -37,7 +37,7 @@ public final class TakenRequests {
       fail(request, undeployed());
       return false;
     }
-    assert slots.checkAdmitted(request, replies.waiting());
+    assert slots.checkAdmitted(request, replies.waitingBesides(request));
     if (request.trigger() != null) {
       batches.add(request.inbound());
     }
