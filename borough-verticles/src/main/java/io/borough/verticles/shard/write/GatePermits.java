@@ -36,6 +36,7 @@ final class GatePermits {
     this.byPartition = ticker.environment().newConcurrentMap();
   }
 
+  /** May still count a permit that its actor has just released, whereas {@link #partitions} does not list it. */
   boolean isEmpty() {
     return byPartition.isEmpty();
   }

@@ -193,7 +193,7 @@ final class PartitionGates {
       gateOf(partition);
       permits.revoke(partition);
     }
-    assert permits.isEmpty() || broken("a permit outlasts the revocation of all permits");
+    assert permits.partitions().isEmpty() || broken("a permit outlasts the revocation of all permits");
   }
 
   /** Removes the last write that is held back for a partition, or returns null. */
@@ -408,7 +408,7 @@ final class PartitionGates {
       all.addAll(release(gate));
     });
     gates.clear();
-    assert isEmpty() && permits.isEmpty() || broken("a turn or a permit outlasts the leadership");
+    assert isEmpty() && permits.partitions().isEmpty() || broken("a turn or a permit outlasts the leadership");
     return all;
   }
 
@@ -439,7 +439,8 @@ final class PartitionGates {
 
   /** Asserts that the gates agree with the permits, and with the counts of the writes that are held back. */
   boolean checkState() {
-    assert permits.isEmpty() || !areMessagesPaused() || broken("a permit could begin a turn during a backup's pause");
+    assert !areMessagesPaused() || permits.partitions().isEmpty()
+        || broken("a permit could begin a turn during a backup's pause");
     if (gates.size() + held <= Invariants.MAX_ITEMS) {
       int writes = 0;
       long bytes = 0;
