@@ -75,18 +75,22 @@ class ArchitectureTest {
   @Test
   void verticlePackagesNeverImportEachOther() {
     List<String> packages = verticlePackages();
-    assertThat(packages).contains("raft", "erasure", "backup");
+    assertThat(packages).contains("raft", "erasure", "backup", "actor");
     slices().matching("io.borough.verticles.(*)..")
         .that(describe("have a verticle", slice -> packages.contains(slice.getNamePart(1))))
         .should().notDependOnEachOther()
         .ignoreDependency(resideInAPackage("io.borough.verticles.erasure"), equivalentTo(ErasureLedger.class))
+        .ignoreDependency(resideInAPackage("..verticles.handler.."), resideInAPackage("..verticles.actor.."))
         .check(classes);
   }
 
-  /** Returns the packages right below {@code io.borough.verticles} in or below which a node has a verticle. */
+  /**
+   * Returns the packages right below {@code io.borough.verticles} in or below which a node has a verticle. The actors'
+   * engine is among them, because it is a part of the handlers' verticles.
+   */
   private static List<String> verticlePackages() {
     return classes.that(assignableTo(VerticleBase.class).and(resideInAPackage("io.borough.verticles.*.."))
-            .and(not(resideInAnyPackage(TOOLS))))
+            .and(not(resideInAnyPackage(TOOLS))).or(resideInAPackage("io.borough.verticles.actor")))
         .stream().map(verticle -> verticle.getPackageName().split("\\.")[3]).distinct().toList();
   }
 
@@ -428,8 +432,8 @@ class ArchitectureTest {
   void wireAndTopologyKnowNothingAboveThem() {
     noClasses().that().resideInAnyPackage("io.borough.impl.wire..", "io.borough.impl.topology..")
         .should().dependOnClassesThat().resideInAnyPackage("io.borough.impl.command..", "io.borough.impl.message..",
-            "io.borough.impl.transport..", "io.borough.impl.stream..", "io.borough.impl.client..",
-                "io.borough.verticles..")
+            "io.borough.impl.transport..", "io.borough.impl.stream..", "io.borough.impl.flow..",
+            "io.borough.impl.client..", "io.borough.verticles..")
         .check(classes);
   }
 
@@ -437,7 +441,11 @@ class ArchitectureTest {
   void commandsAndMessagesKnowNothingOfTheirCarriers() {
     noClasses().that().resideInAnyPackage("io.borough.impl.command..", "io.borough.impl.message..")
         .should().dependOnClassesThat().resideInAnyPackage("io.borough.impl.transport..", "io.borough.impl.stream..",
-            "io.borough.impl.client..", "io.borough.verticles..")
+            "io.borough.impl.flow..", "io.borough.impl.client..", "io.borough.verticles..")
+        .check(classes);
+    classes().that().resideInAPackage("io.borough.verticles.entry")
+        .should().onlyDependOnClassesThat(resideOutsideOfPackage("io.borough..").or(resideInAnyPackage(
+            "..verticles.entry", "..impl.command", "..impl.wire", "..impl.topology", "io.borough.error")))
         .check(classes);
   }
 
@@ -492,7 +500,7 @@ class ArchitectureTest {
     slices().assignedFrom(new SliceAssignment() {
       @Override
       public SliceIdentifier getIdentifierOf(JavaClass type) {
-        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor))\\..*")
+        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor|attempt))\\..*")
             ? SliceIdentifier.of(type.getName().split("\\$")[0]) : SliceIdentifier.ignore();
       }
 
