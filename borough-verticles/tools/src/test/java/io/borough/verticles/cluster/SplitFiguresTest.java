@@ -119,7 +119,7 @@ class SplitFiguresTest {
   @Test
   void eachNodesShareOfTheWork() {
     try (ForkedCluster cluster = new ForkedCluster(folder, "--actor", "count/*=" + CountingActor.class.getName())
-        .onSockets().with("placement", JsonObject.of("tickMs", 500, "splitAfterMs", 1_000)).start(3)) {
+        .measured().onSockets().with("placement", JsonObject.of("tickMs", 500, "splitAfterMs", 1_000)).start(3)) {
       Borough client = cluster.client(new BoroughOptions().setRequestTimeoutMs(120_000));
       for (int size = 3; size <= MOST_NODES; size *= 2) {
         int nodes = size;

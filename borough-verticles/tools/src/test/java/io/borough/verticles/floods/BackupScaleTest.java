@@ -65,8 +65,7 @@ class BackupScaleTest {
   void tenTimesTheDataFitsTheSameHeapAndALaterBackupIsSmall() throws Exception {
     target = folder.resolve("target");
     try (ForkedCluster cluster = new ForkedCluster(folder.resolve("cluster"), "--backup-to", target.toString())
-        .measured()
-        .onSockets().start(3)) {
+        .measured().onSockets().start(3)) {
       client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
       for (int size : List.of(ENTRIES / 10, ENTRIES)) {
         append(size - entries);
@@ -146,7 +145,7 @@ class BackupScaleTest {
         System.getProperty("java.class.path"), BoroughCommand.class.getName(), "restore", "--from", target.toString(),
         "--data", own.resolve("data").toString());
     List<String> flags = List.of("--http-port", "0", "--transport", "sockets");
-    try (ForkedNode node = new ForkedNode(own, List.of("-Xmx256m"), flags)) {
+    try (ForkedNode node = new ForkedNode(own, List.of("-Xmx256m", "-da:io.borough..."), flags)) {
       long begun = System.nanoTime();
       HttpApi api = node.launch().awaitReady().api();
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> api.put("p0", "k", "v").status() == 204);
