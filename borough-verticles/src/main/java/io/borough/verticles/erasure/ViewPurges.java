@@ -58,8 +58,9 @@ final class ViewPurges {
    * Deletes the rows of erased partitions from all views, and starts the purges of those views. Does nothing while the
    * previous removal, or the pause after it, lasts.
    *
-   * <p>Until all replicas of this shard have purged an erasure, a feed can bring its rows back, so a view that is
-   * behind fails the removal. The erasures that are purged go first and apart, so that they do not share that failure.
+   * <p>Until all replicas of this shard have purged an erasure, a feed can bring its rows back. The removal for such
+   * an erasure therefore fails if a view lags behind. The purged erasures must not fail with it, so they get a removal
+   * of their own, which comes first.
    *
    * @param erasures at least one, by ascending revision
    * @param isPurged tells whether all replicas of this shard have purged an erasure

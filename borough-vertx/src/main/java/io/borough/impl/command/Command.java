@@ -40,7 +40,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
     return new Command(partition, next, conditions, mutations);
   }
 
-  /** Returns the command with one more condition; the same command for null, and when it has that condition. */
+  /** Returns the command with one more condition, or unchanged if the condition is null or already present. */
   public Command with(Condition condition) {
     return condition == null || conditions.contains(condition) ? this
         : new Command(partition, term, joined(conditions, List.of(condition)), mutations);
@@ -51,7 +51,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
     return new Command(partition, term, conditions, joined(List.of(first), mutations));
   }
 
-  /** Returns the command with mutations behind its own. */
+  /** Returns the command with mutations after its own. */
   public Command withLast(List<Mutation> last) {
     return new Command(partition, term, conditions, joined(mutations, last));
   }
@@ -68,12 +68,12 @@ public record Command(String partition, long term, List<Condition> conditions, L
     return toBytes(null);
   }
 
-  /** Returns the encoded command with further mutations behind its own; null for none. */
+  /** Returns the encoded command with {@code further} mutations after its own. The argument may be null. */
   public byte[] toBytes(EncodedMutations further) {
     return CommandCodec.encode(this, further);
   }
 
-  /** Returns a copy of an encoded command that has a term, with another term. */
+  /** Returns a copy of an encoded command with its term replaced. The command must have a term. */
   public static byte[] inTerm(byte[] encoded, long term) {
     return CommandCodec.replaceTerm(encoded, term);
   }
@@ -147,8 +147,8 @@ public record Command(String partition, long term, List<Condition> conditions, L
     record PutExpiring(Buffer key, Buffer value, long ttlMs) implements Mutation {}
 
     /**
-     * Writes a value that expires, as {@link PutExpiring} does. Its expiry also removes every key that begins with its
-     * key. Any other write of the key, and its deletion, ends the anchor and leaves those keys.
+     * Writes an <i>anchor</i>: a value that expires as {@link PutExpiring} does, and then also removes every key that
+     * begins with its key. If a plain value replaces the anchor, or the anchor is deleted, those keys stay.
      */
     record PutAnchor(Buffer key, Buffer value, long ttlMs) implements Mutation {}
 
@@ -216,7 +216,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
      */
     record RemoveTimer(Buffer id, long atMs) implements Mutation {}
 
-    /** Removes what the partition has: entries, timers, tasks. Its messages stay, and replies until they expire. */
+    /** Removes the partition's entries, timers and tasks. Its messages stay, and its replies stay until they expire. */
     record Drop() implements Mutation {}
 
     /**
@@ -226,7 +226,7 @@ public record Command(String partition, long term, List<Condition> conditions, L
      */
     record Erase() implements Mutation {}
 
-    /** Removes nothing, and begins an {@link OpenErasure} of what the partition has deleted, as {@link Erase} does. */
+    /** Begins an {@link OpenErasure}, so that the partition's deleted data leaves the files. Its live data stays. */
     record Purge() implements Mutation {}
   }
 }

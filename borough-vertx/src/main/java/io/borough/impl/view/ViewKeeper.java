@@ -94,7 +94,10 @@ final class ViewKeeper {
     return follower.status();
   }
 
-  /** Begins when the node's code is accepted. Code that is refused must neither raise the version nor write rows. */
+  /**
+   * Begins to poll after the schema check of the node's deployments. If that check refuses a deployment, the keeper
+   * resigns, because refused code must neither raise the view's version nor write rows.
+   */
   void start(Future<?> accepted) {
     accepted.onComplete(verdict -> CallerContext.runLater(context, () -> {
       if (!ViewStore.has(verdict.cause(), ErrorCode.INCOMPATIBLE_SCHEMA)) { // other failures say nothing about views
@@ -110,7 +113,7 @@ final class ViewKeeper {
   /**
    * Takes a further declaration of the view's name. If the view has been removed, the next poll creates it again.
    *
-   * @return false when the declaration needs a new keeper, because it is another one or this keeper is closed
+   * @return false when the declaration needs a new keeper, because it is another object or this keeper is closed
    */
   boolean declareAgain(ViewDeclaration again, Runnable onResignedAgain) {
     onResigned = onResignedAgain;
@@ -177,7 +180,11 @@ final class ViewKeeper {
             ViewHead.first(host.ticker().environment().uuid(), declared, node, host.clock().wallMs())));
   }
 
-  /** Gives way to a follower that has replaced this node's, or takes over in one of the three cases. */
+  /**
+   * Stops this node's follower if it has been replaced, and takes over in the three cases that the class lists.
+   *
+   * @param signOfLife the revision of the last write of the head or the heartbeat
+   */
   private Future<Void> keep(ViewHead head, Entry heartbeat, long signOfLife) {
     seenViewId = head.id();
     follower.stopIfReplaced(head, heartbeat);

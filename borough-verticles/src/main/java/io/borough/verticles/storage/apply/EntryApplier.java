@@ -46,6 +46,9 @@ import org.slf4j.Logger;
  *   <li><b>Publish.</b> Readers, feeds and the leader learn of the changes, which they can now find in the database.
  * </ol>
  *
+ * <p>Changes of messages and tasks may be written to a {@link Journal} first. <i>Settling</i> a journal moves them to
+ * their own records. A <i>trim</i> is an entry that deletes the other half's records after a split.
+ *
  * <p>A refusal is a result, the same on every replica. An exception is a failure of this replica. It may leave a part
  * of the entry in memory, so the store applies nothing more.
  *
@@ -208,15 +211,15 @@ public final class EntryApplier {
       throws RocksDBException {
     assert journalsAreSettled() || broken("a journal hides records from a trim");
     TrimApplier records = new TrimApplier(db, staged, memory.indexes());
-    boolean counts = memory.arcs().trim(staged.batch(), trim, entry.term(), entry.index(), records);
+    boolean isAccepted = memory.arcs().trim(staged.batch(), trim, entry.term(), entry.index(), records);
     if (memory.arcs().ends()) { // the other half's records are deleted, but the files still have their bytes
       memory.erasures().trimmed(staged.batch(), memory.arc());
     }
-    return appliedIf(counts);
+    return appliedIf(isAccepted);
   }
 
-  private static List<CommandResult> appliedIf(boolean counts) {
-    return counts ? APPLIED : only(Status.REFUSED);
+  private static List<CommandResult> appliedIf(boolean isAccepted) {
+    return isAccepted ? APPLIED : only(Status.REFUSED);
   }
 
   /** Returns the results of an entry that has no commands and takes no revision. */
@@ -228,9 +231,10 @@ public final class EntryApplier {
       throws RocksDBException {
     RawWriteBatch batch = staged.batch();
     boolean mayShareReplies = entry.hasLevel(FeatureLevel.LEVEL_12);
-    boolean mayUseJournals = entry.hasLevel(FeatureLevel.LEVEL_12) && !entry.isTrim();
+    boolean mayJournalMessages = entry.hasLevel(FeatureLevel.LEVEL_12) && !entry.isTrim();
+    boolean mayJournalTasks = mayJournalMessages && !runsTasks;
     memory.replies().finish(batch, mayShareReplies);
-    staged.finish(mayUseJournals, mayUseJournals && !runsTasks);
+    staged.finish(mayJournalMessages, mayJournalTasks);
     batch.put(KeyLayout.APPLIED_KEY, next.toBytes());
     if (staged.tookRevision()) {
       lastChange.note(batch, entry, next.revision(), staged.hasChanges());
@@ -313,8 +317,8 @@ public final class EntryApplier {
   }
 
   /**
-   * Skips so many revisions, and forgets the hold of messages. No log entry records that, so it is only for the store
-   * that all replicas of a new group copy.
+   * Skips a number of revisions, and forgets the hold of messages. No log entry records that, so it is only for the
+   * store that all replicas of a new group copy.
    */
   public void leap(RocksDB db, long revisions) throws RocksDBException {
     assert checkMonitor();
