@@ -222,10 +222,7 @@ public final class TermClock {
     long logMs = advance(leaderTerm, nanos);
     long timersMs = state.isSet() ? comingTimersMs(logMs) : term.floorMs();
     if (state == SYNCED) {
-      long dateMs = dateMs(leaderTerm);
-      long turnMs = Math.min(timersMs, dateMs);
-      assert turnMs <= dateMs || broken("a rewind to before the turn at " + turnMs + " keeps its write at " + dateMs);
-      return turnMs;
+      return Math.min(timersMs, dateMs(leaderTerm)); // or a rewind to before a turn's time would keep its write
     }
     WallClocks clocks = wallClocks();
     long guessMs = ClockRules.guessMs(state.isSet(), timersMs, clocks);
