@@ -62,7 +62,7 @@ class KafkaRate {
         vertx.deploymentIDs().forEach(id -> vertx.undeploy(id).await());
         AtomicInteger started = new AtomicInteger();
         double transfers = perSecond(cluster, () ->
-            Future.all(IntStream.range(0, IN_FLIGHT).mapToObj(lane -> transfer(borough, started)).toList()).await());
+            Future.all(IntStream.range(0, IN_FLIGHT).mapToObj(i -> transfer(borough, started)).toList()).await());
         System.out.printf("round %d: %.0f records a second, %.0f transfers a second, ratio %.2f%n",
             round, records, transfers, records / transfers);
       }
