@@ -8,7 +8,6 @@ import io.borough.Shared;
 import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
-import io.borough.error.RejectedException;
 import io.borough.impl.codec.AsyncKind;
 import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.Future;
