@@ -72,6 +72,8 @@ final class CommitOrder {
         places.remove(place);
       }
       reported.fail(cause);
+      assert places.contains(place) == place.unknown
+          || broken("later writes would wait for a failed write, or pass one whose outcome is awaited");
       if (place.unknown) {
         awaitOutcome(place, late);
       }

@@ -18,6 +18,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxChange.SetMark;
 import io.borough.impl.command.OutboxCondition.MarkIs;
 import io.borough.impl.command.TaskChange;
+import io.borough.impl.invariant.Invariants;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
 import io.borough.impl.message.GatePermit;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
@@ -302,6 +303,8 @@ final class OpenPipeline {
     if (data != null && nextMs != 0) { // otherwise no turn reads them
       data.addTo(pending);
     }
+    assert nextMs == 0 || command.mutations().stream().limit(Invariants.MAX_ITEMS).noneMatch(this::isHidden)
+        || broken("the next turn would read a key from the store while a pending write changes it");
     lastWrite = order.add(
         replicas.request(new WriteRequest(leader.shard(), null, bytes, turn, nextMs), call.request().workMs()),
         data == null || !data.hasCommitHandlers() ? null
@@ -410,6 +413,13 @@ final class OpenPipeline {
     } catch (UnavailableException e) { // the node was stopped, and its turns ended with it
       LOG.debug("partition {}: {}", partition, e.getMessage());
     }
+  }
+
+  /** Returns whether a change puts or deletes a key of which the pending writes say nothing. */
+  private boolean isHidden(Mutation change) {
+    return change instanceof Mutation.Put put && !pending.decides(put.key())
+        || change instanceof Mutation.PutExpiring expiring && !pending.decides(expiring.key())
+        || change instanceof Mutation.Delete delete && !pending.decides(delete.key());
   }
 
   private boolean noteRelease() {

@@ -99,6 +99,7 @@ final class PartitionReads {
 
   /** Passes the waiting reads to the second actor, or waits until the open turn has lasted long enough for one. */
   void startBesideTurn() {
+    assert reading == 0 || broken("a turn is open while its actor answers " + reading + " reads");
     ReadOnlyActor reader = second;
     if (reader == null) {
       watch();
