@@ -181,8 +181,9 @@ final class ActorCall {
 
   /** Sends a stored reply, if the request's streams are those of its request. Other turns do not wait for them. */
   void replay(StoredReply.Replay known) {
+    // The future needs the context, because the comparison's timeout fires on another thread.
     Future<Boolean> same = known.streams().isEmpty() ? Future.succeededFuture(true)
-        : Future.succeededFuture().compose(now -> compareStreams(known.streams()));
+        : Contexts.succeeded(context, known.streams()).compose(this::compareStreams);
     same.onComplete(found -> {
       if (found.failed()) {
         fail(ErrorCode.CONNECTION_LOST.failure("a request with this id has taken effect, and the streams of this one"
