@@ -399,7 +399,8 @@ class ArchitectureTest {
    */
   @Test
   void theApiJarHasOnlyTheListedCirclesOfImports() {
-    Map<String, String> factories = Map.of( // they lead to the whole calling side
+    // These classes lead to the whole calling side.
+    Map<String, String> factories = Map.of(
         "Borough", "impl.node", "BoroughVerticle", "impl.node", "RequestVerticle", "impl.node", // create or find a node
         "ChangeCursor", "impl.client.feed"); // parses a cursor
     Map<String, Set<String>> imports = new TreeMap<>();
