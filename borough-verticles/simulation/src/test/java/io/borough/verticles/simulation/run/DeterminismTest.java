@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * seeds on one thread and in the opposite order, so a run also takes nothing over from the runs before or beside it.
  */
 @ProcessTest
+@Tag("search")
 class DeterminismTest {
   /** Together they have most workloads and faults. {@link SeedSearchTest} prints such a list. */
   private static final List<Long> SEEDS = List.of(25L, 33L, 69L, 71L, 31L, 79L, 26L, 80L, 75L, 40L);

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random runs notice when a mechanism is taken out of the product. Only copies of the source are changed. */
 @ProcessTest
+@Tag("search")
 class MutationTest {
   private static final Path SOURCES = Path.of("../src/main/java/io/borough/verticles");
   private static final Path WORKFLOWS = Path.of("../workflows/src/main/java/io/borough/workflows");
