@@ -111,6 +111,11 @@ public final class FakeReplica {
       }
 
       @Override
+      public long appliedClockLagMs() {
+        return 0;
+      }
+
+      @Override
       public boolean awaitsTime() {
         return false; // it has no clocks of voters
       }
