@@ -84,6 +84,8 @@ final class StepMatcher {
   boolean fitsWhatWasDone(StepRow row, ServiceCall<?> undo) {
     if (!hasChanged(row) && !isDoubtful(row)) {
       return true;
+    } else if (run.isUnsent(row) && hasHiddenChange(row)) {
+      return false; // the replay that has begun the step still has the undo
     }
     Set<Integer> unknown = Scalars.in(undo.normalizedArguments());
     unknown.removeAll(Scalars.parse(row.values));
@@ -91,6 +93,16 @@ final class StepMatcher {
         .forEach(json -> unknown.removeAll(Scalars.in(json)));
     return unknown.isEmpty() || !isDoubtful(row) && (run.isUnsent(row) || unknown.stream().noneMatch(Scalars::isNumber))
         && Collections.disjoint(unknown, Scalars.in(changed.get(row).json()));
+  }
+
+  /** Returns whether a changed argument may equal a value of the stored step, and so would pass for unchanged. */
+  private boolean hasHiddenChange(StepRow row) {
+    if (!hasChanged(row)) {
+      return false;
+    }
+    Set<Integer> former = Scalars.parse(row.values);
+    Set<Integer> present = changed.get(row).values();
+    return present.size() < former.size() || former.containsAll(present);
   }
 
   /**

@@ -226,6 +226,18 @@ class StepIdentityTest {
   }
 
   @Test
+  void aRandomAmountIsRefundedAlthoughTheNextOneEqualsAnotherArgument() {
+    start(0, flow -> {
+      long cents = fee;
+      fee = 14;
+      flow.task("pay", Bank.class, bank -> bank.pay("14", cents)).undo(bank -> bank.refund("14", cents)).await();
+    });
+
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).containsExactly("pay[14,1500]", "refund[14,1500]");
+  }
+
+  @Test
   void aDeclarationMayBlockOnEveryChangedArgument() {
     start(0, flow -> names.forEach(name -> mail(flow, name + " has " + pay(flow, name).await())));
     names = List.of("cat", "ann", "bob");
