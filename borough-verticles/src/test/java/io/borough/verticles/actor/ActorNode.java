@@ -192,6 +192,9 @@ final class ActorNode implements AutoCloseable {
 
   /** Sends a request whose caller soon waits no longer, until the actor has taken it. */
   Future<Payload> impatient(String body, boolean read, Queue<?> taken) {
+    if (read) {
+      ticker.countStalls(); // after a stall the read's timer would otherwise fire before its deadline
+    }
     while (true) {
       Future<Payload> request = client.request("actor-a", Payload.of(body),
           new RequestOptions().setRead(read).setTimeoutMs(200));
