@@ -353,7 +353,7 @@ public interface Partition {
   }
 
   /**
-   * Removes every key of a range, as one write. The cost does not depend on the number of keys.
+   * Removes every key of a range, as one write. The cost is bounded, however many keys the range has.
    *
    * @param range the keys to remove; an empty range removes nothing
    * @return the revision of the write, greater than every one before it in this partition

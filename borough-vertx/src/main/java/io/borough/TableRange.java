@@ -141,7 +141,7 @@ public sealed class TableRange<K, V> permits Table {
     return declared.reading().scan(options()).map(this::row);
   }
 
-  /** Deletes the rows of this range when the turn succeeds, at a cost that does not depend on their number. */
+  /** Deletes the rows of this range when the turn succeeds, at a bounded cost however many they are. */
   public void clear() {
     declared.writing().clear(range);
   }

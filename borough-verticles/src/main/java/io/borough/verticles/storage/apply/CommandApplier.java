@@ -40,7 +40,8 @@ import org.rocksdb.RocksDBException;
  *
  * <p>Only keys with a condition are looked up: their revisions are read first, and then followed through the entry's
  * changes. A put without conditions reads nothing, and its bytes are copied from the entry into the batch. Only a put
- * that expires, and a deletion while anything expires, looks for a former expiry of its key. One thread.
+ * that expires, and a deletion while anything expires, looks for a former expiry of its key. A {@link RangeClearer}
+ * reads the beginning of each cleared range. One thread.
  */
 final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   static final long MAX_TTL_MS = KeyLayout.MAX_TTL_MS;
@@ -70,6 +71,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private ChangedTimers changedTimers; // null when no command of the entry sets a timer by cron
   private final FeedRecord.Builder recorded; // null when the node keeps no history
   private final RawWriteBatch batch;
+  private final RangeClearer clearer;
   private long revision;
   private boolean hasChanges;
   private EncodedCommand current;
@@ -96,6 +98,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     this.revision = formerRevision;
     this.recorded = keepsHistory ? new FeedRecord.Builder(revision, entry.decoded().commands().size()) : null;
     this.batch = new RawWriteBatch(entry.bytes().length + entry.bytes().length / GROWTH_DIVISOR + METADATA_BYTES);
+    this.clearer = new RangeClearer(db, batch, memory.emptyRanges());
   }
 
   /**
@@ -265,8 +268,8 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
    */
   CommandResult expire(int limit, int level) throws RocksDBException {
     // A request with a stored reply gets no second turn, so a reply is never replaced and its pointer never stale.
-    replies.remove(db, batch, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES, null);
-    boolean removed = expiries.remove(db, batch, timeMs, limit, true, recorded) > 0;
+    replies.remove(db, batch, clearer, timeMs, limit, level < FeatureLevel.UNREAD_REPLIES, null);
+    boolean removed = expiries.remove(db, batch, clearer, timeMs, limit, true, recorded) > 0;
     revision += removed ? 1 : 0;
     hasChanges = removed;
     return new CommandResult(CommandResult.Status.APPLIED, removed ? revision : 0);
@@ -298,6 +301,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   /** Adds the changed sessions, outboxes and tasks to the {@link #batch}; the latter two perhaps in their journals. */
   void finish(boolean mayDeferOutboxes, boolean mayDeferTasks) {
+    clearer.finish();
     sessions.finish(batch);
     if (outboxes != null) {
       outboxes.finish(mayDeferOutboxes);
@@ -480,15 +484,15 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   }
 
   @Override
-  public void clear(int from, int fromLength, int to, int toLength) {
+  public void clear(int from, int fromLength, int to, int toLength) throws RocksDBException {
     clear(stored(from, fromLength), toLength < 0 ? KeyLayout.end(prefix, null) : stored(to, toLength));
   }
 
-  private void clear(byte[] first, byte[] end) {
+  private void clear(byte[] first, byte[] end) throws RocksDBException {
     if (Arrays.compareUnsigned(first, end) >= 0) {
       return; // crossed ends are an empty range, which RocksDB would refuse
     }
-    batch.deleteRange(first, end);
+    clearer.clear(first, end);
     noteCleared(first, end);
     for (Map.Entry<byte[], Long> entry : watched.subMap(first, end).entrySet()) {
       entry.setValue(Condition.ABSENT);
@@ -503,7 +507,11 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     for (KeySpace space : CLEARED_BY_DROP) {
       byte[] first = space.key(prefix);
       byte[] end = KeyLayout.afterAll(first);
-      batch.deleteRange(first, end);
+      if (current.erases()) {
+        batch.deleteRange(first, end); // a tombstone for each key would write the erased keys once more
+      } else {
+        clearer.clear(first, end);
+      }
       watched.subMap(first, end).replaceAll((key, now) -> Condition.ABSENT);
       noteCleared(first, end);
       if (changedTimers != null) {

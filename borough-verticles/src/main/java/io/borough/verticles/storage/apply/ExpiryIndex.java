@@ -148,13 +148,14 @@ public final class ExpiryIndex {
   /**
    * Adds the removal of expired entries to a batch, oldest first.
    *
+   * @param anchored clears the keys that begin with the key of an anchor
    * @param upToMs the log's clock
    * @param limit how many pointers it follows at most; fewer when their values are large
    * @param mayBeStale false when no entry is overwritten before its expiry, so that none has to be read
    * @param recorded is told each entry that is removed; null for none
    * @return how many entries it removes
    */
-  int remove(RocksDB db, RawWriteBatch changes, long upToMs, int limit, boolean mayBeStale,
+  int remove(RocksDB db, RawWriteBatch changes, RangeClearer anchored, long upToMs, int limit, boolean mayBeStale,
       FeedRecord.Builder recorded) throws RocksDBException {
     int removed = 0;
     byte[] last = from;
@@ -174,7 +175,7 @@ public final class ExpiryIndex {
             recorded.expired(key, isAnchor);
           }
           if (isAnchor) {
-            changes.deleteRange(key, KeyLayout.afterAll(key));
+            anchored.clear(key, KeyLayout.afterAll(key));
           } else {
             changes.delete(key);
           }

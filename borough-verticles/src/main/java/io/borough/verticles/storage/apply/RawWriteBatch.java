@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -21,8 +22,11 @@ import org.rocksdb.WriteOptions;
  * @see <a href="https://github.com/facebook/rocksdb/blob/main/db/write_batch.cc">write_batch.cc</a>
  */
 final class RawWriteBatch {
+  /** The position of a batch's first change. */
+  static final int FIRST_CHANGE = 12;
+
   private static final int COUNT_AT = 8;
-  private static final int HEADER_BYTES = 12;
+  private static final int HEADER_BYTES = FIRST_CHANGE;
   private static final int MAX_LENGTH_BYTES = 5;
   private static final byte DELETE = 0;
   private static final byte PUT = 1;
@@ -164,6 +168,22 @@ final class RawWriteBatch {
         default -> reader.deleteRange(key, readKeyOrValue(rest, length));
       }
     }
+  }
+
+  /** Passes the keys of the puts from a position on to an action, and returns the position behind the last change. */
+  int forEachPut(int position, Consumer<byte[]> action) {
+    ByteBuffer rest = ByteBuffer.wrap(bytes, position, length - position);
+    while (rest.hasRemaining()) {
+      byte type = rest.get();
+      byte[] key = readKeyOrValue(rest, type == PUT ? length : 0);
+      if (type != DELETE) {
+        readKeyOrValue(rest, 0);
+      }
+      if (type == PUT) {
+        action.accept(key);
+      }
+    }
+    return length;
   }
 
   private byte[] readKeyOrValue(ByteBuffer rest, int maxBytes) {

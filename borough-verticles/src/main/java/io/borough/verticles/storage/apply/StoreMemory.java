@@ -39,6 +39,7 @@ public final class StoreMemory {
   private final ArcApplier arcs;
   private final HoldApplier hold;
   private final RunningDigest digests = new RunningDigest();
+  private final EmptyRanges emptyRanges = new EmptyRanges();
   private volatile AppliedState applied;
   private volatile long clockLagMs;
   private volatile long rangeDeletions;
@@ -149,6 +150,10 @@ public final class StoreMemory {
 
   ExpiryIndex.All indexes() {
     return indexes;
+  }
+
+  EmptyRanges emptyRanges() {
+    return emptyRanges;
   }
 
   ArcApplier arcs() {

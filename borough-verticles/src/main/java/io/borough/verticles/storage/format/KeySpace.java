@@ -84,7 +84,7 @@ public enum KeySpace {
   /** What becomes of the records that concern a partition. */
   public enum Effect {
     KEPT,
-    /** Deleted as one range, without being read. */
+    /** Deleted as a range, with no regard to other records. */
     CLEARED,
     /** Deleted one by one, because records, pointers and counts must agree. */
     REMOVED,

@@ -34,10 +34,25 @@ public final class RangeIterator implements AutoCloseable {
    * @param snapshot null for the current state
    */
   public RangeIterator(RocksDB db, byte[] first, byte[] end, Snapshot snapshot) {
+    this(db, new ReadOptions().setSnapshot(snapshot), first, end);
+  }
+
+  private RangeIterator(RocksDB db, ReadOptions own, byte[] first, byte[] end) {
     lower = new Slice(first);
     upper = new Slice(end);
-    options = new ReadOptions().setSnapshot(snapshot).setIterateLowerBound(lower).setIterateUpperBound(upper);
+    options = own.setIterateLowerBound(lower).setIterateUpperBound(upper);
     keys = db.newIterator(options);
+  }
+
+  /**
+   * Opens an iterator over the current state, which fails as {@code Incomplete} when one step passes over too many
+   * tombstones and overwritten values. It also shows the records that range tombstones hide, because RocksDB would pass
+   * over those without counting them.
+   */
+  @SuppressWarnings("deprecation") // without the option the iterator is still correct, and only its bound is weaker
+  public static RangeIterator bounded(RocksDB db, byte[] first, byte[] end, int maxPassed) {
+    return new RangeIterator(
+        db, new ReadOptions().setMaxSkippableInternalKeys(maxPassed).setIgnoreRangeDeletions(true), first, end);
   }
 
   /** Opens an iterator over the current state, from a key to the end of its key space. */

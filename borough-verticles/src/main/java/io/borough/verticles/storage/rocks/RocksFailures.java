@@ -58,7 +58,7 @@ public final class RocksFailures {
     return failure.getCause() instanceof RocksDBException cause && codeOf(cause) == Status.Code.Undefined;
   }
 
-  static Status.Code codeOf(RocksDBException cause) {
+  public static Status.Code codeOf(RocksDBException cause) {
     return cause.getStatus() == null ? Status.Code.Undefined : cause.getStatus().getCode();
   }
 }
