@@ -2,7 +2,10 @@ package io.borough;
 
 /** Why an actor gets no more calls: see {@link PartitionActor#deactivate}. */
 public enum Deactivation {
-  /** The actor had no requests for a minute, was the idlest of too many, or only answered reads beside one turn. */
+  /**
+   * The actor had no requests for a minute, had none while the node lacked memory, was the idlest of too many, or only
+   * answered reads beside one turn.
+   */
   IDLE,
   /** Another node leads the partition's shard, after an election or a hand-over, or this node in another term. */
   LEADERSHIP_LOST,

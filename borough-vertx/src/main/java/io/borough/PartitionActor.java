@@ -13,10 +13,10 @@ import java.util.function.Supplier;
  *
  * <p>{@link Borough#deployActor} deploys a class of actors for the partitions whose names match a pattern. The node
  * that leads a partition's shard makes an actor for the partition when a request comes, and evicts it when the node
- * loses the leadership, when a turn fails, or when no request has come for a minute. So fields may hold what
- * {@link #activate} has read and what turns have written since: they are as current as the store. What has to last is
- * written by the turn. An actor that declares its state as {@link Value values} and {@link Table tables} needs no code
- * to load or save it.
+ * loses the leadership, when a turn fails, or when no request has come for a minute; earlier if it lacks memory. So
+ * fields may hold what {@link #activate} has read and what turns have written since: they are as current as the store.
+ * What has to last is written by the turn. An actor that declares its state as {@link Value values} and {@link Table
+ * tables} needs no code to load or save it.
  *
  * <p>Thread: each call to an actor has its own duplicate of one context, in any threading model. Reads may overlap,
  * other calls do not. The actors of an instance run one at a time, except with {@link

@@ -99,7 +99,7 @@ public final class ActorOptions extends DeploymentOptions {
 
   /**
    * Sets how many actors without requests each instance keeps; the one that has been idle for longest is evicted first.
-   * When a node has one actor for each 4 KiB of its heap, no instance grows beyond a sixteenth of that number.
+   * A node keeps fewer when the idle actors of all its instances take an eighth of its heap, or the heap is full.
    *
    * @param count 1 or more
    * @return this

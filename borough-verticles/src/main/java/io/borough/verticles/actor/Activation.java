@@ -17,6 +17,8 @@ import io.borough.verticles.actor.ActorFate.Work;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.data.ValueCache;
+import io.borough.verticles.actor.memory.ActiveMemory;
+import io.borough.verticles.actor.memory.ActorWeight;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -41,6 +43,7 @@ import org.slf4j.Logger;
  */
 final class Activation {
   private static final Logger LOG = EscapingLogger.of(Activation.class);
+  private static final int LOADING_CALLS = 2; // the activation, and the call that has caused it
 
   private final Context context;
   private final TurnMetrics metrics;
@@ -49,10 +52,12 @@ final class Activation {
   private final LeaderHint leader;
   private final long directWrite;
   private final int maxStreams;
+  private final ActorWeight weight;
   private final ValueCache values;
   private final MessageOrder messageOrder = new MessageOrder();
   private Set<OutboundStream> streams = Collections.emptySet(); // open ones; most actors never need a set
   private volatile Context inherited; // has the locals with which the calls begin; null for none
+  private int calls; // counted until they exceed the loading ones
   private ActorEnd end; // null while the actor may be called
 
   /**
@@ -73,7 +78,8 @@ final class Activation {
     this.actor = actor;
     this.leader = leader;
     this.directWrite = directWrite;
-    this.values = new ValueCache(metrics.caches());
+    this.weight = new ActorWeight(metrics.activeMemory());
+    this.values = new ValueCache(metrics.caches(), weight);
     metrics.activated();
   }
 
@@ -126,8 +132,11 @@ final class Activation {
   /** Loads the values that the actor has declared, and then calls it for one step of a migration. */
   Future<Boolean> migrate(TurnData turn, int from, Map<String, String> progress) {
     turn.use(values);
-    return values.declare(turn, ActorCalls.valueKeys(actor)).compose(loaded -> turn.hasEnded()
-        ? Future.failedFuture(turn.isOver()) : call(turn, called -> ActorCalls.migrate(called, turn, from, progress)));
+    return values.declare(turn, ActorCalls.valueKeys(actor)).compose(loaded -> {
+      weight.endLoad();
+      return turn.hasEnded() ? Future.failedFuture(turn.isOver())
+          : call(turn, called -> ActorCalls.migrate(called, turn, from, progress));
+    });
   }
 
   /**
@@ -135,8 +144,15 @@ final class Activation {
    * and the data finds the actor's cache.
    */
   <T> Future<T> call(ReadableData data, Function<PartitionActor, Future<T>> method) {
+    if (calls <= LOADING_CALLS && ++calls > LOADING_CALLS) {
+      weight.forgetReads();
+    }
     data.use(values);
     return data.outcomeOf(ActorCalls.call(actor, data, method));
+  }
+
+  ActorWeight weight() {
+    return weight;
   }
 
   MessageOrder messageOrder() {
@@ -164,12 +180,15 @@ final class Activation {
     return !streams.isEmpty();
   }
 
-  /** Takes the streams of a reply of the actor's. They fail when it has ended, or has too many. */
+  /** Takes the streams of a reply of the actor's. They fail when it has ended, has too many, or is too heavy. */
   void add(List<OutboundStream> sent, Runnable ended) {
     if (end != null || streams.size() + sent.size() > maxStreams) {
       BoroughException failure = end != null ? gone()
           : ErrorCode.OVERLOADED.failure("partition " + partition + " has " + streams.size() + " streams");
       sent.forEach(stream -> stream.giveUp(failure));
+      return;
+    } else if (!sent.isEmpty() && !weight.tryStream()) {
+      sent.forEach(stream -> stream.giveUp(ActiveMemory.exhausted()));
       return;
     }
     for (OutboundStream stream : sent) {
@@ -177,6 +196,9 @@ final class Activation {
       streams.add(stream);
       stream.ended().onComplete(done -> Strands.runOnMain(context, () -> {
         if (streams.remove(stream)) {
+          if (streams.isEmpty()) {
+            weight.work();
+          }
           ended.run();
         }
       }));
@@ -195,6 +217,7 @@ final class Activation {
     }
     end = why;
     values.close();
+    weight.end();
     metrics.ended(why);
     List<OutboundStream> open = List.copyOf(streams);
     streams.clear();

@@ -14,6 +14,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.actor.deadlock.BlockedRequests;
+import io.borough.verticles.actor.memory.ActorWeight;
 import io.borough.verticles.actor.queue.RequestQueue;
 import io.borough.verticles.actor.queue.RequestSlots;
 import io.borough.verticles.actor.queue.TakenRequests;
@@ -273,6 +274,15 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
 
   boolean hasActor() {
     return turns.hasActor();
+  }
+
+  boolean isWorthKeeping() {
+    return hasActor() && weight().isWorthKeeping();
+  }
+
+  /** Returns the weight of the partition's actor, which it must have. */
+  ActorWeight weight() {
+    return turns.active().weight();
   }
 
   boolean hasCachedValues() {

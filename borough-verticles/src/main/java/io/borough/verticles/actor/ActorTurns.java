@@ -24,6 +24,8 @@ import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.deadlock.DeadlockDetector;
+import io.borough.verticles.actor.memory.ActiveMemory;
+import io.borough.verticles.actor.memory.ActiveMemory.Load;
 import io.borough.verticles.actor.queue.EndedTask;
 import io.borough.verticles.actor.queue.MessageBatch;
 import io.borough.verticles.actor.queue.RequestQueue;
@@ -310,8 +312,8 @@ final class ActorTurns {
   private Future<Void> migrate(TurnRequest request, StoredVersion from) {
     ActorCall call = new ActorCall(shared, request.asTurn(), queue);
     MigrationTurn step = new MigrationTurn(shared, call, pipeline.current(), data, from);
-    return step.run()
-        .recover(cause -> failConfirmed(call, cause))
+    return shared.loads().run(request, step::run)
+        .recover(cause -> failConfirmed(call, cause instanceof ActorLoads.NoMemory ? ActiveMemory.exhausted() : cause))
         .compose(ran ->
             Future.<WriteReply>future(ended -> awaitWrite(call, pipeline.current(), step.write(), 0, ended::handle)))
         .transform(applied -> {
@@ -327,36 +329,43 @@ final class ActorTurns {
         });
   }
 
-  /** Makes and activates an actor. */
+  /** Makes and activates an actor, when the node has the memory for it. */
   private Future<Void> activate(ActorCall call) {
-    OpenPipeline open = pipeline.current(); // on a virtual thread the pipeline may close before the actor is called
+    OpenPipeline open = pipeline.current(); // it may close before the actor is called
     deactivate();
     BoroughException recent = recentActivationFailure(open);
     if (recent != null) {
       return failConfirmed(call, recent);
     }
+    return shared.loads().run(call.request(), load -> load(call, open, load)).recover(cause -> pipeline.confirm(call)
+        .compose(current -> Future.failedFuture(notActivated(call, open, cause))));
+  }
+
+  private Future<Void> load(ActorCall call, OpenPipeline open, Load load) {
+    deactivate(); // the actor of a load that was stopped
     ReadableData state = data.ofActivation(open.leader(), call.request(), open.pending());
     Context own = Strands.beside(shared.context());
     return call.runActivation(own, state, () -> {
       PartitionActor actor = shared.actors().get();
       // The supplier may have waited past the deadline, and then another actor may be active.
-      Activation made = Strands.callOnMain(own, () -> state.hasEnded() ? null : install(actor, own, open));
+      Activation made = Strands.callOnMain(own, () -> state.hasEnded() ? null : install(actor, own, open, load));
       return made == null ? Future.<Void>succeededFuture() : made.activate(state);
-    }).transform(done -> {
+    }).andThen(done -> {
       state.end();
-      if (done.succeeded()) {
-        return Future.succeededFuture();
+      if (done.failed()) {
+        judge(Work.ACTIVATION, Outcome.FAILED, false);
+      } else if (active != null) {
+        active.weight().endLoad();
       }
-      judge(Work.ACTIVATION, Outcome.FAILED, false);
-      return pipeline.confirm(call).compose(current -> Future.failedFuture(notActivated(call, open, done.cause())));
     });
   }
 
-  private Activation install(PartitionActor actor, Context own, OpenPipeline open) {
+  private Activation install(PartitionActor actor, Context own, OpenPipeline open, Load load) {
     assert shared.isOnThread();
     assert active == null || broken("a partition gets a second writing actor");
     active =
         new Activation(own, shared.metrics(), name, actor, open.leader(), open.directWrite(), shared.maxActorStreams());
+    active.weight().beginLoad(load);
     if (!pipeline.isOpen()) { // a write has failed since the activation began, which still reads that write
       judge(Work.ACTIVATION, Outcome.WRITE_FAILED, false);
     }
@@ -370,7 +379,9 @@ final class ActorTurns {
   /** Notes that an activation has failed, and returns the failure for the caller. */
   private Throwable notActivated(ActorCall call, OpenPipeline open, Throwable failure) {
     assert !hasActor() || broken("an actor survives the failure of its activation");
-    if (failure instanceof HandlerException || DeadlockDetector.isWithdrawal(failure)
+    if (failure instanceof ActorLoads.NoMemory) {
+      return ActiveMemory.exhausted();
+    } else if (failure instanceof HandlerException || DeadlockDetector.isWithdrawal(failure)
         || ReadableData.isMoved(failure)) {
       return failure;
     }

@@ -18,6 +18,7 @@ import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.deadlock.DeadlockDetector;
+import io.borough.verticles.actor.memory.ActiveMemory.Load;
 import io.borough.verticles.actor.version.MigrationCheck;
 import io.borough.verticles.actor.version.StepOpening;
 import io.borough.verticles.actor.version.StepRehearsal;
@@ -57,6 +58,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
   private Predicate<Mutation> omitted = write -> false;
   private StoredVersion.Origin origin; // what the check of the state leaves for the next step, or null
   private StoredVersion next; // null before the actor has succeeded
+  private Load load; // of the next actor; null when an actor has taken it
   private Throwable refusal; // null unless the step has failed before its write
 
   MigrationTurn(TurnContext shared, ActorCall call, OpenPipeline pipeline, PartitionData data, StoredVersion from) {
@@ -70,8 +72,9 @@ final class MigrationTurn implements StepRehearsal.Actors {
     this.troubles = shared.metrics().versions();
   }
 
-  /** Makes an actor and calls it. */
-  Future<Void> run() {
+  /** Makes an actor and calls it. It may be called again after the load was stopped. */
+  Future<Void> run(Load first) {
+    load = first;
     return pipeline.requireNoImport(call.request()) // the entries that are still to come would not be migrated
         .compose(whole -> shared.rules().oldForms().of(partition, from.originVersion(), shared.context()))
         .compose(known -> {
@@ -139,6 +142,10 @@ final class MigrationTurn implements StepRehearsal.Actors {
     return call.run(strand, () -> Future.succeededFuture(shared.actors().get())).compose(actor -> {
       Activation own =
           new Activation(strand, shared.metrics(), partition, actor, pipeline.leader(), pipeline.directWrite(), 0);
+      if (load != null) {
+        own.weight().beginLoad(load);
+        load = null;
+      }
       return run.apply(own)
           .andThen(done -> own.judge(Work.MIGRATION, done.succeeded() ? Outcome.SUCCEEDED : Outcome.FAILED, true));
     });

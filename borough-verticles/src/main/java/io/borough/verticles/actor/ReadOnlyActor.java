@@ -50,6 +50,7 @@ final class ReadOnlyActor {
         if (!first.isOf(actor) && !state.hasEnded()) {
           activation =
               new Activation(own, shared.metrics(), state.partition(), actor, first.leader(), first.directWrite(), 0);
+          activation.weight().beginLoad(shared.metrics().activeMemory().newLoad(0)); // the reads wait, and not it
         }
         return activation;
       });
@@ -60,6 +61,8 @@ final class ReadOnlyActor {
       ready = done.succeeded() && activation != null && !turnEnded;
       if (done.failed() && activation != null) {
         activation.judge(Work.ACTIVATION, Outcome.FAILED, false);
+      } else if (activation != null) {
+        activation.weight().endLoad();
       }
       release();
     });

@@ -45,7 +45,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
     Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies,
-    VersionCheck versions, RunnerMeters meters) {
+    VersionCheck versions, RunnerMeters meters, ActorLoads loads) {
 
   /** Checks the calling thread, for an assertion. The context of a stopped runner may take no more tasks. */
   boolean isOnThread() {
@@ -67,14 +67,16 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     DeadlockDetector deadlocks =
         new DeadlockDetector(context, host.ticker(), host.router(), replicas::findHeld, metrics.deadlocks());
     TurnCalls.Outlet outlet = new TurnCalls.Outlet(replicas, deadlocks, host.ticker().environment());
+    CallDeadlines deadlines = new CallDeadlines();
     return new TurnContext(context, actors, options, maxActorStreams, metrics, host.budget(),
         host.callers()::payloadStreams, name -> new PartitionData(host, name, outlet, rules, options.getVersion()),
         replicas, slots, new TakenRequests(slots, replies, host.ticker().environment()), replies,
         new ReadConfirmer(replicas, context),
-        new CallDeadlines(), new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
+        deadlines, new FailedActivations(host.ticker()), new CurrentTerms(), deadlocks, host.ticker(),
         host.clock(), pattern, host.cluster().interceptors(), rules, serves,
         new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()),
         new VersionCheck(options.getVersion(), () -> host.router().get().routes().featureLevel(), metrics.versions()),
-        new RunnerMeters(metrics.methods(), pattern));
+        new RunnerMeters(metrics.methods(), pattern),
+        new ActorLoads(metrics.activeMemory(), context, deadlines, host.ticker()));
   }
 }

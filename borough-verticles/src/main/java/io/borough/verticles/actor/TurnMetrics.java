@@ -6,6 +6,8 @@ import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.verticles.actor.data.ValueCaches;
 import io.borough.verticles.actor.deadlock.DeadlockMetrics;
+import io.borough.verticles.actor.memory.ActiveMemory;
+import io.borough.verticles.actor.memory.IdleMemory;
 import io.borough.verticles.actor.queue.RequestQueue;
 import io.borough.verticles.actor.version.VersionTroubles;
 import io.borough.verticles.metrics.BusyPartitions;
@@ -35,6 +37,8 @@ public final class TurnMetrics implements MetricSource {
   private final BusyPartitions busy;
   private final MethodMeters methods;
   private final LastFailures lastFailures;
+  private final IdleMemory idleMemory;
+  private final ActiveMemory activeMemory;
   private final LongAdder turns = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder reads = new LongAdder();
@@ -68,6 +72,8 @@ public final class TurnMetrics implements MetricSource {
     this.busy = new BusyPartitions(ticker);
     this.methods = new MethodMeters(ticker);
     this.lastFailures = new LastFailures(ticker);
+    this.idleMemory = new IdleMemory(ticker.environment());
+    this.activeMemory = new ActiveMemory(new MemoryPlan(ticker.environment().heapBytes()));
     for (ActorEnd why : ActorEnd.values()) {
       ends.put(why, new LongAdder());
     }
@@ -138,6 +144,14 @@ public final class TurnMetrics implements MetricSource {
     return caches;
   }
 
+  IdleMemory idleMemory() {
+    return idleMemory;
+  }
+
+  ActiveMemory activeMemory() {
+    return activeMemory;
+  }
+
   void failed() {
     failures.increment();
   }
@@ -169,6 +183,8 @@ public final class TurnMetrics implements MetricSource {
   public void registerMetrics(MetricRegistrar metrics) {
     deadlocks.registerMetrics(metrics);
     caches.registerMetrics(metrics);
+    idleMemory.registerMetrics(metrics);
+    activeMemory.registerMetrics(metrics);
     versions.registerMetrics(metrics);
     methods.registerMetrics(metrics);
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);

@@ -6,7 +6,6 @@ import io.borough.PartitionActor;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.TaskBatch;
 import io.borough.impl.client.HandlerHost;
-import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.DeadlockMessages.WaitProbe;
 import io.borough.impl.message.DeadlockMessages.WaitReport;
@@ -35,24 +34,20 @@ import org.slf4j.Logger;
 /**
  * Keeps the actors of one context, and passes each request to its partition: {@link ActivePartition}.
  *
- * <p>Actors without requests are evicted as their {@link ActorOptions} say.
+ * <p>Actors without requests are evicted as their {@link ActorOptions} say, and when the node lacks memory.
  *
  * <p>Thread: the context, except {@link #take} and {@link #stop}.
  */
 public final class TurnRunner {
   private static final Logger LOG = EscapingLogger.of(TurnRunner.class);
   private static final long BLOCKED_MS = 1_000;
-  /** The most actors of all runners of a node. */
-  private static final long MAX_ACTORS = MemoryPlan.ofJvm().actors();
-  /** So many idle actors a runner keeps also when other runners have used up the node's number. */
-  private static final long MIN_IDLE = MAX_ACTORS / 16;
 
   private final TurnContext shared;
   private final Function<ShardId, LeaderHint> leaders;
   private final boolean keepsIdle;
   private final Consumer<ActivePartition> onRest = this::rest;
   private final Map<String, ActivePartition> active = new HashMap<>(); // with requests
-  private final IdleActors idle = new IdleActors(); // without requests
+  private final IdleActors idle; // without requests
   private volatile boolean watchesWaits; // until the first warning
   private long sweep = -1; // the timer while there are idle actors
 
@@ -73,6 +68,7 @@ public final class TurnRunner {
     this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules, pattern, serves);
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
+    this.idle = new IdleActors(metrics.idleMemory(), context);
     this.watchesWaits = Activation.mayAwait(context) && !options.isConcurrentWhenBlocked();
   }
 
@@ -131,7 +127,7 @@ public final class TurnRunner {
     String name = request.message().partition();
     ActivePartition partition = active.get(name);
     if (partition == null) {
-      ActivePartition resting = idle.remove(name);
+      ActivePartition resting = idle.wake(name);
       partition = resting != null ? resting : new ActivePartition(shared, name, onRest);
       active.put(name, partition);
     }
@@ -173,13 +169,12 @@ public final class TurnRunner {
     assert active.get(name) == partition || broken("a partition rests that its runner does not have as active");
     active.remove(name, partition);
     shared.slots().forget(partition);
-    if (stopped || !(keepsIdle ? partition.hasActor() : partition.hasCachedValues())) {
+    if (stopped || !(keepsIdle ? partition.isWorthKeeping() : partition.hasCachedValues())) {
       partition.evict(stopped ? ActorEnd.UNDEPLOYED : ActorEnd.IDLE);
       return;
     }
-    idle.add(name, partition, shared.ticker().nanos());
-    if (idle.size() > shared.options().getMaxActive()
-        || idle.size() > MIN_IDLE && shared.metrics().actors() > MAX_ACTORS) {
+    idle.addOrEvict(name, partition, shared.ticker().nanos());
+    if (idle.size() > shared.options().getMaxActive()) {
       idle.removeOldest(shared.ticker().nanos()).evict(ActorEnd.IDLE);
     }
     sweepLater();
@@ -235,6 +230,8 @@ public final class TurnRunner {
   private void stopActors() {
     shared.requests().stop();
     idle.removeIf(null, each -> true).forEach(each -> each.evict(ActorEnd.UNDEPLOYED));
+    idle.close();
+    shared.loads().stop();
     List.copyOf(active.values()).forEach(ActivePartition::stop);
     shared.deadlines().failAll(TakenRequests.undeployed());
     List.copyOf(active.values()).forEach(ActivePartition::next); // now: the context may take no later task

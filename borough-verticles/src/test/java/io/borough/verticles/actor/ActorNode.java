@@ -10,6 +10,7 @@ import io.borough.codec.BodyCodec;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
+import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.request.StoredVersion;
 import io.borough.impl.message.Ack;
@@ -83,7 +84,7 @@ final class ActorNode implements AutoCloseable {
   volatile boolean holdsDirectWrite; // at the gate
   volatile boolean answersReads = true; // also those by which a turn without writes confirms the leadership
   volatile String stored; // the value of every key
-  final DeploymentRegistry turns = new DeploymentRegistry(RunningTime.TICKER);
+  final DeploymentRegistry turns;
   final HandlerPool handlers = new HandlerPool(RunningTime.TICKER);
   final TurnMetrics metrics;
   final AtomicLong revision = new AtomicLong(1);
@@ -100,7 +101,14 @@ final class ActorNode implements AutoCloseable {
   }
 
   ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors, DeploymentOptions options, int maxOpen) {
+    this(vertx, actors, options, maxOpen, RunningTime.TICKER);
+  }
+
+  /** Starts a node whose actors have the heap of a ticker's environment. */
+  ActorNode(Vertx vertx, Supplier<? extends PartitionActor> actors, DeploymentOptions options, int maxOpen,
+      Ticker ofActors) {
     this.vertx = vertx;
+    this.turns = new DeploymentRegistry(ofActors);
     await(client.open(vertx, "c1"));
     RingNode self = new RingNode(nodeId("n1"), "i1", "127.0.0.1", 1, 2, 3, -1, "", 1, NodeState.UP);
     client.membership().setSelf(new NodeAnnouncement(client.messenger().busId(), true, self, "c1", List.of(), false));

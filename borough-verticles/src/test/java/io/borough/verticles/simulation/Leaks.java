@@ -51,7 +51,7 @@ final class Leaks {
       "IdleActors", "ValueCache", "FeedWindow", "FeedWindows.owners", "FeedRecord", "OutboxRecords.(cached|bytes)",
       "AddedTimers.ranges", "CheckedRows", "StepSizes", "VersionTroubles", "FailedActivations", "TriggerFailures",
       "TurnOutcomes", "DeadlockDetector.victims", "TaskMetrics.lastStuck", "SlowPeers", "StallTimer",
-      "TimerStats.failing", "GatePermits.byPartition", "RunnerMeters",
+      "TimerStats.failing", "GatePermits.byPartition", "RunnerMeters", "IdleMemory.holders", "Activation.calls",
       // What the last upload, and the passes over the stores' tables, have found.
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
@@ -74,6 +74,7 @@ final class Leaks {
       "TurnMetrics.actors = IdleActors.all",
       "ValueCaches.caches = IdleActors.all",
       "RequestQueue.bytes = 0",
+      "ActiveMemory.bytes + ActiveMemory.streamingBytes = 0",
       "ValueCaches.bytes = ValueCache.bytes",
       "FeedServer.open = OpenPoll",
       "FeedWindows.bytes = FeedWindow.bytes",

@@ -18,6 +18,7 @@ final class Inbox {
   static final int MAX_WAITING = 1_000;
   private static final int MAX_WAITING_BYTES = 1 << 20;
   private static final int MAX_SIGNAL_BYTES = 64 << 10;
+  private static final int SIGNAL_BYTES = 150; // of the heap, besides the value
 
   private final Map<String, Queue> queues = new HashMap<>();
 
@@ -60,6 +61,12 @@ final class Inbox {
     int number = Math.max(queue.taken, queue.values.isEmpty() ? 0 : queue.values.lastKey()) + 1;
     queue.values.put(number, value);
     return number;
+  }
+
+  /** Estimates the memory of the signals that no step has taken. */
+  long waitingBytes() {
+    return queues.values().stream().flatMap(each -> each.values.tailMap(each.taken, false).values().stream())
+        .mapToLong(waiting -> SIGNAL_BYTES + waiting.length()).sum();
   }
 
   /** Returns the number of the oldest signal that waits, or 0. */

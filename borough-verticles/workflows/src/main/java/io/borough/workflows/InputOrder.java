@@ -33,6 +33,11 @@ final class InputOrder {
     this.fingerprint = HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(ordered);
   }
 
+  /** Estimates its memory. */
+  long heapBytes() {
+    return json.length() + 56L * values.size();
+  }
+
   List<List<Set<Integer>>> collections() {
     return Scalars.collectionsIn(json);
   }

@@ -32,6 +32,8 @@ final class Run<I, R> {
   static final String RESULT = "result";
   static final int MAX_VALUE_BYTES = 256 << 10; // of the input, and of the result
 
+  private static final int RUN_BYTES = 2_000; // of the heap, for the objects of a run and of its actor
+  private static final int STEP_BYTES = 1_000; // likewise, with the step's names, digests and arguments
   private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
 
   final WorkflowDeclaration<I, R> declaration;
@@ -138,6 +140,15 @@ final class Run<I, R> {
     long bytes = 0;
     for (StepRow step : steps) {
       bytes += step.outcomeBytes;
+    }
+    return bytes;
+  }
+
+  /** Estimates the memory of the run. An outcome counts twice, because its step may also keep it decoded. */
+  long heapBytes() {
+    long bytes = RUN_BYTES + inbox.waitingBytes() + (inputOrder == null ? 0 : inputOrder.heapBytes());
+    for (StepRow step : steps) {
+      bytes += STEP_BYTES + 2L * step.outcomeBytes + (step.undo == null ? 0 : step.undo.bytes());
     }
     return bytes;
   }

@@ -17,6 +17,7 @@ import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
+import io.borough.impl.spi.WeighedFields;
 import io.borough.workflows.Replay.NewStep;
 import io.borough.workflows.StepRow.Kind;
 import io.vertx.core.Future;
@@ -125,6 +126,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   public final Future<Void> activate(ReadTurn state) {
     Buffer stored = runRow.get();
     if (stored == null) {
+      weigh(state);
       return Future.succeededFuture();
     }
     RunRow row = RunRow.read(stored);
@@ -135,8 +137,16 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
                 : SavedRuns.collect(state.scan(new ScanOptions().setPrefix(Buffer.buffer(Inbox.KEYS))), entries));
     return loaded.map(all -> {
       run = runOf(row, entries);
+      weigh(state);
       return null;
     });
+  }
+
+  /** Tells the node what the run weighs. Few calls follow a run's end, so the node then keeps no actor for it. */
+  private void weigh(ReadTurn call) {
+    if (call instanceof WeighedFields node) {
+      node.weighFields(run == null ? 0 : run.heapBytes(), run != null && !run.row.state.hasEnded());
+    }
   }
 
   @Override
@@ -324,6 +334,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       if (run != null && run.row.state.hasEnded()) {
         turn().clear(KeyRange.all());
         run = null;
+        weigh(turn());
       }
     } else {
       return super.timer(timer);
@@ -394,6 +405,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       turn.cancelTimer(deadlineTimer());
     }
     setTimersOfState(turn, before);
+    weigh(turn);
     WorkflowStatus<R> status = currentStatus();
     try {
       advanced(status);

@@ -53,6 +53,11 @@ public interface Environment {
     return Runtime.getRuntime().maxMemory();
   }
 
+  /** Returns how full the heap is, which decides whether idle actors are kept. */
+  default HeapUse heapUse() {
+    return HeapUse.ofJvm();
+  }
+
   /** Returns whether RocksDB's own threads may compact a store. They decide which files its checkpoints have. */
   default boolean allowsCompactions() {
     return true;

@@ -76,9 +76,19 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 8 / ByteBudget.COUNTED_BYTES;
   }
 
-  /** Returns the number of actors, one for 4 KiB: an idle actor takes less than 1 KiB besides its own fields. */
-  public long actors() {
-    return heapBytes / 4_096;
+  /** Returns the weight of all idle actors, an eighth: they live long, as the caches of the log and of feeds do. */
+  public long idleActorBytes() {
+    return heapBytes / 8;
+  }
+
+  /** Returns the state of actors with requests at which activations wait, an eighth: turns decode copies of it. */
+  public long activeActorBytes() {
+    return heapBytes / 8;
+  }
+
+  /** Returns the state of actors with open streams, a quarter: such an actor can neither wait nor be evicted. */
+  public long streamingActorBytes() {
+    return heapBytes / 4;
   }
 
   /** Returns the bytes of the values that all actors cache, a thirty-second: the store has a cache behind them. */

@@ -18,7 +18,9 @@ class MemoryPlanTest {
     assertThat(plan.unfinishedFrameBytes()).isEqualTo(32 * MIB);
     assertThat(plan.clientConnections(128 * 1_024)).isEqualTo(512);
     assertThat(plan.waitingMessages()).isEqualTo(32_768);
-    assertThat(plan.actors()).isEqualTo(65_536);
+    assertThat(plan.idleActorBytes()).isEqualTo(32 << 20);
+    assertThat(plan.activeActorBytes()).isEqualTo(32 << 20);
+    assertThat(plan.streamingActorBytes()).isEqualTo(64 << 20);
     assertThat(plan.actorCacheBytes()).isEqualTo(8 * MIB);
     assertThat(plan.queuedWriteBytes()).isEqualTo(8 * MIB);
     assertThat(plan.appendBytes()).isEqualTo(16 * MIB);

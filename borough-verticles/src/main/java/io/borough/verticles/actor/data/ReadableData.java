@@ -12,6 +12,7 @@ import io.borough.TypedReadTurn;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.OpenOperations;
@@ -32,9 +33,13 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.payload.SentStreams;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.ContextOfCall;
+import io.borough.impl.spi.WeighedFields;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.wire.WireMessage;
 import io.borough.options.RequestOptions;
+import io.borough.verticles.actor.memory.ActiveMemory;
+import io.borough.verticles.actor.memory.ActorWeight;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -54,7 +59,8 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public class ReadableData extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall {
+public class ReadableData extends ReceivedCall
+    implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall, WeighedFields {
   /** The most turns that wait for one another. */
   static final int MAX_CALL_DEPTH = 32;
 
@@ -308,6 +314,13 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
   }
 
   @Override
+  public final void weighFields(long bytes, boolean worthKeeping) {
+    if (cache != null && cache.weight() != null) {
+      cache.weight().setFields(bytes, worthKeeping);
+    }
+  }
+
+  @Override
   public Instant now() {
     return Instant.ofEpochMilli(nowMs);
   }
@@ -399,6 +412,20 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     });
   }
 
+  /** Counts a read of an actor that is being loaded. Without memory the load fails, whatever the actor makes of it. */
+  private <T extends WireMessage> Future<T> weighed(Future<T> read) {
+    ActorWeight weight = cache == null ? null : cache.weight();
+    return weight == null || !weight.isLoading() ? read : read.transform(done -> {
+      if (done.succeeded() ? weight.tryRead(done.result().heldBytes())
+          : Failures.of(done.cause()).code() != ErrorCode.OVERLOADED || !weight.stopLoad()) {
+        return read;
+      }
+      BoroughException full = ActiveMemory.exhausted();
+      operations.fail(full);
+      return Future.failedFuture(full);
+    });
+  }
+
   /** Returns a read of the replica, which fails if the actor must not see the entries of these revisions. */
   <T> Future<T> screened(Future<T> read, Function<T, LongStream> revisions) {
     return read;
@@ -452,7 +479,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
     }
     long writesBefore = values.writes();
     List<Buffer> asked = keys.stream().map(Buffer::copy).toList(); // the actor may change its own buffers
-    Future<ReadReply> read = whileHeld(partition.readOwnReplica(leader.shard(), asked, READ_MS));
+    Future<ReadReply> read = weighed(whileHeld(partition.readOwnReplica(leader.shard(), asked, READ_MS)));
     return screened(read, reply -> reply.found().stream().mapToLong(ReadResult::revision)).map(reply -> {
       values.fill(asked, reply.found(), writesBefore);
       return reply.found().stream().map(ReadResult::value).toList();
@@ -511,7 +538,7 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
 
   private Future<ScanPage> screenedPage(Future<ScanPage> read) {
     Future<ScanPage> page =
-        screened(whileHeld(read), found -> found.entries().stream().mapToLong(ScanEntry::revision));
+        screened(weighed(whileHeld(read)), found -> found.entries().stream().mapToLong(ScanEntry::revision));
     return page.transform(done -> hasEnded() ? Future.failedFuture(isOver()) : page);
   }
 

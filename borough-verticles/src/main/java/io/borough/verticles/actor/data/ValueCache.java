@@ -8,6 +8,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.probe.Probes;
+import io.borough.verticles.actor.memory.ActorWeight;
 import io.borough.verticles.entry.AnchorKeys;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -33,19 +34,27 @@ import java.util.stream.Stream;
 public final class ValueCache {
   /** What the objects of a cached key and value take besides their bytes. */
   private static final int ENTRY_BYTES = 300;
+  /** The same for a declared value, whose key all actors share. */
+  private static final int DECLARED_BYTES = 200;
   /** One value takes at most this part of its cache's share, so that it does not evict all others. */
   private static final int LARGEST_PART = 2;
 
   private final ValueCaches node; // null when only declared values are kept
+  private final ActorWeight weight; // null for none
   private Map<Buffer, Buffer> cached = Collections.emptyMap(); // null for an absent key
   private Map<Buffer, Buffer> declared = Map.of(); // likewise; none of these keys is cached
   private long bytes;
   private long writes; // so far
   private boolean open;
 
-  /** Creates an empty cache, which the caller closes. */
-  public ValueCache(ValueCaches node) {
+  /**
+   * Creates an empty cache, which the caller closes.
+   *
+   * @param weight counts the declared values; null for an actor that does not count
+   */
+  public ValueCache(ValueCaches node, ActorWeight weight) {
     this.node = node;
+    this.weight = weight;
     this.open = true;
     node.opened();
   }
@@ -53,10 +62,19 @@ public final class ValueCache {
   /** Creates a cache that keeps declared values alone, and needs no close. */
   ValueCache() {
     this.node = null;
+    this.weight = null;
+  }
+
+  /** Returns the weight of the actor, or null for one that does not count. */
+  ActorWeight weight() {
+    return weight;
   }
 
   /** Reads the values that an actor has declared, from the data of its activation. */
   public Future<Void> declare(ReadTurn state, List<Buffer> keys) {
+    if (weight != null) {
+      weight.beginValues();
+    }
     return read(state, keys).map(stored -> {
       setDeclared(keys, stored);
       return null;
@@ -81,6 +99,20 @@ public final class ValueCache {
       evict(keys.get(i));
       declared.put(keys.get(i), stored.get(i));
     }
+    if (weight != null) {
+      weight.setValueBytes(stored.stream().mapToLong(ValueCache::weightOf).sum());
+    }
+  }
+
+  private void putDeclared(Buffer key, Buffer value) {
+    Buffer former = declared.put(key, value);
+    if (weight != null) {
+      weight.addValueBytes(weightOf(value) - weightOf(former));
+    }
+  }
+
+  private static long weightOf(Buffer declaredValue) {
+    return DECLARED_BYTES + (declaredValue == null ? 0 : ActorWeight.ofArray(declaredValue.length()));
   }
 
   synchronized boolean isDeclared(Buffer key) {
@@ -143,7 +175,7 @@ public final class ValueCache {
   synchronized void put(Buffer key, Buffer value) {
     writes++;
     if (isDeclared(key)) {
-      declared.put(key, value);
+      putDeclared(key, value);
     } else if (admits(key, value)) {
       add(key, value);
     } else {
@@ -160,7 +192,7 @@ public final class ValueCache {
   /** Deletes the declared values of a range, and returns whether the range has the key of one. */
   synchronized boolean clearDeclared(KeyRange range) {
     List<Buffer> keys = declared.keySet().stream().filter(range::contains).toList();
-    keys.forEach(key -> declared.put(key, null));
+    keys.forEach(key -> putDeclared(key, null));
     return !keys.isEmpty();
   }
 

@@ -39,7 +39,7 @@ class ValueCacheTest {
     List<Consumer<ValueCache>> writes = List.of(cache -> cache.putExpiring(KEY), cache -> cache.clear(KeyRange.all()),
         cache -> cache.put(KEY, Buffer.buffer(new byte[ValueCaches.MAX_CACHE_BYTES])));
     for (Consumer<ValueCache> write : writes) {
-      ValueCache cache = new ValueCache(new ValueCaches(1 << 20));
+      ValueCache cache = new ValueCache(new ValueCaches(1 << 20), null);
       long asked = cache.writes();
       write.accept(cache);
       cache.fill(List.of(KEY), List.of(new ReadResult(OLD, 1)), asked);
@@ -50,7 +50,7 @@ class ValueCacheTest {
   @Test
   void aFullCacheEvictsWhatWasUsedLeastRecently() {
     ValueCaches node = new ValueCaches(1 << 20);
-    ValueCache cache = new ValueCache(node);
+    ValueCache cache = new ValueCache(node, null);
     cache.put(KEY, OLD);
     for (int number = 0; number < 1_000; number++) {
       cache.put(key(number), null);
@@ -65,9 +65,9 @@ class ValueCacheTest {
   @Test
   void aCacheThatHasFilledTheNodeShrinksToItsShare() {
     ValueCaches node = new ValueCaches(20_000);
-    ValueCache first = new ValueCache(node);
+    ValueCache first = new ValueCache(node, null);
     flood(first);
-    ValueCache second = new ValueCache(node);
+    ValueCache second = new ValueCache(node, null);
     flood(second);
     assertThat(bytes(node)).isLessThanOrEqualTo(20_000);
     assertThat(find(second, key(980))).isNull();
@@ -84,7 +84,7 @@ class ValueCacheTest {
 
   @Test
   void valuesThatTheStoreWouldRefuseTogetherAreLeftToIt() {
-    ValueCache cache = new ValueCache(new ValueCaches(1 << 20));
+    ValueCache cache = new ValueCache(new ValueCaches(1 << 20), null);
     cache.put(KEY, OLD);
 
     assertThat(cache.find(List.of(KEY, KEY), 6)).containsExactly(OLD, OLD);

@@ -1,6 +1,7 @@
 package io.borough.verticles.simulation.loop;
 
 import io.borough.impl.async.Environment;
+import io.borough.impl.async.HeapUse;
 import io.borough.impl.async.Ticker;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -60,6 +61,11 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
   @Override
   public long heapBytes() {
     return 1_000_000_000;
+  }
+
+  @Override
+  public HeapUse heapUse() {
+    return HeapUse.NONE;
   }
 
   @Override

@@ -70,6 +70,12 @@ public final class ForkedCluster implements AutoCloseable {
     return this;
   }
 
+  /** Gives the nodes another heap than 256 MiB. */
+  public ForkedCluster withHeapMib(int mib) {
+    jvmFlags.add("-Xmx" + mib + "m");
+    return this;
+  }
+
   /** Sets a group of the nodes' options, as in their file. */
   public ForkedCluster with(String group, JsonObject options) {
     common.put(group, options);

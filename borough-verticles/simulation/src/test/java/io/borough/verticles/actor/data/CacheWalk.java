@@ -47,7 +47,7 @@ public final class CacheWalk {
 
   private void step(Random random) {
     if (open.isEmpty() || open.size() < 5 && random.nextInt(25) == 0) {
-      open.add(new Cache(new ValueCache(node), new LinkedHashMap<>(2, 0.75f, true)));
+      open.add(new Cache(new ValueCache(node, null), new LinkedHashMap<>(2, 0.75f, true)));
     }
     Cache cache = open.get(random.nextInt(open.size()));
     ValueCache real = cache.real;

@@ -1,0 +1,198 @@
+package io.borough.verticles.actor.memory;
+
+import static io.borough.impl.invariant.Invariants.broken;
+
+import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
+import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.memory.MemoryPlan;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Bounds the state of the actors that a node cannot evict, because they have requests or open streams.
+ *
+ * <p>An activation reserves the bytes that it is expected to load, and waits while they exceed the limit. One that
+ * loads more than was expected is stopped at twice the limit. An activation for which another turn waits goes first and
+ * may exceed the limit by half, because that turn's actor may be what fills it.
+ *
+ * <p>Actors with streams have a limit of their own, because they may stay for hours.
+ *
+ * <p>Thread: any. Bound: each open request has at most one waiting load.
+ */
+public final class ActiveMemory implements MetricSource {
+  private final long maxBytes;
+  private final long maxStreamingBytes;
+  private final long countedBytes;
+  private final Set<Load> waiting = new LinkedHashSet<>();
+  private final Set<Load> awaitedByTurns = new LinkedHashSet<>();
+  private long bytes; // of actors with requests, and of loads
+  private long streamingBytes;
+
+  /** One attempt to load an actor, with the bytes that are reserved for it. */
+  public final class Load {
+    private final long expectedBytes;
+    private Runnable granted;
+    private long reservedBytes;
+    private volatile long foundBytes;
+    private volatile boolean stopped;
+
+    private Load(long expectedBytes) {
+      this.expectedBytes = expectedBytes;
+    }
+
+    /**
+     * Reserves the expected bytes and returns true, or queues the load and returns false.
+     *
+     * @param nested whether another turn waits for the actor
+     * @param whenReserved called with a lock held when a queued load has its bytes
+     */
+    public boolean reserveOrQueue(boolean nested, Runnable whenReserved) {
+      if (expectedBytes == 0) {
+        return true;
+      }
+      synchronized (ActiveMemory.this) {
+        if (awaitedByTurns.isEmpty() && (nested || waiting.isEmpty()) && tryReserve(nested)) {
+          return true;
+        }
+        granted = whenReserved;
+        (nested ? awaitedByTurns : waiting).add(this);
+        return false;
+      }
+    }
+
+    /** An actor that is larger than the limit fits when the others leave half of it. */
+    private boolean tryReserve(boolean nested) {
+      long limit = nested ? maxBytes + maxBytes / 2 : maxBytes;
+      if (bytes + Math.min(expectedBytes, maxBytes / 2) > limit) {
+        return false;
+      }
+      bytes += expectedBytes;
+      reservedBytes = expectedBytes;
+      return true;
+    }
+
+    /** Passes the reserved bytes on to the actor's weight, and returns their number. */
+    long take() {
+      if (expectedBytes == 0) {
+        return 0;
+      }
+      synchronized (ActiveMemory.this) {
+        long taken = reservedBytes;
+        reservedBytes = 0;
+        return taken;
+      }
+    }
+
+    void found(long stateBytes) {
+      foundBytes = stateBytes;
+    }
+
+    void stop() {
+      stopped = true;
+    }
+
+    public long expectedBytes() {
+      return expectedBytes;
+    }
+
+    /** Returns the bytes of the actor's state, as far as it was loaded. */
+    public long foundBytes() {
+      return foundBytes;
+    }
+
+    /** Returns whether the load has failed for lack of memory. */
+    public boolean isStopped() {
+      return stopped;
+    }
+
+    /** Leaves the queue, and frees the bytes that no actor has taken. May be called twice. */
+    public void close() {
+      if (expectedBytes > 0) {
+        synchronized (ActiveMemory.this) {
+          waiting.remove(this);
+          awaitedByTurns.remove(this);
+          count(-take(), 0);
+        }
+      }
+    }
+  }
+
+  public ActiveMemory(MemoryPlan plan) {
+    this.maxBytes = plan.activeActorBytes();
+    this.maxStreamingBytes = plan.streamingActorBytes();
+    this.countedBytes = ByteBudget.COUNTED_BYTES;
+  }
+
+  /** Returns the failure of a call whose actor finds no memory; the call had no effect. */
+  public static BoroughException exhausted() {
+    return ErrorCode.OVERLOADED.failure("the node's busy actors hold as much state in memory as they may");
+  }
+
+  /** Returns a load without a reservation, which the caller closes. */
+  public Load newLoad(long expectedBytes) {
+    return new Load(counted(expectedBytes));
+  }
+
+  /** Returns what an actor's state counts as. Small ones never wait: the open requests bound their number. */
+  long counted(long stateBytes) {
+    return stateBytes < countedBytes ? 0 : stateBytes;
+  }
+
+  /** Counts bytes that cannot be refused, or frees bytes. */
+  synchronized void count(long more, long moreStreaming) {
+    bytes += more;
+    streamingBytes += moreStreaming;
+    assert bytes >= 0 && streamingBytes >= 0 || broken("the actors free more bytes than they have counted");
+    if (more <= 0 && grant(awaitedByTurns, true)) {
+      grant(waiting, false);
+    }
+  }
+
+  /** Reserves for the loads at the head of a queue, and returns whether none is left. */
+  private boolean grant(Set<Load> queue, boolean nested) {
+    while (!queue.isEmpty()) {
+      Load next = queue.iterator().next();
+      if (!next.tryReserve(nested)) {
+        return false;
+      }
+      queue.remove(next);
+      next.granted.run();
+    }
+    return true;
+  }
+
+  /** Counts more bytes of a load, or returns false. A load goes on in any case while the others are in the limit. */
+  synchronized boolean tryGrow(long ownBytes, long more) {
+    if (bytes + more > 2 * maxBytes && bytes - ownBytes > maxBytes) {
+      return false;
+    }
+    bytes += more;
+    return true;
+  }
+
+  /** Counts an actor's state as that of an actor with streams, or returns false. */
+  synchronized boolean tryStream(long stateBytes) {
+    if (streamingBytes > 0 && streamingBytes + stateBytes > maxStreamingBytes) {
+      return false;
+    }
+    count(-stateBytes, stateBytes);
+    return true;
+  }
+
+  private synchronized long allBytes() {
+    return bytes + streamingBytes;
+  }
+
+  private synchronized long waitingLoads() {
+    return waiting.size() + awaitedByTurns.size();
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register("borough.actors.active.bytes", "State of the actors with requests or streams", this::allBytes);
+    metrics.register("borough.actors.waiting", "Activations that wait for memory", this::waitingLoads);
+  }
+}
