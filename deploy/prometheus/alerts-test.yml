@@ -230,3 +230,80 @@ tests:
         eval_time: 11m
         exp_samples:
           - {value: 1, labels: '{alertname="BoroughViewsStuck", job="borough", severity="warning"}'}
+
+  - name: one clock falls behind, one is nearly right, and one is wrong for a moment
+    interval: 1m
+    input_series:
+      - {series: 'borough_clock_offset_seconds{job="borough", instance="a"}', values: 0x9 -20x9}
+      - {series: 'borough_clock_offset_seconds{job="borough", instance="b"}', values: 0.5x19}
+      - {series: 'borough_clock_offset_seconds{job="borough", instance="c"}', values: 0x9 60 0x8}
+      - {series: 'borough_attention{job="borough", instance="a", kind="CLOCK", severity="warning"}', values: 1x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 11m}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughClockWrong", job="borough", instance="a", severity="warning"}'}
+
+  - name: one node keeps refusing, and another refuses a burst
+    interval: 1m
+    input_series:
+      - {series: 'borough_overload_refusals_total{job="borough", instance="a"}', values: 0x9 60+60x9}
+      - {series: 'borough_overload_refusals_total{job="borough", instance="b"}', values: 0x9 5000x9}
+      - {series: 'borough_attention{job="borough", instance="a", kind="OVERLOAD", severity="warning"}', values: 1x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 12m}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughOverloaded", job="borough", instance="a", severity="warning"}'}
+
+  - name: timers are late for a moment after an outage, and then for long
+    interval: 1m
+    input_series:
+      - {series: 'borough_timers_late_seconds{job="borough", instance="a"}', values: 0x7 3600 0 120+60x9}
+      - {series: 'borough_attention{job="borough", instance="a", kind="LATE_TIMER", severity="warning"}', values: 1x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 11m}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughTimersLate", job="borough", severity="warning"}'}
+
+  - name: tasks fall behind, and expiry catches up
+    interval: 1m
+    input_series:
+      - {series: 'borough_backlog_seconds{job="borough", instance="a", work="tasks"}', values: 60x9 120+60x9}
+      - {series: 'borough_backlog_seconds{job="borough", instance="a", work="expiry"}', values: 0x9 600 300 0x7}
+      - {series: 'borough_backlog_seconds{job="borough", instance="a", work="messages"}', values: 120x19}
+      - {series: 'borough_attention{job="borough", instance="a", kind="BACKLOG", severity="warning"}', values: 1x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 11m}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughBacklog", job="borough", work="tasks", severity="warning"}'}
+
+  - name: a node's view lags
+    interval: 1m
+    input_series:
+      - {series: 'borough_views_lagging{job="borough", instance="a"}', values: 0x9 1x9}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughViewsLagging", job="borough", severity="warning"}'}
+
+  - name: a client's view lags
+    interval: 1m
+    input_series:
+      - {series: 'borough_views_lagging{job="borough", instance="a"}', values: 0x19}
+      - series: 'borough_attention{job="borough", instance="a", kind="LAGGING_VIEW", severity="warning"}'
+        values: 0x9 1x9
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughViewsLagging", job="borough", severity="warning"}'}

@@ -31,8 +31,8 @@ groups:
       # of their own, which also work without a gateway.
       - alert: BoroughNeedsAttention
         expr: >-
-          max by (job, kind, severity) (borough_attention{kind!~"COPIES|REPLICA|DEAD_LETTER|STUCK_MESSAGE|STUCK_VIEW"})
-          > 0
+          max by (job, kind, severity) (borough_attention{kind!~"COPIES|REPLICA|DEAD_LETTER|STUCK_MESSAGE|STUCK_VIEW",
+          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW"}) > 0
         for: 1m
         annotations:
           summary: "{{ $labels.job }} needs attention: {{ $labels.kind }}."
@@ -107,6 +107,26 @@ groups:
             If all nodes report it, "borough backups" says why; repair the cause and start a backup. Otherwise this
             node cannot delete its checkpoints: read its log.
 
+      # A node compares its clock with those of its shards' other nodes. Of only two that differ, both report it.
+      - alert: BoroughClockWrong
+        expr: abs(borough_clock_offset_seconds) >= 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the others by {{ $value | humanizeDuration }}."
+          description: Check NTP on that node, or a failure of another node can delay timers and refuse writes.
+
+      # The wait is longer than the rate's window, so that a single burst fires nothing.
+      - alert: BoroughOverloaded
+        expr: rate(borough_overload_refusals_total[2m]) > 0.1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded, and refuses {{ $value | humanize }} calls a second."
+          description: >-
+            Send less, make the turns faster or add nodes. The callers' errors name the limit, and "borough hot" the
+            busiest partitions.
+
   - name: borough-application
     rules:
       # Refusals are the application's answers, and count as no failures.
@@ -151,7 +171,7 @@ groups:
           summary: "{{ $labels.job }} has stuck queues of messages."
           description: Repair the receiver; "borough outbox" says why it fails.
 
-      # Set the threshold to a delay that your users would notice.
+      # Set the thresholds of this alert and the next two to a delay that your users would notice.
       - alert: BoroughMessagesLate
         expr: max by (job) (borough_messages_oldest_seconds) > 60
         for: 2m
@@ -159,6 +179,36 @@ groups:
         annotations:
           summary: "A message of {{ $labels.job }} has waited for {{ $value | humanizeDuration }}."
           description: Its receiver fails, or is slower than its senders. Look at "borough outbox" and the dashboard.
+
+      - alert: BoroughTimersLate
+        expr: max by (job) (borough_timers_late_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A timer of {{ $labels.job }} has been due for {{ $value | humanizeDuration }}."
+          description: Make the timers' turns faster, spread their times or add nodes.
+
+      # Queued messages have BoroughMessagesLate. Tasks that an operator has paused or limited do not count.
+      - alert: BoroughBacklog
+        expr: max by (job, work) (borough_backlog_seconds{work!="messages"}) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} is {{ $value | humanizeDuration }} behind with its work: {{ $labels.work }}."
+          description: >-
+            "borough status" says what to do. Tasks need a higher maxRunning or higher limits, and their results faster
+            turns. For expiry and delayed messages, spread their times or add nodes.
+
+      # Only the status knows the views that clients keep.
+      - alert: BoroughViewsLagging
+        expr: sum by (job) (borough_views_lagging) > 0 or sum by (job) (borough_attention{kind="LAGGING_VIEW"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A view of {{ $labels.job }} is far behind, or does not finish building."
+          description: >-
+            "borough status" names the view. Make its function faster; if it is built again and again, raise
+            feed.historyBytes.
 
       - alert: BoroughViewsStuck
         expr: sum by (job) (borough_views_stuck) > 0

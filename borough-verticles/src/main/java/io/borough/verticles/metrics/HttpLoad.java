@@ -2,12 +2,33 @@ package io.borough.verticles.metrics;
 
 import io.borough.impl.message.StatusMessages.Latencies;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /** The sums of all requests of a node's gateway. Thread: any. */
 public final class HttpLoad {
   private final LongAdder requests = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final LatencyHistogram latency = new LatencyHistogram();
+  private final Consumer<Throwable> failures;
+
+  /** Creates sums that report no failures. */
+  public HttpLoad() {
+    this(failure -> { });
+  }
+
+  /**
+   * Creates the sums.
+   *
+   * @param failures takes the failure of each request, for the node's count of refusals
+   */
+  public HttpLoad(Consumer<Throwable> failures) {
+    this.failures = failures;
+  }
+
+  /** Notes the failure with which the gateway answers a request. */
+  public void failed(Throwable cause) {
+    failures.accept(cause);
+  }
 
   /**
    * Counts a request that has ended.

@@ -16,6 +16,7 @@ import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.view.Views;
 import io.borough.info.NodeState;
 import io.borough.info.RingInfo;
@@ -54,7 +55,7 @@ final class GatewayOperations implements GatewayNode {
   private final DeploymentRegistry deployments;
   private final CatchUpCheck catchUp;
   private final ClusterSurvey survey;
-  private final HttpLoad httpLoad = new HttpLoad();
+  private final HttpLoad httpLoad;
 
   /**
    * The parts of the node's network, which is open for as long as the gateway is.
@@ -63,7 +64,7 @@ final class GatewayOperations implements GatewayNode {
    * @param clusteredBus whether the node's messages travel on a clustered event bus
    */
   record Network(Vertx vertx, Context context, Messenger messenger, Membership membership, RoutingTable routes,
-      ByteBudget budget, boolean clusteredBus) {}
+      ByteBudget budget, OverloadRefusals overloads, boolean clusteredBus) {}
 
   /**
    * Creates the operations of one node.
@@ -87,6 +88,7 @@ final class GatewayOperations implements GatewayNode {
     this.metrics = metrics;
     this.applicationRegistry = applicationRegistry;
     this.deployments = deployments;
+    this.httpLoad = new HttpLoad(network.overloads()::note);
     this.catchUp =
         new CatchUpCheck(nodeId, network.vertx(), network.messenger(), network.membership(), network.routes());
   }

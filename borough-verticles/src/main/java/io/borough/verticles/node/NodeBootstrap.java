@@ -325,7 +325,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           NodeGauges gauges = new NodeGauges(
               List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures,
                   new ViewMetrics(client.views()), splits, new CopyMetrics(client.routes(), client.membership())),
-              client.routes()::featureLevel, client.budget(), client.streams(), client.bus(),
+              client.routes()::featureLevel, client.budget(), client.streams(), client.bus(), client.overloads(),
               data.home().certificates());
           resources.add(gauges.publish(given, nodeId));
           GatewayOperations operations = operationsOf(data, gauges);
@@ -342,7 +342,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
 
   private GatewayOperations operationsOf(Data data, NodeGauges gauges) {
     GatewayOperations.Network network = new GatewayOperations.Network(client.vertx(), client.messengerContext(),
-        client.messenger(), client.membership(), client.routes(), client.budget(),
+        client.messenger(), client.membership(), client.routes(), client.budget(), client.overloads(),
         data.network().ports().busPort() > 0);
     return new GatewayOperations(data.home().nodeId(), client.cluster(), client.views(), network, this::ringOrNull,
         () -> retiring.get() || closeHook != null && closeHook.isClosing(), data.parts()::blockedLoop, gauges,

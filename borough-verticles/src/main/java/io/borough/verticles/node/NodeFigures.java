@@ -7,6 +7,7 @@ import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CallFigures;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.LagFigures;
 import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
 import io.borough.impl.message.StatusMessages.PartitionLoad;
@@ -14,6 +15,7 @@ import io.borough.impl.message.StatusMessages.StatusReply;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.view.Views;
 import io.borough.verticles.actor.TurnMetrics;
 import io.borough.verticles.metrics.HttpLoad;
@@ -35,6 +37,7 @@ final class NodeFigures implements Supplier<StatusReply> {
 
   private final Map<String, LongSupplier> metrics = new HashMap<>();
   private final NodeCertificates certificates;
+  private final OverloadRefusals overloads;
   private final ShardService raft;
   private final TurnMetrics turns;
   private final HttpLoad http;
@@ -50,6 +53,7 @@ final class NodeFigures implements Supplier<StatusReply> {
       long minFreeBytes, Ticker ticker, NodeClock clock, Views views, FeatureLevel features) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
+    this.overloads = gauges.overloads();
     this.raft = raft;
     this.turns = turns;
     this.http = http;
@@ -87,7 +91,9 @@ final class NodeFigures implements Supplier<StatusReply> {
         PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
             .limit(PartitionLoad.MAX_NAMED).toList(),
         splits.figures(), new CallFigures(turns.methods().figures().stream().map(each -> each.atLevel(level)).toList(),
-            turns.lastFailures().all()));
+            turns.lastFailures().all()),
+        new LagFigures(raft.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
+            overloads.lasting(), raft.clockAheadMs()));
   }
 
   private long metric(String name) {

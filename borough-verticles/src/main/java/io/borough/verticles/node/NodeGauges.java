@@ -6,6 +6,7 @@ import io.borough.impl.security.NodeCertificates;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.verticles.metrics.ApplicationRegistry;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  * @param certificates null for none
  */
 record NodeGauges(List<MetricSource> owners, FeatureLevel features, ByteBudget budget, StreamTransport streams,
-    NodeBus bus, NodeCertificates certificates) implements MetricSource {
+    NodeBus bus, OverloadRefusals overloads, NodeCertificates certificates) implements MetricSource {
   @Override
   public void registerMetrics(MetricRegistrar metrics) {
     owners.forEach(owner -> owner.registerMetrics(metrics));
@@ -33,6 +34,8 @@ record NodeGauges(List<MetricSource> owners, FeatureLevel features, ByteBudget b
         budget::reserved);
     metrics.register("borough.held.bytes.max", "Bytes that the node may hold in memory for callers and other nodes",
         budget::maxBytes);
+    metrics.register("borough.overload.refusals.total", "Calls that the node has refused with OVERLOADED",
+        overloads::total);
     metrics.register("borough.streams.sending", "Streams that the node sends", () -> streams.stats().sending());
     metrics.register("borough.streams.receiving", "Streams that the node reads", () -> streams.stats().receiving());
     metrics.register("borough.streams.received.bytes.total", "Bytes of streams that have arrived",

@@ -14,6 +14,8 @@ record ViewMetrics(Views views) implements MetricSource {
         () -> views.totals().building());
     metrics.register("borough.views.stuck", "Views of this node that cannot make or store the rows of an entry",
         () -> views.totals().stuck());
+    metrics.register("borough.views.lagging", "Views of this node that stay far behind, or do not finish building",
+        () -> views.lagging().size());
     metrics.register("borough.views.skipped.entries", "Entries that the views of this node cannot read, and leave out",
         () -> views.totals().skipped());
     metrics.registerSeconds("borough.views.lag.seconds", "Age of the oldest change that a view of this node lacks",

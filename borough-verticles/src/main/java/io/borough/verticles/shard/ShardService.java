@@ -44,6 +44,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.SplitMessages.CheckRoom;
 import io.borough.impl.message.SplitMessages.PrepareSeed;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
@@ -145,6 +146,7 @@ public final class ShardService implements MetricSource {
   private final TimerDriver timers;
   private final OutboxDriver outboxes;
   private final TaskDriver tasks;
+  private final LagMetrics behind;
   private final List<Duty> duties;
   private List<Long> polls = List.of(); // the ids of their timers
   private boolean stopped;
@@ -205,6 +207,7 @@ public final class ShardService implements MetricSource {
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
     tasks = new TaskDriver(messenger, peers, routes, functions, scheduler, eventLoop, pollMs, setup);
+    behind = new LagMetrics(ticker, timers.stats(), outboxes, tasks, clocks);
     duties = duties(electionTimeoutMs);
   }
 
@@ -292,6 +295,7 @@ public final class ShardService implements MetricSource {
     timers.measure(open, routes.longestWaitMs());
     outboxes.measure();
     tasks.measure();
+    behind.poll(open, routes.longestWaitMs());
     isolated.poll(open);
     purges.poll(open);
     seeds.poll();
@@ -358,7 +362,7 @@ public final class ShardService implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, shards, space, audit, timers.stats(), outboxes, tasks)
+    List.of(metrics, shards, space, audit, timers.stats(), outboxes, tasks, behind)
         .forEach(owner -> owner.registerMetrics(registrar));
   }
 
@@ -375,6 +379,16 @@ public final class ShardService implements MetricSource {
   /** Returns the counts of the reads and writes that this node has taken as a leader. Any thread. */
   public BusyPartitions busy() {
     return metrics.busy();
+  }
+
+  /** Returns the work of the shards that this node leads that has been late for a while. Any thread. */
+  public LateWork lateWork() {
+    return behind.lateWork();
+  }
+
+  /** Returns how far this node's clock has been ahead of the other voters' for a while, or 0. Any thread. */
+  public long clockAheadMs() {
+    return behind.clockAheadMs();
   }
 
   /** Returns the stuck timers of the shards that this node leads. Any thread. */

@@ -4,6 +4,9 @@ import io.borough.impl.client.request.TaskSettings.Setting;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.LagFigures;
+import io.borough.impl.message.StatusMessages.LaggingView;
+import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
@@ -60,8 +63,11 @@ public final class Attention {
       attention.judgeCertificate(node.nodeId(), node.figures().certificate(), node.figures().timeMs());
       attention.judgeTroubles(node.nodeId(), node.figures().troubles());
       attention.judgeTurns(node.nodeId(), node.figures().openTurns());
+      attention.judgeLags(node.nodeId(), node.figures().lags(), node.figures().troubles());
     }
     status.unkeptViews().forEach(attention::judgeUnkept);
+    status.laggingViews().forEach(view ->
+        attention.judgeView(view.node(), new LaggingView(view.name(), 0, 0, view.lag().toMillis())));
     attention.judgeBackups(status.backup());
     if (status.backup().log() != null) {
       attention.judgeLog(status.backup().log(), status.backup().running());
@@ -195,6 +201,63 @@ public final class Attention {
           + duration(old.get(0).ageMs()) + ", and blocks its partition. Move slow work into a task.", nodeId,
           List.of(), old.stream().map(OpenTurn::partition).toList()));
     }
+  }
+
+  private void judgeLags(String nodeId, LagFigures lags, Troubles troubles) {
+    if (lags == null) { // a node of an earlier version
+      return;
+    }
+    judgeWork(nodeId, lags.work(), troubles.stuckQueues().count() > 0);
+    lags.views().forEach(view -> judgeView(nodeId, view));
+    if (lags.refusals() > 0) {
+      ofNode(Kind.OVERLOAD, false, nodeId, "Node " + nodeId + " is overloaded, and has refused " + lags.refusals()
+          + " calls in the last minute. Send less, make the turns faster or add nodes; the callers' errors name the "
+          + "limit, and \"borough hot\" the busiest partitions.");
+    }
+    if (lags.clockAheadMs() != 0) {
+      ofNode(Kind.CLOCK, false, nodeId, "The clock of " + nodeId + " is " + duration(Math.abs(lags.clockAheadMs()))
+          + (lags.clockAheadMs() > 0 ? " ahead of" : " behind") + " the other nodes' clocks. Check NTP on that node, "
+          + "or a failure of another node can delay timers and refuse writes.");
+    }
+  }
+
+  /** The oldest message of a node with a stuck queue is in that queue, which has its own concern. */
+  private void judgeWork(String nodeId, LateWork late, boolean hasStuckQueues) {
+    ofDelay(Kind.LATE_TIMER, nodeId, late.timersMs(), "timer", "Make the timers' turns faster, spread their times or "
+        + "add nodes; \"borough hot\" shows the busiest partitions.");
+    ofDelay(Kind.BACKLOG, nodeId, hasStuckQueues ? 0 : late.messagesMs(), "message", "Its receiver fails, or is slower "
+        + "than its senders; \"borough outbox --all\" lists the senders.");
+    ofDelay(Kind.BACKLOG, nodeId, late.delayedMs(), "delayed message", "More become due than the shard can queue. "
+        + "Spread their times, or add nodes.");
+    ofDelay(Kind.BACKLOG, nodeId, late.tasksMs(), "task " + late.task(), "Raise its maxRunning or its limits, or make "
+        + "its function faster; \"borough task-limits\" shows how many wait.");
+    ofDelay(Kind.BACKLOG, nodeId, late.resultsMs(), "result of a task", "Make the turns that take the results "
+        + "faster, or start fewer tasks in one partition.");
+    ofDelay(Kind.BACKLOG, nodeId, late.expiryMs(), "expired entry", "Entries expire faster than the shard removes "
+        + "them. Spread their times to live, or add nodes.");
+  }
+
+  private void ofDelay(Kind kind, String nodeId, long lateMs, String work, String remedy) {
+    if (lateMs > 0) {
+      ofNode(kind, false, nodeId, "The oldest " + work + " on " + nodeId + " has waited for " + duration(lateMs) + ". "
+          + remedy);
+    }
+  }
+
+  private void judgeView(String nodeId, LaggingView view) {
+    String rest;
+    if (view.builds() > 0) {
+      rest = "was built " + view.builds() + " times in a row, because the changes that it lacks leave the history. "
+          + "Raise feed.historyBytes, or make the view's function faster.";
+    } else if (view.buildingMs() > 0) {
+      rest = "has been building for " + duration(view.buildingMs()) + ", and has no current rows until that ends. If "
+          + "its data is small, read that node's log and make the view's function faster.";
+    } else {
+      rest = "is " + duration(view.lagMs()) + " behind. Make the view's function faster, or write less to its "
+          + "partitions; GET /views shows its state.";
+    }
+    concerns.add(new Concern(Kind.LAGGING_VIEW, false, "A view that " + nodeId + " keeps " + rest, nodeId, List.of(),
+        List.of(Views.partitionOf(view.name()))));
   }
 
   private void judgeUnkept(ViewInfo view) {

@@ -28,10 +28,12 @@ import java.util.stream.Stream;
  * @param unreachable the ids of the nodes that it cannot reach
  * @param nodes all nodes that have not left, by id
  * @param unkeptViews the views whose version no running node has declared
+ * @param laggingViews those that a client keeps, and that are far behind
  * @param taskSettings as that node has last read them
  */
 public record ClusterStatus(String nodeId, long timeMs, RingInfo ring, int wantedCopies, List<String> unreachable,
-    List<NodeReport> nodes, BackupAge backup, List<ViewInfo> unkeptViews, TaskSettings taskSettings) {
+    List<NodeReport> nodes, BackupAge backup, List<ViewInfo> unkeptViews, List<ViewInfo> laggingViews,
+    TaskSettings taskSettings) {
 
   /** The figures of a node, or the reason why there are none. The other one is null. */
   public record NodeReport(String nodeId, StatusReply figures, String error) {}

@@ -153,8 +153,9 @@ public final class ClusterSurvey {
     List<NodeReport> reports = IntStream.range(0, members.size()).mapToObj(i -> asked.get(i).succeeded()
         ? asked.get(i).result() : without(members.get(i), "The node has not answered within a second.")).toList();
     long nowMs = clock.wallMs();
+    List<ViewInfo> unkept = unkeptViews.of(reports, membership.all());
     return new ClusterStatus(self.text(), nowMs, ring(), routes.ring().wantedCopies(), unreachable(), reports,
-        BackupAge.of(backups, routes.ring(), nowMs), unkeptViews.of(reports, membership.all()), settings);
+        BackupAge.of(backups, routes.ring(), nowMs), unkept, unkeptViews.lagging(reports, unkept), settings);
   }
 
   private Future<NodeReport> ask(NodeId nodeId) {

@@ -1,6 +1,7 @@
 package io.borough.verticles.status;
 
 import io.borough.impl.async.Deadline;
+import io.borough.impl.async.LastingLag;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
 import io.borough.info.ViewInfo;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * Finds the stored views that no running node keeps, as after a return to an application's previous version. Data nodes
  * report the views that they have declared. Clients and older nodes do not, so a view that one of them may have
- * declared counts only when it has waited in vain for a takeover.
+ * declared counts only when it has waited in vain for a takeover. The same search finds the views of clients that lag.
  *
  * <p>Thread: the gateway's event loop. Bound: one search.
  */
@@ -29,6 +30,7 @@ final class UnkeptViews {
 
   private final Function<Predicate<String>, Future<List<ViewInfo>>> views;
   private final Ticker ticker;
+  private final Deadline started; // until then a lag may be left over from an outage
   private List<ViewInfo> unreported = List.of(); // by the last search that has succeeded
   private boolean searching;
   private Deadline pause; // null before the first search
@@ -36,6 +38,7 @@ final class UnkeptViews {
   UnkeptViews(Function<Predicate<String>, Future<List<ViewInfo>>> views, Ticker ticker) {
     this.views = views;
     this.ticker = ticker;
+    this.started = Deadline.after(ticker, LastingLag.LATE_MS);
   }
 
   /** Reads the state of the views that no report names. Completes at once while a search runs, or has just ended. */
@@ -61,6 +64,16 @@ final class UnkeptViews {
       return others.stream().noneMatch(node -> idOf(node).equals(view.node())
           || (node.data() || !ofDataNode) && view.lag().compareTo(TAKEOVER) < 0);
     }).toList();
+  }
+
+  /** Returns the views of the last search that a client keeps, and that are late without being built. */
+  List<ViewInfo> lagging(List<NodeReport> reports, List<ViewInfo> unkept) {
+    Set<String> declared = declared(reports);
+    return !started.hasPassed() ? List.of() : unreported.stream()
+        .filter(view -> !declared.contains(view.name()) && !unkept.contains(view))
+        .filter(view -> view.state() != ViewInfo.State.BUILDING
+            && view.lag().toMillis() >= LastingLag.LATE_MS + LastingLag.LASTING_MS)
+        .toList();
   }
 
   private static Stream<NodeReport> withViews(List<NodeReport> reports) {

@@ -2,6 +2,7 @@ package io.borough.verticles.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
@@ -128,6 +129,7 @@ public final class CalmPhase {
       require.accept(NodeTurns.metricsOf(node.borough()).oldest(0, 1).isEmpty(), () -> node + " has an open turn");
       node.shards().registerMetrics((name, description, value) -> require.accept(
           !WORK_GAUGES.contains(name) || value.getAsLong() == 0, () -> node + " has a value for " + name));
+      require.accept(node.shards().lateWork().equals(LateWork.NONE), () -> node + " has " + node.shards().lateWork());
       require.accept(ring.isUp(node.nodeId()), () -> node + " is not UP in the ring");
       ring.shards().forEach(row -> require.accept(
           row.replicas().contains(node.nodeId()) == (node.shards().replicas().of(row.groupId()) != null),

@@ -6,6 +6,9 @@ import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.LagFigures;
+import io.borough.impl.message.StatusMessages.LaggingView;
+import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.LoadFigures;
 import io.borough.impl.message.StatusMessages.MemoryFigures;
@@ -53,6 +56,7 @@ class AttentionTest {
   private List<ShardFigures> led = List.of();
   private List<OpenTurn> turns = List.of();
   private SplitFigures split;
+  private LagFigures lags;
   private TaskSettings settings = TaskSettings.NONE;
   private Troubles troubles =
       new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null);
@@ -70,10 +74,10 @@ class AttentionTest {
     List<NodeInfo> nodes = NODES.stream().map(id -> new NodeInfo(id, "host", 1, 2, 3, 4, NodeState.UP, "", 1, 10))
         .toList();
     StatusReply figures =
-        new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null, split, null);
+        new StatusReply(0, 1, disk, null, certificate, null, led, turns, troubles, List.of(), null, split, null, lags);
     return Attention.of(new ClusterStatus("a", 0, new RingInfo("name", "id", 1, 2, 10, nodes, shards, resting), 3,
         unreachable, List.of(new NodeReport("a", figures, null), new NodeReport("b", null, "older")), backup,
-        List.of(), settings));
+        List.of(), List.of(), settings));
   }
 
   /** Returns the kinds, with an exclamation mark behind the critical ones. */
@@ -108,9 +112,10 @@ class AttentionTest {
     Latencies none = new Latencies(List.of(), List.of());
     List<NodeReport> reports = NODES.stream().map(id -> new NodeReport(id, new StatusReply(0, 1, disk,
         new MemoryFigures(0, 0, 0, 0, 0), null, new LoadFigures(0, 0, 0, 0, 0, 0, none, none), led, turns, troubles,
-        List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null), null), null)).toList();
+        List.of(), null, new SplitFigures(ShardId.of(1), "TIME", "says " + id, null), null, null), null)).toList();
     RingInfo ring = new RingInfo("name", "id", 1, 2, 11, List.of(), List.of(shard(0, "b")), false);
-    ClusterStatus status = new ClusterStatus("a", 0, ring, 3, List.of(), reports, backup, List.of(), TaskSettings.NONE);
+    ClusterStatus status =
+        new ClusterStatus("a", 0, ring, 3, List.of(), reports, backup, List.of(), List.of(), TaskSettings.NONE);
 
     assertThat(StatusJson.of(status, (permission, partition) -> true).getJsonObject("split"))
         .isEqualTo(JsonObject.of("shard", 1, "waitsFor", "TIME", "message", "says b"));
@@ -127,7 +132,33 @@ class AttentionTest {
   }
 
   @Test
+  void eachKindOfFallingBehindNamesItsNodeItsSizeAndARemedy() {
+    lags = new LagFigures(new LateWork(61_000, 62_000, 63_000, 64_000, "mail", 65_000, 66_000),
+        List.of(new LaggingView("v", 3, 0, 0), new LaggingView("w", 0, 600_000, 0), new LaggingView("x", 0, 0, 67_000)),
+        500, -20_000);
+
+    assertThat(concerns()).allMatch(each -> each.nodeId().equals("a") && !each.critical())
+        .map(each -> each.kind() + " " + each.message()).zipSatisfy(List.of(
+            "CLOCK The clock of a is 20 seconds behind .*NTP.*", "OVERLOAD .* 500 calls .*add nodes.*",
+            "LATE_TIMER .* 61 seconds.*faster.*", "BACKLOG The oldest message .* 62 seconds.*borough outbox.*",
+            "BACKLOG .*delayed message .* 63 seconds.*Spread.*", "BACKLOG .*task mail .* 64 seconds.*maxRunning.*",
+            "BACKLOG .*result .* 65 seconds.*faster.*", "BACKLOG .*expired .* 66 seconds.*Spread.*",
+            "LAGGING_VIEW .* 3 times .*feed.historyBytes.*", "LAGGING_VIEW .*building for 10 minutes.*log.*",
+            "LAGGING_VIEW .* 67 seconds behind.*faster.*"), (text, pattern) -> assertThat(text).matches(pattern));
+  }
+
+  @Test
+  void theMessagesOfAStuckQueueAreNoSecondItem() {
+    lags = new LagFigures(new LateWork(0, HOUR_MS, 0, 0, "", 0, 0), List.of(), 0, 0);
+    troubles = new Troubles(Affected.NONE, Affected.NONE, new Affected(1, List.of("p")), Affected.NONE, 0, 0, 0, 0,
+        null, null);
+
+    assertThat(kinds()).isEqualTo("STUCK_MESSAGE");
+  }
+
+  @Test
   void aHealthyClusterNeedsNothing() {
+    lags = new LagFigures(LateWork.NONE, List.of(), 0, 0);
     led = List.of(lags(1, 0, 500));
     turns = List.of(new OpenTurn("p", 2_000, 0));
     assertThat(concerns()).isEmpty();

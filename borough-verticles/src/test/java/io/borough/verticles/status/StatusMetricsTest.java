@@ -37,7 +37,8 @@ class StatusMetricsTest {
         new ShardInfo(1, 1, "a", List.of("a"), JsonObject.of("add", "b")));
     RingInfo ring = new RingInfo("name", "id", 1, 2, 10, List.of(), shards, true);
     new StatusMetrics(true, new ClusterStatus("a", 0, ring, 1, List.of(), List.of(),
-        new BackupAge(false, 0, -1, false, false, false, null), List.of(), TaskSettings.NONE)).registerMetrics(meters);
+        new BackupAge(false, 0, -1, false, false, false, null), List.of(), List.of(), TaskSettings.NONE))
+        .registerMetrics(meters);
 
     assertThat(value("borough.attention", "kind", "NO_LEADER", "severity", "critical")).isOne();
     assertThat(value("borough.attention", "kind", "NO_LEADER", "severity", "warning")).isZero();

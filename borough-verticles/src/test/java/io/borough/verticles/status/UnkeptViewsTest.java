@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class UnkeptViewsTest {
   private static NodeReport report(String node) {
     List<String> views = node.equals("older") ? null : List.of(node.equals("declaring") ? "view" : "another");
     return new NodeReport(
-        node, new StatusReply(0, 1, null, null, null, null, List.of(), List.of(), null, views, null, null, null),
+        node, new StatusReply(0, 1, null, null, null, null, List.of(), List.of(), null, views, null, null, null, null),
         null);
   }
 
@@ -50,6 +51,23 @@ class UnkeptViewsTest {
 
     assertThat(views.of(reports, Stream.of(live.split(" ")).map(UnkeptViewsTest::announcement).toList()))
         .hasSize(unkept);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BEHIND, 90, 60, 1", "STUCK, 90, 60, 1", "BEHIND, 89, 60, 0", "BUILDING, 900, 60, 0",
+      "BEHIND, 900, 59, 0"})
+  void aClientsViewLagsUnlessItIsBuiltOrTheNodeHasJustStarted(ViewInfo.State state, int lagSeconds, int upSeconds,
+      int lagging) {
+    ViewInfo view = new ViewInfo("view", 2, 2, "*", state, Duration.ofSeconds(lagSeconds), "client", null);
+    AtomicLong nanos = new AtomicLong();
+    UnkeptViews views = new UnkeptViews(wanted -> Future.succeededFuture(List.of(view)), nanos::get);
+    List<NodeReport> reports = List.of(report("plain"));
+    nanos.set(Duration.ofSeconds(upSeconds).plusMillis(1).toNanos());
+
+    views.search(reports);
+
+    assertThat(views.lagging(reports, List.of())).hasSize(lagging);
+    assertThat(views.lagging(reports, List.of(view))).as("an unkept view has its own item").isEmpty();
   }
 
   @Test

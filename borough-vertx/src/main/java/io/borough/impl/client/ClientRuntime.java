@@ -33,6 +33,7 @@ import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.Carrier;
@@ -246,6 +247,11 @@ public final class ClientRuntime {
   /** Returns the record of the frames and messages that this node refuses. */
   public RefusalLog refusals() {
     return state.parts().messenger().refusals();
+  }
+
+  /** Returns the count of what this node has refused for overload. */
+  public OverloadRefusals overloads() {
+    return state.parts().messenger().overloads();
   }
 
   /** Returns the budget in which every part of this node counts the bytes that it holds for others. */

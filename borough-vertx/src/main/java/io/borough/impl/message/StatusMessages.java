@@ -31,11 +31,44 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param hot the busiest partitions; null from an earlier build
    * @param split null from an earlier build
    * @param calls null from an earlier build
+   * @param lags null from an earlier build
    */
   record StatusReply(long timeMs, long uptimeMs, DiskFigures disk, MemoryFigures memory,
       @Nullable CertificateFigures certificate, LoadFigures load, List<ShardFigures> shards, List<OpenTurn> openTurns,
       Troubles troubles, @Added @Nullable List<String> views, @Added @Nullable List<PartitionLoad> hot,
-      @Added @Nullable SplitFigures split, @Added @Nullable CallFigures calls) implements StatusMessages {}
+      @Added @Nullable SplitFigures split, @Added @Nullable CallFigures calls, @Added @Nullable LagFigures lags)
+      implements StatusMessages {}
+
+  /**
+   * Where a node has fallen behind. The node reports only what has lasted, because one reply cannot show that; each
+   * other figure is 0.
+   *
+   * @param refusals for overload, in the last minute
+   * @param clockAheadMs how far the node's wall clock is ahead of the other voters'; negative when it is behind
+   */
+  record LagFigures(LateWork work, List<LaggingView> views, long refusals, long clockAheadMs) {}
+
+  /**
+   * For how long the oldest work of each kind has been due, in the shards that a node leads.
+   *
+   * @param delayedMs of the delayed messages that are due and not queued yet
+   * @param task the stored name of the oldest task, or empty
+   * @param resultsMs of the results of tasks that wait for their turns
+   */
+  record LateWork(long timersMs, long messagesMs, long delayedMs, long tasksMs, String task, long resultsMs,
+      long expiryMs) {
+    /** Stands for nothing to report. */
+    public static final LateWork NONE = new LateWork(0, 0, 0, 0, "", 0, 0);
+  }
+
+  /**
+   * A view that its keeper does not bring up to date. At least one of the figures is above 0.
+   *
+   * @param builds how often the view was built without becoming current, if that is too often
+   * @param buildingMs for how long the view has been building, if that is too long
+   * @param lagMs the age of the oldest change that the view lacks, if that is too old
+   */
+  record LaggingView(String name, int builds, long buildingMs, long lagMs) {}
 
   /** What a node knows of the calls of the application's methods and tasks. */
   record CallFigures(List<MethodFigures> methods, List<FailedCall> failures) {}

@@ -20,8 +20,8 @@ final class LocalFollower {
   private static final Backoff RETRIES = new Backoff(500, 10_000);
 
   /** What the metrics show of a view on this node. */
-  record Status(boolean following, boolean building, boolean stuck, long lagMs, long skipped) {
-    static final Status NOT_FOLLOWING = new Status(false, false, false, 0, 0);
+  record Status(boolean following, boolean building, boolean stuck, long lagMs, long skipped, long generation) {
+    static final Status NOT_FOLLOWING = new Status(false, false, false, 0, 0, ViewHead.NONE);
   }
 
   private final Context context;
@@ -66,7 +66,8 @@ final class LocalFollower {
     if (follower != null) {
       follower.tick();
       ViewHead head = follower.head();
-      status = new Status(true, head.isBuilding(), head.failure() != null, follower.lagMs(), head.builds().skipped());
+      status = new Status(true, head.isBuilding(), head.failure() != null, follower.lagMs(), head.builds().skipped(),
+          head.written());
     }
   }
 

@@ -6,6 +6,7 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.message.StatusMessages.LaggingView;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Feature;
@@ -71,6 +72,7 @@ final class ViewKeeper {
   private final ViewProbe probe;
   private final LocalFollower follower;
   private final FollowerWatch watch;
+  private final ViewArrears arrears;
   private final LogLimiter warnings = new LogLimiter(1, Duration.ofMinutes(1));
   private Runnable onResigned;
   private int declarations; // how often the application has declared the view again
@@ -88,10 +90,16 @@ final class ViewKeeper {
     this.probe = new ViewProbe(host, declared.scope(), context);
     this.follower = new LocalFollower(context, host, declared, store, this::warn);
     this.watch = new FollowerWatch(host, probe);
+    this.arrears = new ViewArrears(declared.name());
   }
 
   LocalFollower.Status status() {
     return follower.status();
+  }
+
+  /** Returns how the view lags while this node follows it, or null. Any thread. */
+  LaggingView lagging() {
+    return arrears.verdict();
   }
 
   /**
@@ -126,6 +134,7 @@ final class ViewKeeper {
   private void tick() {
     follower.tick();
     if (!closed) {
+      arrears.note(follower.status(), host.ticker().nanos());
       Contexts.setTimer(context, TICK_MS, later -> tick());
     }
   }
@@ -224,6 +233,7 @@ final class ViewKeeper {
 
   void close() {
     closed = true;
+    arrears.forget();
     watch.reset();
     follower.stop();
   }

@@ -5,6 +5,7 @@ import io.borough.ViewFunction;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.message.StatusMessages.LaggingView;
 import io.borough.impl.spi.RowTypes;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Context;
@@ -204,6 +205,13 @@ public final class Views {
         all.stream().filter(LocalFollower.Status::stuck).count(),
         all.stream().mapToLong(LocalFollower.Status::lagMs).max().orElse(0),
         all.stream().mapToLong(LocalFollower.Status::skipped).sum());
+  }
+
+  /** Returns the views that this node follows and does not bring up to date, by their names. */
+  public List<LaggingView> lagging() {
+    Run now = run;
+    return now == null ? List.of()
+        : new TreeMap<>(now.keepers()).values().stream().map(ViewKeeper::lagging).filter(Objects::nonNull).toList();
   }
 
   /** Returns the views that this node has declared, without those that were removed or have a newer version. */

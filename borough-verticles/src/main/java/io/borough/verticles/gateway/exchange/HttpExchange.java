@@ -61,6 +61,7 @@ public final class HttpExchange {
   private String partition;
   private long unwrittenBytes;
   private boolean ended;
+  private boolean failureNoted;
   private Runnable onEnd;
   private Consumer<BoroughException> onStall; // null unless the route answers a stall itself
   private Reservation readAhead; // null unless reserveReadAhead has reserved something
@@ -314,7 +315,16 @@ public final class HttpExchange {
 
   /** Sends an error response if no response was started. */
   public void fail(Throwable cause) {
+    noteFailure(cause);
     HttpErrors.send(request, cause);
+  }
+
+  /** Notes for the node's metrics a failure that the route sends itself. Only a request's first failure counts. */
+  public void noteFailure(Throwable cause) {
+    if (!ended && !failureNoted) {
+      failureNoted = true;
+      exchanges.failed(cause);
+    }
   }
 
   /**

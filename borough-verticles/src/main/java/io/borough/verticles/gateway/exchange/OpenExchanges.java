@@ -47,6 +47,10 @@ public final class OpenExchanges {
     return exchange;
   }
 
+  void failed(Throwable cause) {
+    load.failed(cause);
+  }
+
   void ended(HttpExchange exchange) {
     open.remove(exchange);
     HttpServerRequest request = exchange.request();

@@ -61,6 +61,7 @@ public final class FeedRoutes {
 
   /** Answers without a feed. An {@code EventSource} gets a failure that may pass as an event. */
   void refuse(HttpExchange exchange, BoroughException failure) {
+    exchange.noteFailure(failure);
     new OpenFeed(exchange, ChangeFormat.stored(true, null), 0).response.fail(failure);
   }
 
@@ -89,7 +90,9 @@ public final class FeedRoutes {
     if (stopped) {
       feed.response.fail(stopping());
     } else if (open.size() >= maxFeeds) {
-      feed.response.fail(ErrorCode.OVERLOADED.failure(maxFeeds + " feeds of this gateway are open"));
+      BoroughException full = ErrorCode.OVERLOADED.failure(maxFeeds + " feeds of this gateway are open");
+      exchange.noteFailure(full);
+      feed.response.fail(full);
     } else if (!exchange.isEnded()) {
       open.add(feed);
       exchange.setEndless();

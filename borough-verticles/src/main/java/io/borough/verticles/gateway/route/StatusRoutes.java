@@ -82,7 +82,9 @@ public final class StatusRoutes {
     if (stopped) {
       stream.response.fail(stopping());
     } else if (open.size() >= MAX_STREAMS) {
-      stream.response.fail(ErrorCode.OVERLOADED.failure(MAX_STREAMS + " streams of events of this gateway are open"));
+      BoroughException full = ErrorCode.OVERLOADED.failure(MAX_STREAMS + " streams of events of this gateway are open");
+      exchange.noteFailure(full);
+      stream.response.fail(full);
     } else if (survey.ring() == null) {
       stream.response.fail(ErrorCode.NO_RING.failure("this node does not know the ring yet"));
     } else if (!exchange.isEnded()) {

@@ -89,7 +89,7 @@ public final class StatusJson {
       json.put("shards", new JsonArray(concern.shards()));
     }
     Permission needed = switch (concern.kind()) {
-      case DEAD_LETTER, STUCK_MESSAGE, UNKEPT_VIEW -> Permission.INSPECT;
+      case DEAD_LETTER, STUCK_MESSAGE, UNKEPT_VIEW, LAGGING_VIEW -> Permission.INSPECT;
       default -> Permission.READ;
     };
     concern.partitions().stream().filter(partition -> allows.test(needed, partition)).findFirst()

@@ -72,6 +72,11 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
     metrics.setAges(allWork().stream().map(ShardOutbox::ages).toList());
   }
 
+  /** Returns the age of the oldest queued message. Any thread. */
+  public long oldestAgeMs() {
+    return metrics.oldestAgeMs();
+  }
+
   /** Returns the queues whose first message is stuck. Any thread. */
   public Affected stuckQueues() {
     return metrics.stuckQueues();

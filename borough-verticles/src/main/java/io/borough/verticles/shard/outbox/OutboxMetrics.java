@@ -35,6 +35,10 @@ final class OutboxMetrics implements MetricSource {
     ages = ofShards.stream().filter(each -> !each.equals(QueueAges.NONE)).reduce(QueueAges.NONE, QueueAges::plus);
   }
 
+  long oldestAgeMs() {
+    return ages.oldestAgeMs();
+  }
+
   Affected stuckQueues() {
     QueueAges now = ages;
     return Affected.of(now.stuck(), now.withStuck().stream());

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * What the clocks of the other voters said last, for all groups of this node. Asks before this node leads anything, so
@@ -24,11 +25,14 @@ import java.util.concurrent.TimeUnit;
  * the open groups.
  */
 public final class VoterClocks {
+  /** 1,000 ms: healthy clocks differ by less. */
+  public static final long MAX_DIFFERENCE_MS = 1_000;
+
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long RETIME_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long TIMEOUT_MS = 1_000; // the answer's way is an error of the clock
   private static final long MS = 1_000_000;
-  private static final long MAX_DIFFERENCE_MS = 1_000; // healthy clocks differ by less
+  private static final long RECENT_NANOS = 3 * ASK_NANOS;
   private static final long ROUNDING_MS = 2; // of two distances, each between two clocks in whole milliseconds
 
   private final Messenger messenger;
@@ -37,6 +41,7 @@ public final class VoterClocks {
   private final Map<String, Long> distances = new ConcurrentHashMap<>(); // in ms
   private final Map<String, Bounds> bounds = new ConcurrentHashMap<>();
   private final Map<String, Long> askedNanos = new ConcurrentHashMap<>();
+  private final Map<String, Long> answeredNanos = new ConcurrentHashMap<>();
   private final Map<String, Long> roundTrips = new ConcurrentHashMap<>(); // the shortest, in nanoseconds
   private long retimedNanos;
 
@@ -46,6 +51,11 @@ public final class VoterClocks {
     Bounds then(Bounds later) {
       Bounds both = new Bounds(Math.max(leastMs, later.leastMs), Math.min(mostMs, later.mostMs));
       return both.leastMs <= both.mostMs ? both : later;
+    }
+
+    /** Returns by how much a distance is above the bounds, negative when it is below them. */
+    long excessOf(long distanceMs) {
+      return distanceMs > mostMs ? distanceMs - mostMs : Math.min(0, distanceMs - leastMs);
     }
 
     boolean contain(long distanceMs) {
@@ -70,6 +80,7 @@ public final class VoterClocks {
     distances.keySet().retainAll(wanted);
     bounds.keySet().retainAll(wanted);
     askedNanos.keySet().retainAll(wanted);
+    answeredNanos.keySet().retainAll(wanted);
     roundTrips.keySet().retainAll(wanted);
     wanted.forEach(this::ask);
   }
@@ -90,9 +101,40 @@ public final class VoterClocks {
       } else if (reply.result().nowMs() > 0) { // nodes of the former version do not say it
         bounds.merge(peer, new Bounds(reply.result().nowMs() - gotMs, reply.result().nowMs() - sentMs), Bounds::then);
         distances.put(peer, distanceOf(distances.get(peer), reply.result().nowMs(), sentMs, gotMs));
+        answeredNanos.put(peer, messenger.ticker().nanos());
         roundTrips.merge(peer, messenger.ticker().nanos() - nanos, Math::min);
       }
     });
+  }
+
+  /**
+   * Returns how far this node's wall clock is certainly ahead of the voters' clocks, negative when it is behind. Only
+   * the voters that have answered recently count, and a slow answer makes no clock seem wrong.
+   */
+  public long ownAheadMs() {
+    long ownMs = node.wallMs() - node.nanos() / MS;
+    long nowNanos = messenger.ticker().nanos();
+    List<Long> leads = new ArrayList<>();
+    bounds.forEach((peer, measured) -> {
+      Long answered = answeredNanos.get(peer);
+      if (answered != null && nowNanos - answered < RECENT_NANOS) {
+        leads.add(measured.excessOf(ownMs));
+      }
+    });
+    return aheadOfMedianMs(leads);
+  }
+
+  /**
+   * Returns how far a clock is ahead of the median of itself and others. Of two middle clocks the farther one counts:
+   * if two clocks differ, or two pairs, each of them may be the wrong one.
+   *
+   * @param leads how far the clock is ahead of each of the others
+   */
+  static long aheadOfMedianMs(List<Long> leads) {
+    List<Long> sorted = Stream.concat(Stream.of(0L), leads.stream()).sorted().toList();
+    long lower = sorted.get((sorted.size() - 1) / 2);
+    long upper = sorted.get(sorted.size() / 2);
+    return Math.abs(lower) > Math.abs(upper) ? lower : upper;
   }
 
   /**

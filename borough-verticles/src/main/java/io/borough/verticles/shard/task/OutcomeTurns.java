@@ -16,7 +16,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ final class OutcomeTurns {
   /** The outcomes of one partition that are in memory. */
   private static final class Backlog {
     private final Set<Outcome> waiting = new LinkedHashSet<>();
-    private final Set<Long> starts = new HashSet<>(); // of the tasks of the waiting and the open outcomes
+    private final Map<Long, StoredTask> starts = new HashMap<>(); // the tasks of the waiting and the open outcomes
     private int open;
     private int stored;
     private int refusals; // in a row
@@ -87,6 +86,18 @@ final class OutcomeTurns {
 
   QueueCursor cursor() {
     return cursor;
+  }
+
+  /** Returns for how long the oldest stored outcome has been due, up to a bound; 0 if none is due. */
+  long lateMs(long longestWaitMs) {
+    TaskPosition first = nextPass;
+    for (Backlog backlog : backlogs.values()) {
+      first = first.min(backlog.skipped);
+      for (StoredTask task : backlog.starts.values()) {
+        first = task.ended() ? first.min(task.position()) : first;
+      }
+    }
+    return Math.max(cursor.lateMs(longestWaitMs), Math.min(longestWaitMs, led.tasksMs() - first.atMs()));
   }
 
   /** Takes a new outcome. Completes when the outcome has taken effect or is stored, and after the term. */
@@ -132,7 +143,7 @@ final class OutcomeTurns {
 
   private void addStored(StoredTask task) {
     Backlog backlog = backlogOf(task);
-    if (backlog.starts.contains(task.started())
+    if (backlog.starts.containsKey(task.started())
         || backlog.stored >= (stored < maxStored / 2 ? MAX_PARTITION_STORED : 1)) {
       backlog.skipped = backlog.skipped.min(task.position());
     } else {
@@ -148,7 +159,7 @@ final class OutcomeTurns {
   }
 
   private void enqueue(Backlog backlog, Outcome outcome) {
-    backlog.starts.add(outcome.task.started());
+    backlog.starts.put(outcome.task.started(), outcome.task);
     backlog.waiting.add(outcome);
     beginTurns(backlog);
   }

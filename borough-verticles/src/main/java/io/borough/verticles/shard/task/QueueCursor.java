@@ -23,6 +23,7 @@ final class QueueCursor {
   private final DueAlarm<String> alarm;
   private final Runnable onDue;
   private TaskPosition next = TaskPosition.FIRST;
+  private TaskPosition readFrom = TaskPosition.END; // where the open read has begun
   private boolean reading;
 
   /**
@@ -54,7 +55,8 @@ final class QueueCursor {
 
   /** Returns for how long the first unread task has been due, up to a bound; 0 if that is unknown or it is not. */
   long lateMs(long longestWaitMs) {
-    return isUnread() ? 0 : Math.max(0, Math.min(longestWaitMs, led.tasksMs() - next.atMs()));
+    TaskPosition first = next.min(readFrom);
+    return first.equals(TaskPosition.FIRST) ? 0 : Math.max(0, Math.min(longestWaitMs, led.tasksMs() - first.atMs()));
   }
 
   /** Returns whether a page should be read now. */
@@ -72,9 +74,11 @@ final class QueueCursor {
     assert !reading || broken("two reads of a queue of tasks overlap");
     TaskPosition from = next;
     next = TaskPosition.END;
+    readFrom = from;
     reading = true;
     led.<DueTasks>ask(new DueTasksRequest(led.shard(), queue, from, led.tasksMs(), limit)).onComplete(read -> {
       boolean usable = read.succeeded() && led.mayBegin();
+      readFrom = TaskPosition.END;
       reading = false;
       include(usable ? read.result().next() : from);
       assert usable || next.min(from).equals(next) || broken("a cursor passes tasks that it has not handed over");

@@ -130,6 +130,22 @@ final class ShardTasks implements TermDriver.Work {
     return sum;
   }
 
+  /** Measures the due tasks. A cursor may point at a task that was cancelled since, so the store must have some. */
+  TaskBacklog backlog(long longestWaitMs) {
+    TaskBacklog sum = TaskBacklog.NONE;
+    for (Map.Entry<String, TaskTotals> queue : led.store().taskTotals().entrySet()) {
+      String name = queue.getKey();
+      TaskAttempts attempts = attemptsOf(name);
+      if (name.equals(TaskMessages.OUTCOMES)) {
+        sum = sum.plus(new TaskBacklog(0, "", outcomes.lateMs(longestWaitMs)));
+      } else if (attempts != null && queue.getValue().tasks() > attempts.running()
+          && slots.apply(name).hasNoSetting()) {
+        sum = sum.plus(new TaskBacklog(attempts.cursor().lateMs(longestWaitMs), name, 0));
+      }
+    }
+    return sum;
+  }
+
   /** Adds the tasks that wait to the load of each name. */
   void addTo(Map<String, TaskLoad> loads, long longestWaitMs) {
     led.store().taskTotals().forEach((name, totals) -> {

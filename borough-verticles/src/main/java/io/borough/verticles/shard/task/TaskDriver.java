@@ -195,6 +195,12 @@ public final class TaskDriver extends TermDriver<ShardTasks> implements MetricSo
         .reduce(TaskMetrics.Gauges.NONE, TaskMetrics.Gauges::plus));
   }
 
+  /** Returns how far the tasks of the shards that this node leads are behind. */
+  public TaskBacklog backlog() {
+    return allWork().stream().map(each -> each.backlog(routes.longestWaitMs()))
+        .reduce(TaskBacklog.NONE, TaskBacklog::plus);
+  }
+
   /** Returns the stuck tasks. Any thread. */
   public Affected stuck() {
     return metrics.stuck();

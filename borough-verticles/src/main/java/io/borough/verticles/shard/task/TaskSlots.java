@@ -223,6 +223,12 @@ final class TaskSlots {
     return running;
   }
 
+  /** Returns whether it is known that no operator has paused or limited the name. */
+  boolean hasNoSetting() {
+    TaskSetting latest = operators.get();
+    return latest != null && !latest.paused() && latest.rate() == 0 && latest.running() == 0;
+  }
+
   /** Returns the load without the tasks that wait. */
   TaskLoad load() {
     return new TaskLoad(running, 0, 0, restraint(), heldMs());

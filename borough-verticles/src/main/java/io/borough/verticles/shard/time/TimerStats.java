@@ -52,6 +52,11 @@ public final class TimerStats implements MetricSource {
     stuck = Affected.of(failing.size(), failing.keySet().stream().map(Id::partition));
   }
 
+  /** Returns for how long the oldest timer has been due. Any thread. */
+  public long lateMs() {
+    return lateMs;
+  }
+
   /** Returns the stuck timers. Any thread. */
   public Affected stuck() {
     return stuck;

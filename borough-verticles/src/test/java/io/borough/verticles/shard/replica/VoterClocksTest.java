@@ -82,6 +82,16 @@ class VoterClocksTest {
   }
 
   @Test
+  void aClockIsWrongUnlessAMajorityAgreesWithIt() {
+    assertThat(VoterClocks.aheadOfMedianMs(List.of())).isZero();
+    assertThat(VoterClocks.aheadOfMedianMs(List.of(0L, -5_000L))).isZero();
+    assertThat(VoterClocks.aheadOfMedianMs(List.of(0L, 0L, 5_000L))).isZero();
+    assertThat(VoterClocks.aheadOfMedianMs(List.of(5_000L, 5_010L))).isEqualTo(5_000);
+    assertThat(VoterClocks.aheadOfMedianMs(List.of(-5_000L))).as("one of two").isEqualTo(-5_000);
+    assertThat(VoterClocks.aheadOfMedianMs(List.of(0L, 5_000L, 5_000L))).as("two of four").isEqualTo(5_000);
+  }
+
+  @Test
   void aMinorityTellsNothing() {
     assertThat(VoterClocks.medianOf(List.of(NOON), 3)).isNull();
     assertThat(VoterClocks.medianOf(List.of(NOON), 2)).isNull();
@@ -113,5 +123,6 @@ class VoterClocksTest {
     assertThat(voters.medianMs()).isNull();
     bus.calls(ConfirmTerms.class).forEach(call -> call.reply(new TermsConfirmed(List.of(), NOON + 400 + aheadMs)));
     assertThat(voters.medianMs()).isEqualTo(NOON + 400 + medianAheadMs);
+    assertThat(clocks.ownAheadMs()).as("what the round trip does not explain").isEqualTo(-Long.signum(aheadMs) * 20);
   }
 }

@@ -1,5 +1,6 @@
 package io.borough.impl.transport.peer;
 
+import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
@@ -13,6 +14,7 @@ import io.borough.impl.transport.ClusterIdentity;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.transport.RefusalLog;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.impl.transport.frame.Carrier;
@@ -136,6 +138,11 @@ public final class FrameMessenger implements Messenger {
     return connections.refusals();
   }
 
+  /** Returns the count of what this node has refused for overload. */
+  public OverloadRefusals overloads() {
+    return pending.overloads();
+  }
+
   /** Stops to exchange messages with a node of another cluster. */
   public void block(BusId peer) {
     connections.block(peer);
@@ -201,8 +208,10 @@ public final class FrameMessenger implements Messenger {
       return Contexts.failed(context, ErrorCode.PAYLOAD_TOO_LARGE.failure("the call takes " + ByteBudget.costOf(message)
           + " bytes in memory, and this node's heap has " + budget.maxBytes() + " for all calls"));
     } else if (call == null) {
-      return Contexts.failed(context,
-          ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply"));
+      BoroughException full =
+          ErrorCode.OVERLOADED.failure("too many calls, or too many bytes in them, wait for a reply");
+      pending.overloads().note(MessageType.of(message), full);
+      return Contexts.failed(context, full);
     }
     if (movingNanos != null) {
       call.movingNanos = movingNanos;

@@ -58,7 +58,7 @@ final class FrameReceiver {
     this.refusals = refusals;
     this.inboxes = inboxes;
     this.ticker = pending.ticker();
-    this.outlets = new RemoteInbound.Outlets(tasks, sender, inboxes, ticker);
+    this.outlets = new RemoteInbound.Outlets(tasks, sender, inboxes, ticker, pending.overloads());
   }
 
   /**
@@ -191,7 +191,9 @@ final class FrameReceiver {
       boolean hasUnreadAnswers = (isBehind || link.answerBytes() > account.maxBytes())
           && type.sender().mayBeClient();
       if (hasUnreadReplies || hasUnreadAnswers || bytes > 0 && !account.tryReserve(bytes)) {
-        tasks.add(() -> sender.fail(link.busId(), lane.number(), callId, ByteBudget.exhausted()));
+        BoroughException full = ByteBudget.exhausted();
+        pending.overloads().note(type, full);
+        tasks.add(() -> sender.fail(link.busId(), lane.number(), callId, full));
         return;
       }
       long deadlineNanos = ticker.nanos() + remainingMs * 1_000_000;

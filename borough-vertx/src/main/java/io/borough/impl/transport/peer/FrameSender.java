@@ -73,7 +73,10 @@ final class FrameSender {
     }
     PeerLane lane = link.lane(MessageType.of(message));
     if (lane.outboxBytes() > maxOutboxBytes) {
-      call.fail(ErrorCode.OVERLOADED.failure(lane.outboxBytes() + " bytes wait to be sent to " + call.busId));
+      BoroughException full = ErrorCode.OVERLOADED.failure(lane.outboxBytes() + " bytes wait to be sent to "
+          + call.busId);
+      pending.overloads().note(MessageType.of(message), full);
+      call.fail(full);
       return;
     }
     long remainingMs = (call.deadlineNanos - ticker.nanos() + 999_999) / 1_000_000;

@@ -14,6 +14,7 @@ import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.transport.frame.FrameSequence;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Context;
@@ -39,6 +40,7 @@ public final class PendingCalls {
   private final int maxCalls;
   private final ByteBudget.Account account;
   private final Ticker ticker;
+  private final OverloadRefusals overloads;
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong lastId = new AtomicLong();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
@@ -54,6 +56,12 @@ public final class PendingCalls {
     this.maxCalls = maxCalls;
     this.account = account;
     this.ticker = ticker;
+    this.overloads = new OverloadRefusals(ticker);
+  }
+
+  /** Returns the count of the calls that this node has refused for overload, its own and those of other nodes. */
+  OverloadRefusals overloads() {
+    return overloads;
   }
 
   /** Returns the ticker of the calls' deadlines, which is the node's. */
@@ -286,6 +294,9 @@ public final class PendingCalls {
     @Override
     public void fail(BoroughException failure) {
       bytes.end();
+      if (message != null && isPending()) { // another node counts its refusal itself
+        overloads.note(type, failure);
+      }
       failCaller(failure);
     }
 

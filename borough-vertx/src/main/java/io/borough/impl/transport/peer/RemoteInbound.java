@@ -12,6 +12,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StreamMessages.StreamReset;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.transport.Inbound;
+import io.borough.impl.transport.OverloadRefusals;
 import io.borough.impl.wire.WireMessage;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,7 +31,8 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   private volatile LongSupplier movingNanos; // replaces that deadline; null for most calls
 
   /** Where answers go: by tasks of the messenger to the sender of frames, and resets to this node's streams. */
-  record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes, Ticker ticker) {}
+  record Outlets(EventLoopMailbox tasks, FrameSender sender, Consumer<List<Inbound<?>>> inboxes, Ticker ticker,
+      OverloadRefusals overloads) {}
 
   RemoteInbound(Outlets to, long callId, PeerLane lane, MessageType type, M message, int bytes, long deadlineNanos) {
     this.to = to;
@@ -104,13 +106,13 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
       return;
     }
     if (type.service() == Service.HANDLER && account.isOverdrawn()) {
-      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, ByteBudget.dropped()));
+      sendFailure(ByteBudget.dropped());
       resetStreams(reply);
       return;
     } else if (type != MessageType.READ_REQUEST) {
       account.reserve(size);
     } else if (!account.tryReserve(size)) { // a read can be repeated
-      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, ByteBudget.exhausted()));
+      sendFailure(ByteBudget.exhausted());
       return;
     }
     to.tasks.add(() -> {
@@ -124,8 +126,13 @@ final class RemoteInbound<M extends WireMessage> implements Inbound<M> {
   @Override
   public void fail(BoroughException failure) {
     if (bytes.end()) {
-      to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, failure));
+      sendFailure(failure);
     }
+  }
+
+  private void sendFailure(BoroughException failure) {
+    to.overloads.note(type, failure);
+    to.tasks.add(() -> to.sender.fail(from(), lane.number(), callId, failure));
   }
 
   /** Abandons the streams of a reply that is dropped, as their reader would. */

@@ -21,9 +21,9 @@ const PARTITION_TABS = {
 /** The page that shows each kind of problem that names no partition. */
 const PAGES = {
   NO_MAJORITY: 'shards', NO_LEADER: 'shards', COPIES: 'shards', REPLICA: 'shards', SPLIT: 'shards',
-  NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes',
+  NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes', CLOCK: 'nodes', OVERLOAD: 'nodes',
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
-  BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks',
+  LAGGING_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks',
 };
 const MOST_BUSY = 10;
 
@@ -54,7 +54,7 @@ function attention() {
 }
 
 function linkOf({ kind, partition }) {
-  if (partition && kind === 'UNKEPT_VIEW') {
+  if (partition && PAGES[kind] === 'views') {
     return link(address(['views']), 'See the view ', name(partition.slice(VIEW_PREFIX.length)));
   } else if (partition) {
     return link(address(['partitions', partition, PARTITION_TABS[kind] ?? 'entries']), 'Open ', name(partition));

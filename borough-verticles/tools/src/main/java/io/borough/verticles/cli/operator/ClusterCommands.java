@@ -2,6 +2,7 @@ package io.borough.verticles.cli.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.borough.impl.view.Views;
 import io.borough.verticles.cli.http.ClientCommand;
 import io.borough.verticles.cli.http.GatewayClient;
 import io.borough.verticles.cli.http.GatewayRequest;
@@ -224,7 +225,7 @@ public final class ClusterCommands {
 
     private void warnOf(JsonObject status) {
       for (JsonObject item : attentionOf(status)) {
-        console().warn(NAME, item.getValue("kind") + ": " + item.getValue("message"));
+        console().warn(NAME, item.getValue("kind") + ": " + item.getValue("message") + viewOf(item));
       }
       for (JsonObject node : TextTable.objects(status.getJsonArray("nodes", new JsonArray()))) {
         if (node.containsKey("error")) {
@@ -232,6 +233,13 @@ public final class ClusterCommands {
               + node.getValue("error"));
         }
       }
+    }
+
+    /** Returns a sentence that names an item's view, or nothing. The message cannot: not every client may see names. */
+    private static String viewOf(JsonObject item) {
+      String prefix = Views.partitionOf("");
+      return item.getValue("partition") instanceof String partition && partition.startsWith(prefix)
+          ? " The view is " + partition.substring(prefix.length()) + "." : "";
     }
 
     /** Returns the fields {@code split} and {@code abandonedSplit}, where they apply. */

@@ -192,6 +192,15 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void statusNamesALaggingViewAsText() {
+    gateway.handling(request -> request.response().end(!request.path().equals("/status") ? RING : """
+        {"attention":[{"kind":"LAGGING_VIEW","message":"It lags.","partition":".view/a\\u001b[2Jb"}]}"""));
+
+    assertThat(Run.of("status", "--url", gateway.url()).err()).contains("LAGGING_VIEW: It lags. The view is a")
+        .doesNotContain("\u001b");
+  }
+
+  @Test
   void statusWarnsOfWhatNeedsAnOperatorAndOfWhatItCannotJudge() {
     gateway.handling(request -> request.response().end(!request.path().equals("/status") ? RING : """
         {"attention":[{"kind":"DISK","message":"Full."}],"nodes":[{"nodeId":"n1","error":"It is busy."}]}"""));

@@ -1,0 +1,105 @@
+package io.borough.verticles.shard;
+
+import io.borough.impl.async.LastingLag;
+import io.borough.impl.async.Ticker;
+import io.borough.impl.message.StatusMessages.LateWork;
+import io.borough.verticles.metrics.GaugeFamily;
+import io.borough.verticles.metrics.MetricRegistrar;
+import io.borough.verticles.metrics.MetricSource;
+import io.borough.verticles.shard.outbox.OutboxDriver;
+import io.borough.verticles.shard.replica.Replica;
+import io.borough.verticles.shard.replica.VoterClocks;
+import io.borough.verticles.shard.task.TaskBacklog;
+import io.borough.verticles.shard.task.TaskDriver;
+import io.borough.verticles.shard.time.TimerStats;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How far the shards that this node leads are behind with each kind of work, and how far its clock is from the other
+ * voters'. Each figure is the age of the oldest due item, which costs the same for a backlog of any size. The metrics
+ * have the last measurements, and the status has those that have lasted.
+ *
+ * <p>Thread: the event loop calls {@link #poll}; any may read.
+ */
+final class LagMetrics implements MetricSource {
+  private final Ticker ticker;
+  private final TimerStats timerStats;
+  private final OutboxDriver outboxes;
+  private final TaskDriver taskDriver;
+  private final VoterClocks voters;
+  private final LastingLag timers = new LastingLag();
+  private final LastingLag messages = new LastingLag();
+  private final LastingLag delayed = new LastingLag();
+  private final LastingLag tasks = new LastingLag();
+  private final LastingLag results = new LastingLag();
+  private final LastingLag expiry = new LastingLag();
+  private final LastingLag clock = new LastingLag(VoterClocks.MAX_DIFFERENCE_MS);
+  private final GaugeFamily backlog = new GaugeFamily("borough.backlog.seconds",
+      "For how long the oldest work of a kind has been due");
+  private volatile LateWork lasting = LateWork.NONE;
+
+  LagMetrics(Ticker ticker, TimerStats timerStats, OutboxDriver outboxes, TaskDriver taskDriver, VoterClocks voters) {
+    this.ticker = ticker;
+    this.timerStats = timerStats;
+    this.outboxes = outboxes;
+    this.taskDriver = taskDriver;
+    this.voters = voters;
+    show("messages", messages);
+    show("delayed", delayed);
+    show("tasks", tasks);
+    show("results", results);
+    show("expiry", expiry);
+  }
+
+  private void show(String work, LastingLag lag) {
+    backlog.add(List.of("work", work), () -> TimeUnit.MILLISECONDS.toSeconds(lag.lastMs()));
+  }
+
+  /**
+   * Measures, after the drivers have done so.
+   *
+   * @param longestWaitMs the bound of the age of work that waits while a restored cluster rests
+   */
+  void poll(Collection<Replica> replicas, long longestWaitMs) {
+    long delayedMs = 0;
+    long expiryMs = 0;
+    for (Replica replica : replicas) {
+      if (replica.mayPropose()) {
+        delayedMs = Math.max(delayedMs, overdueMs(replica.store().nextMessageMs(), replica.timersMs()));
+        expiryMs = Math.max(expiryMs, overdueMs(replica.nextExpiryMs(), replica.clockMs()));
+      }
+    }
+    TaskBacklog ofTasks = taskDriver.backlog();
+    long nowNanos = ticker.nanos();
+    timers.note(timerStats.lateMs(), nowNanos);
+    messages.note(outboxes.oldestAgeMs(), nowNanos);
+    delayed.note(Math.min(longestWaitMs, delayedMs), nowNanos);
+    tasks.note(ofTasks.attemptsMs(), nowNanos);
+    results.note(ofTasks.resultsMs(), nowNanos);
+    expiry.note(expiryMs, nowNanos);
+    clock.note(voters.ownAheadMs(), nowNanos);
+    lasting = new LateWork(timers.lastingMs(), messages.lastingMs(), delayed.lastingMs(), tasks.lastingMs(),
+        tasks.lastingMs() > 0 ? ofTasks.name() : "", results.lastingMs(), expiry.lastingMs());
+  }
+
+  private static long overdueMs(long dueMs, long nowMs) {
+    return dueMs < nowMs ? nowMs - dueMs : 0;
+  }
+
+  LateWork lateWork() {
+    return lasting;
+  }
+
+  long clockAheadMs() {
+    return clock.lastingMs();
+  }
+
+  @Override
+  public void registerMetrics(MetricRegistrar metrics) {
+    metrics.register(backlog);
+    metrics.registerSeconds("borough.clock.offset.seconds",
+        "How far the node's clock is ahead of the median of its shards' nodes", clock::lastMs);
+  }
+}
