@@ -223,10 +223,9 @@ final class TaskSlots {
     return running;
   }
 
-  /** Returns whether it is known that no operator has paused or limited the name. */
+  /** Returns whether the last known setting neither pauses nor limits the name. */
   boolean hasNoSetting() {
-    TaskSetting latest = operators.get();
-    return latest != null && !latest.paused() && latest.rate() == 0 && latest.running() == 0;
+    return setting != null && !setting.paused() && setting.rate() == 0 && setting.running() == 0;
   }
 
   /** Returns the load without the tasks that wait. */
