@@ -4,6 +4,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.impl.flow.ForeignStream;
 import io.borough.impl.flow.QueuedStream;
+import io.borough.impl.flow.UnreadItems;
 import io.borough.impl.payload.JsonLines;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -33,7 +34,8 @@ import java.util.concurrent.Flow;
  *
  * <p>When the actor is evicted, Borough fails the streams of its replies with {@code STREAM_RESET}, and their readers
  * ask again, as {@link Borough#follow} does. A reader that has not read what was published, and for whom more than
- * {@code maxWaitingBytes} wait, is dropped with a failure, so that it holds up nobody.
+ * {@code maxWaitingBytes} wait, is dropped with a failure, so that it holds up nobody. While the unread items of
+ * the whole process take a sixteenth of its heap, at most 4 KiB may wait for a reader.
  *
  * <p>Thread: the actor's context. Items are shared by all readers, and must not change after they were published.
  *
@@ -53,7 +55,9 @@ public final class Subscribers<T> {
   private static final int ITEM_BYTES = 64; // what a waiting item takes besides its bytes, roughly
 
   private final int maxWaitingBytes;
+  private final UnreadItems unread;
   private final Set<Source> sources = new LinkedHashSet<>();
+  private UnreadItems.Share share; // null before the first reader
   private Type declared; // of the items, as a service's interface has it; null before the first reader
 
   /** Makes an empty set, with {@link #DEFAULT_MAX_WAITING_BYTES}. */
@@ -68,10 +72,15 @@ public final class Subscribers<T> {
    * @throws IllegalArgumentException when it is less
    */
   public Subscribers(int maxWaitingBytes) {
+    this(maxWaitingBytes, UnreadItems.OF_JVM);
+  }
+
+  Subscribers(int maxWaitingBytes, UnreadItems unread) {
     if (maxWaitingBytes < 1) {
       throw new IllegalArgumentException("maxWaitingBytes: " + maxWaitingBytes + " is less than 1");
     }
     this.maxWaitingBytes = maxWaitingBytes;
+    this.unread = unread;
   }
 
   /**
@@ -98,15 +107,17 @@ public final class Subscribers<T> {
    * @throws IllegalArgumentException when an item has no JSON form
    */
   public ReadStream<T> add(List<T> missed, int limit) {
+    share = share != null ? share : unread.shareOf(this);
+    int allowedBytes = unread.allowedBytes(maxWaitingBytes);
     Source source = new Source();
     for (T item : missed) {
-      if (source.waitingBytes > maxWaitingBytes / 2) {
+      if (source.waitingBytes > allowedBytes / 2) {
         break;
       }
       source.put(new Published<>(item, declared));
     }
     // also after a large last item: with new items behind it, the reader would be dropped before it has read that item
-    boolean more = missed.size() >= limit || source.waitingBytes > maxWaitingBytes / 2;
+    boolean more = missed.size() >= limit || source.waitingBytes > allowedBytes / 2;
     if (more) {
       source.end(new HandlerException(503, MORE, "there is more: ask again from the last item"));
     } else {
@@ -134,7 +145,25 @@ public final class Subscribers<T> {
       all.forEach(source -> source.fail(JsonLines.unsendable(e)));
       throw e;
     }
-    all.forEach(source -> source.offer(next));
+    int allowedBytes = unread.allowedBytes(maxWaitingBytes);
+    hold(next); // so that it is counted once, and not for each reader that takes it at once
+    try {
+      all.forEach(source -> source.offer(next, allowedBytes));
+    } finally {
+      letGo(next);
+    }
+  }
+
+  private void hold(Published<T> item) {
+    if (item.holders++ == 0) {
+      share.count(item.bytes);
+    }
+  }
+
+  private void letGo(Published<T> item) {
+    if (--item.holders == 0) {
+      share.count(-item.bytes);
+    }
   }
 
   /**
@@ -157,6 +186,7 @@ public final class Subscribers<T> {
   private static final class Published<T> {
     private final T item;
     private final int bytes;
+    private int holders; // the readers for which it waits, and its publisher
     private Type type; // of the line
     private Buffer line;
 
@@ -200,17 +230,17 @@ public final class Subscribers<T> {
 
     private void put(Published<T> next) {
       waitingBytes += next.bytes;
+      hold(next);
       add(next);
     }
 
-    private void offer(Published<T> next) {
+    private void offer(Published<T> next, int allowedBytes) {
       if (hasEnded()) {
         return;
       }
       put(next);
-      if (waitingBytes > maxWaitingBytes && !hasEnded()) {
-        fail(ErrorCode.OVERLOADED.failure("the reader is too slow: more than " + maxWaitingBytes
-            + " bytes wait for it"));
+      if (waitingBytes > allowedBytes && !hasEnded()) {
+        fail(ErrorCode.OVERLOADED.failure("the reader is too slow: more than " + allowedBytes + " bytes wait for it"));
       }
     }
 
@@ -218,6 +248,7 @@ public final class Subscribers<T> {
     @SuppressWarnings("unchecked") // a reader of lines has a stream of Buffers
     protected T open(Published<T> next) {
       waitingBytes -= next.bytes;
+      letGo(next);
       if (lines == null) {
         return next.item;
       }
@@ -226,6 +257,11 @@ public final class Subscribers<T> {
       } catch (Throwable e) {
         throw JsonLines.unsendable(e);
       }
+    }
+
+    @Override
+    protected void dropped(Published<T> item) {
+      letGo(item);
     }
 
     @Override

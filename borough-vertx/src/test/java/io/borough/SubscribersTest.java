@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.flow.UnreadItems;
 import io.borough.impl.payload.JsonLines;
 import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
@@ -39,6 +40,30 @@ class SubscribersTest {
     assertThat(((BoroughException) failure.get()).code()).isEqualTo(ErrorCode.OVERLOADED);
     assertThat(subscribers.count()).isEqualTo(1);
     slow.resume(); // has no effect any more
+  }
+
+  /** Each is within its own bound, and thousands of them would fill the heap. */
+  @Test
+  void slowReadersOfManyPublishersAreDroppedWhenTheyHoldTooMuchTogether() {
+    UnreadItems unread = new UnreadItems(250_000);
+    List<Subscribers<Buffer>> rooms = new ArrayList<>();
+    List<ReadStream<Buffer>> slow = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      Subscribers<Buffer> room = new Subscribers<>(Subscribers.DEFAULT_MAX_WAITING_BYTES, unread);
+      rooms.add(room);
+      room.add().handler(item -> heard.add("read"));
+      for (int reader = 0; reader < 2; reader++) { // they share their items
+        slow.add(room.add().pause().exceptionHandler(cause -> { }).handler(item -> { }));
+      }
+      room.publish(Buffer.buffer(new byte[100_000]));
+    }
+    assertThat(rooms).map(Subscribers::count).containsExactly(3, 3, 3, 1, 1);
+    assertThat(heard).hasSize(5);
+
+    slow.get(0).resume();
+    assertThat(unread.allowedBytes(10_000)).isEqualTo(4_096);
+    slow.get(1).exceptionHandler(null);
+    assertThat(unread.allowedBytes(10_000)).isEqualTo(10_000);
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Lets the activations of one runner wait for {@link ActiveMemory}. The size of an actor is known only when it is
@@ -34,6 +35,7 @@ final class ActorLoads {
   private final Ticker ticker;
   private final Set<Load> open = new LinkedHashSet<>();
   private long expectedBytes;
+  private long payloadBytes;
   private boolean stopped;
 
   /** A load has found no memory in time. The actor has not been called for the request. */
@@ -98,9 +100,31 @@ final class ActorLoads {
     }
   }
 
-  /** Frees the node's memory of the open loads, which an undeployed context may never end. */
+  /**
+   * Runs the turn of a trigger whose payload was read from the store, or fails with {@code OVERLOADED}. To wait for
+   * memory would keep the payload.
+   */
+  Future<Void> withPayload(int storedBytes, Supplier<Future<Void>> turn) {
+    long bytes = stopped ? 0 : memory.counted(2L * storedBytes); // the turn decodes a copy
+    if (bytes == 0) {
+      return turn.get();
+    } else if (!memory.tryHoldPayload(bytes)) {
+      return Future.failedFuture(ActiveMemory.exhausted());
+    }
+    payloadBytes += bytes;
+    return Future.succeededFuture().compose(now -> turn.get()).andThen(done -> {
+      if (!stopped) {
+        payloadBytes -= bytes;
+        memory.releasePayloads(bytes);
+      }
+    });
+  }
+
+  /** Frees the node's memory of the open turns, which an undeployed context may never end. */
   void stop() {
     stopped = true;
     List.copyOf(open).forEach(Load::close);
+    memory.releasePayloads(payloadBytes);
+    payloadBytes = 0;
   }
 }

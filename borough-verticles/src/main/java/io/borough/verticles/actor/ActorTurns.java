@@ -211,7 +211,8 @@ final class ActorTurns {
 
   private Future<Void> fire(ActorCall call, TriggeredTurn turn) {
     return turn.begin(pipeline.current()).compose(due -> !due ? commitTrigger(call, turn)
-        : withActor(call, () -> turn.run(active, pipeline.current(), data).compose(ran -> commitTrigger(call, turn))));
+        : shared.loads().withPayload(turn.storedBytes(), () -> withActor(call,
+            () -> turn.run(active, pipeline.current(), data).compose(ran -> commitTrigger(call, turn)))));
   }
 
   /** Queues the next trigger of the batch, and proposes the turn's write. Completes at once. */

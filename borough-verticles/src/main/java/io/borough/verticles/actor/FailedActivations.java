@@ -14,24 +14,28 @@ import java.util.concurrent.TimeUnit;
  * that a thousand of them do not load a partition a thousand times. A direct write may have fixed the partition, and
  * ends the wait, as another term does.
  *
- * <p>Thread: the runner's context. Bound: {@link #MAX_PARTITIONS}, the latest ones.
+ * <p>Thread: the runner's context. Bound: {@link #MAX_BYTES}, for the latest ones.
  */
 final class FailedActivations {
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int MAX_PARTITIONS = 10_000;
+  private static final int MAX_BYTES = 1 << 20; // some thousand partitions, or thirty with the longest messages
+  private static final int ENTRY_BYTES = 200;
 
   private final Ticker ticker;
   private final Map<String, Failed> failed = new LinkedHashMap<>(); // the oldest first
+  private long bytes;
 
-  private record Failed(LeaderHint leader, long directWrite, String message, long atNanos) {}
+  private record Failed(LeaderHint leader, long directWrite, String message, long atNanos, int bytes) {}
 
   FailedActivations(Ticker ticker) {
     this.ticker = ticker;
   }
 
   void add(String partition, LeaderHint leader, long directWrite, String message) {
-    failed.remove(partition);
-    failed.put(partition, new Failed(leader, directWrite, message, ticker.nanos()));
+    Failed former = failed.remove(partition);
+    int added = ENTRY_BYTES + Character.BYTES * (partition.length() + (message == null ? 0 : message.length()));
+    failed.put(partition, new Failed(leader, directWrite, message, ticker.nanos(), added));
+    bytes += added - (former == null ? 0 : former.bytes);
     forgetOld();
   }
 
@@ -49,7 +53,12 @@ final class FailedActivations {
   private void forgetOld() {
     long now = ticker.nanos();
     Iterator<Failed> oldest = failed.values().iterator();
-    while (oldest.hasNext() && (now - oldest.next().atNanos >= HOLD_NANOS || failed.size() > MAX_PARTITIONS)) {
+    while (oldest.hasNext()) {
+      Failed next = oldest.next();
+      if (now - next.atNanos < HOLD_NANOS && bytes <= MAX_BYTES) {
+        return;
+      }
+      bytes -= next.bytes;
       oldest.remove();
     }
   }

@@ -80,6 +80,11 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   }
 
   @Override
+  public int storedBytes() {
+    return outcome == null || outcome == inbound.message().outcome() ? 0 : outcome.length();
+  }
+
+  @Override
   public Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data) {
     try {
       TaskOutcome ended = TaskOutcome.of(outcome);

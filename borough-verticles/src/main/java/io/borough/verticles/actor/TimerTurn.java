@@ -47,6 +47,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   private final TimerBatch.Item batched;
   private final DueTimer due;
   private StoredTimer stored;
+  private int storedBytes;
   private Timer timer; // null until the actor is called
   private Command changes; // null before the turn's end
   private TurnData turn; // null when the actor was not called
@@ -79,6 +80,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
             asked.stream().limit(count).<Mutation>map(gone -> new RemoveTimer(gone.id(), gone.atMs())).toList());
         return false;
       }
+      storedBytes = found.get(0).value().length();
       stored = withOrigin(StoredTimer.of(found.get(0).value()), found.get(0).revision());
       if (batched.failure() != null) {
         outcome = stored.failures() + 1;
@@ -100,6 +102,11 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
     String cluster = read.origin() != null ? null : partition.clusterWithCauses();
     return read.causedBy(() -> Cause.of("timer", cluster.substring(Math.max(0, cluster.length() - LINEAGE_DIGITS)),
         due.id().toString(), read.cron() != null ? "" : revision + " " + read.dueMs(due.atMs())), cluster);
+  }
+
+  @Override
+  public int storedBytes() {
+    return storedBytes;
   }
 
   @Override

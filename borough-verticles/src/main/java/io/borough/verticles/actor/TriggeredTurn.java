@@ -24,6 +24,11 @@ interface TriggeredTurn {
   /** Reads what the store has of the trigger. Completes with whether the actor is to be called. */
   Future<Boolean> begin(OpenPipeline pipeline);
 
+  /** Returns the bytes that {@link #begin} has read and keeps, unless the node's budget counts them. */
+  default int storedBytes() {
+    return 0;
+  }
+
   /** Calls the actor. */
   Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data);
 

@@ -1,11 +1,13 @@
 package io.borough.verticles.actor;
 
+import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.Subscribers;
+import io.borough.Timer;
 import io.borough.Turn;
 import io.borough.Value;
 import io.borough.codec.Codec;
@@ -13,6 +15,16 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.async.Environment;
 import io.borough.impl.async.HeapUse;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.client.request.StoredTimer;
+import io.borough.impl.message.HandlerMessages.FireTimer;
+import io.borough.impl.message.Service;
+import io.borough.impl.message.StorageMessages.DueTimer;
+import io.borough.impl.message.StorageMessages.ReadReply;
+import io.borough.impl.message.StorageMessages.ReadResult;
+import io.borough.impl.message.StorageMessages.StoredTimerRequest;
+import io.borough.impl.topology.ShardId;
+import io.borough.impl.transport.MessageDispatcher;
+import io.borough.impl.transport.Messenger;
 import io.borough.options.RequestOptions;
 import io.borough.testing.RunningTime;
 import io.borough.testing.UnitTest;
@@ -26,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +91,11 @@ class ActorMemoryTest {
         default -> open.add(reply);
       }
       return reply.future();
+    }
+
+    @Override
+    public Future<Void> timer(Turn turn, Timer timer) {
+      return Future.<Payload>future(open::add).mapEmpty();
     }
   }
 
@@ -215,6 +233,28 @@ class ActorMemoryTest {
     Awaitility.await().until(() -> node.metric("actors.waiting") > 0);
 
     node.answered(ask(19, "call")); // an idle actor, which needs no load
+  }
+
+  /** The node may give 250 kB to these payloads, and each counts twice. */
+  @Test
+  void aTimerWhosePayloadFindsNoMemoryComesAgainWithoutAFailure(Vertx vertx) {
+    start(vertx, true);
+    node.stored = null;
+    Messenger messenger = node.client.messenger();
+    Buffer timer = StoredTimer.of(Payload.of("x".repeat(60_000)), 0).toBuffer();
+    await(messenger.handle(new MessageDispatcher(Service.STORAGE)
+        .on(StoredTimerRequest.class, read -> read.reply(new ReadReply(List.of(new ReadResult(timer, 1, 1)))))));
+    IntFunction<Future<?>> fire = i -> messenger.request(messenger.busId(), new FireTimer(ShardId.of(1), "actor-" + i,
+        List.of(new DueTimer("actor-" + i, Buffer.buffer("id"), 1)), 1, false), 60_000);
+    List<Future<?>> first = List.of(fire.apply(0), fire.apply(1));
+    node.answerUntil(() -> open.size() == 2);
+
+    assertThat(ActorNode.failureOf(fire.apply(2))).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(node.writes).isEmpty();
+    open.remove().complete();
+    node.answerUntil(() -> first.stream().anyMatch(Future::succeeded));
+    fire.apply(2);
+    node.answerUntil(() -> open.size() == 2);
   }
 
   @Test

@@ -74,7 +74,7 @@ final class Leaks {
       "TurnMetrics.actors = IdleActors.all",
       "ValueCaches.caches = IdleActors.all",
       "RequestQueue.bytes = 0",
-      "ActiveMemory.bytes + ActiveMemory.streamingBytes = 0",
+      "ActiveMemory.bytes + ActiveMemory.streamingBytes + ActiveMemory.payloadBytes = 0",
       "ValueCaches.bytes = ValueCache.bytes",
       "FeedServer.open = OpenPoll",
       "FeedWindows.bytes = FeedWindow.bytes",

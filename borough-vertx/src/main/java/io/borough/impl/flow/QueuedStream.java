@@ -31,6 +31,11 @@ public abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
   /** Turns what has waited into what the reader gets. A {@link BoroughException} fails the stream. */
   protected abstract T open(E next);
 
+  /** Called for each element that has waited, and that the reader will not get. */
+  protected void dropped(E element) {
+    // most elements hold nothing that must be freed
+  }
+
   /** Called when nothing waits, with or without demand. */
   protected void refill() {
     // whoever adds elements does so when there are some
@@ -79,6 +84,7 @@ public abstract class QueuedStream<E, T> extends PullStream<T, ReadStream<T>> {
 
   /** Fails the stream at once: what waits is dropped. */
   public final void fail(Throwable cause) {
+    waiting.forEach(this::dropped);
     waiting.clear();
     failure = cause;
     if (!ended) {

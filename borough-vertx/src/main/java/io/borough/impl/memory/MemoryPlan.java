@@ -91,6 +91,16 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 4;
   }
 
+  /** Returns the stored payloads of the open turns of timers and tasks' results, a sixteenth: 64 KiB each at most. */
+  public long triggerPayloadBytes() {
+    return heapBytes / 16;
+  }
+
+  /** Returns the published bytes that wait for slow subscribers, a sixteenth: an item may exist decoded too. */
+  public long unreadItemBytes() {
+    return heapBytes / 16;
+  }
+
   /** Returns the bytes of the values that all actors cache, a thirty-second: the store has a cache behind them. */
   public long actorCacheBytes() {
     return heapBytes / 32;

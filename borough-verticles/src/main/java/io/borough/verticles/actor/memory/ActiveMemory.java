@@ -18,18 +18,21 @@ import java.util.Set;
  * loads more than was expected is stopped at twice the limit. An activation for which another turn waits goes first and
  * may exceed the limit by half, because that turn's actor may be what fills it.
  *
- * <p>Actors with streams have a limit of their own, because they may stay for hours.
+ * <p>Actors with streams have a limit of their own, because they may stay for hours. So have the stored payloads of
+ * timers and of the results of tasks, which would otherwise take the memory that their own actors wait for.
  *
  * <p>Thread: any. Bound: each open request has at most one waiting load.
  */
 public final class ActiveMemory implements MetricSource {
   private final long maxBytes;
   private final long maxStreamingBytes;
+  private final long maxPayloadBytes;
   private final long countedBytes;
   private final Set<Load> waiting = new LinkedHashSet<>();
   private final Set<Load> awaitedByTurns = new LinkedHashSet<>();
   private long bytes; // of actors with requests, and of loads
   private long streamingBytes;
+  private long payloadBytes;
 
   /** One attempt to load an actor, with the bytes that are reserved for it. */
   public final class Load {
@@ -123,6 +126,7 @@ public final class ActiveMemory implements MetricSource {
   public ActiveMemory(MemoryPlan plan) {
     this.maxBytes = plan.activeActorBytes();
     this.maxStreamingBytes = plan.streamingActorBytes();
+    this.maxPayloadBytes = plan.triggerPayloadBytes();
     this.countedBytes = ByteBudget.COUNTED_BYTES;
   }
 
@@ -137,7 +141,7 @@ public final class ActiveMemory implements MetricSource {
   }
 
   /** Returns what an actor's state counts as. Small ones never wait: the open requests bound their number. */
-  long counted(long stateBytes) {
+  public long counted(long stateBytes) {
     return stateBytes < countedBytes ? 0 : stateBytes;
   }
 
@@ -182,8 +186,22 @@ public final class ActiveMemory implements MetricSource {
     return true;
   }
 
+  /** Counts the payload of a trigger's turn, or returns false. */
+  public synchronized boolean tryHoldPayload(long more) {
+    if (payloadBytes > 0 && payloadBytes + more > maxPayloadBytes) {
+      return false;
+    }
+    payloadBytes += more;
+    return true;
+  }
+
+  public synchronized void releasePayloads(long fewer) {
+    payloadBytes -= fewer;
+    assert payloadBytes >= 0 || broken("more bytes of payloads are freed than were counted");
+  }
+
   private synchronized long allBytes() {
-    return bytes + streamingBytes;
+    return bytes + streamingBytes + payloadBytes;
   }
 
   private synchronized long waitingLoads() {
