@@ -15,6 +15,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
@@ -41,7 +42,10 @@ import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,9 @@ class TurnRulesTest {
   private static final Buffer KEY = Buffer.buffer("key");
 
   private final Queue<Promise<Payload>> held = new ConcurrentLinkedQueue<>();
+  private final ExecutorService racers = Executors.newSingleThreadExecutor();
+  private final Queue<Throwable> refusals = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger accepted = new AtomicInteger();
   private ActorNode node;
 
   /** A service that no turn reaches. */
@@ -73,6 +80,9 @@ class TurnRulesTest {
           Promise<Payload> reply = Promise.promise();
           held.add(reply);
           return reply.future();
+        }
+        case "race" -> {
+          return Future.future(reply -> racers.execute(() -> putUntilRefused(turn, reply)));
         }
         case "pass on" -> {
           return turn.request("actor-b", Payload.of("write"), new RequestOptions());
@@ -95,7 +105,36 @@ class TurnRulesTest {
 
   @AfterEach
   void stop() {
+    racers.shutdown();
     node.close();
+  }
+
+  /** Ends the turn after the first put, and goes on. */
+  private void putUntilRefused(Turn turn, Promise<Payload> reply) {
+    refusals.add(catchThrowable(() -> {
+      for (int i = 0; ; i++) {
+        turn.put(Buffer.buffer("key " + i % 1_000), KEY);
+        accepted.incrementAndGet();
+        reply.tryComplete(Payload.of(null));
+        if (i > 20_000) { // the actor's thread is slow, and the turn must not grow too large
+          LockSupport.parkNanos(1_000_000);
+        }
+      }
+    }));
+  }
+
+  @Test
+  void aPutOnAnotherThreadIsPartOfItsTurnOrIsRefused(Vertx vertx) {
+    node = new ActorNode(vertx, Actor::new);
+    for (int round = 0; round < 30; round++) {
+      Future<Payload> reply = node.turn("race");
+      Awaitility.await().until(() -> !node.writes.isEmpty() || reply.failed());
+      assertThat(reply.cause()).isNull();
+      assertThat(Failures.of(take(refusals)).code()).isEqualTo(ErrorCode.TURN_OVER);
+      assertThat(EncodedCommand.checked(node.writes.element().message().command()).mutations())
+          .as("the puts and the stored reply").isEqualTo(accepted.getAndSet(0) + 1);
+      node.answered(reply);
+    }
   }
 
   private ErrorCode failure(Future<Payload> request) {

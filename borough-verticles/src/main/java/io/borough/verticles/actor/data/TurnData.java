@@ -64,7 +64,8 @@ import java.util.stream.LongStream;
 /**
  * A partition as a turn sees it: a {@link ReadableData} with the writes that the turn has collected so far.
  *
- * <p>Thread: the actor's context.
+ * <p>Thread: the actor's context. A write holds this object's lock, so one on another thread is either wholly part of
+ * the turn, or comes after its end and is refused.
  */
 public final class TurnData extends ReadableData
     implements Turn, TurnWrites, KeyUpdates, TypedTasks, TableWalks, DecodedEntries {
@@ -87,7 +88,7 @@ public final class TurnData extends ReadableData
   private Cause cause; // null until it is needed
   private Cause namedCause; // null while new work has the turn's own cause
   private long reservedBytes; // guarded by this, because an actor may write on another thread
-  private boolean released;
+  private boolean released; // likewise; the turn is ending, and takes no more writes
   private volatile boolean tookEffect;
   private volatile OperationQueue queue; // null until the first update
   private BatchClient queuedWrites; // checks and counts the writes that have had to wait; null before the first
@@ -217,7 +218,7 @@ public final class TurnData extends ReadableData
   }
 
   @Override
-  public Turn put(Buffer key, Buffer value, Duration ttl) {
+  public synchronized Turn put(Buffer key, Buffer value, Duration ttl) {
     Buffer ownKey = keyToPut(key);
     Buffer ownValue = copy(value);
     if (cache().isDeclared(ownKey)) { // it would not expire in the actor's memory
@@ -245,7 +246,7 @@ public final class TurnData extends ReadableData
   }
 
   @Override
-  public Turn clear(KeyRange range) {
+  public synchronized Turn clear(KeyRange range) {
     requireOpen();
     return write(range != null && cache().clearDeclared(range), writes -> writes.clear(range), () -> {
       cache().clear(range);
@@ -254,7 +255,7 @@ public final class TurnData extends ReadableData
   }
 
   /** Writes one key; the value is null for a deletion. */
-  private Turn write(Buffer key, Buffer value, Consumer<BatchClient> mutation) {
+  private synchronized Turn write(Buffer key, Buffer value, Consumer<BatchClient> mutation) {
     if (cache().isDeclared(key)) {
       write(true, mutation, () -> own.put(key, value));
       cache().put(key, value);
@@ -273,7 +274,7 @@ public final class TurnData extends ReadableData
    *     wait, and must reach the log in that order
    * @param show makes the write visible to reads
    */
-  private Turn write(boolean ofValues, Consumer<BatchClient> mutation, Runnable show) {
+  private synchronized Turn write(boolean ofValues, Consumer<BatchClient> mutation, Runnable show) {
     OperationQueue place = queue == null ? null : ofValues ? queue.last() : queue.current();
     if (place == null || place.isFree()) {
       check(() -> mutation.accept(batch));
@@ -586,7 +587,7 @@ public final class TurnData extends ReadableData
   }
 
   /** Uses a feature. Its refusal fails the turn, and is what the turn's caller gets. */
-  private <T> T use(Feature feature, Supplier<T> write) {
+  private synchronized <T> T use(Feature feature, Supplier<T> write) {
     requireOpen();
     try {
       feature.require(featureLevel.getAsInt());
@@ -598,8 +599,8 @@ public final class TurnData extends ReadableData
   }
 
   @Override
-  public void refuse(BoroughException why) {
-    if (!hasEnded()) {
+  public synchronized void refuse(BoroughException why) {
+    if (!released) {
       batch.refuse(why);
       refusedUse = refusedUse == null ? why : refusedUse;
     }
@@ -658,8 +659,8 @@ public final class TurnData extends ReadableData
   }
 
   @Override
-  public Turn onCommit(Handler<Long> handler) {
-    if (hasEnded()) {
+  public synchronized Turn onCommit(Handler<Long> handler) {
+    if (released) {
       throw isOver();
     }
     commitHandlers.add(Objects.requireNonNull(handler, "handler"));
@@ -667,8 +668,8 @@ public final class TurnData extends ReadableData
   }
 
   @Override
-  public void abort(HandlerException why) {
-    if (hasEnded()) {
+  public synchronized void abort(HandlerException why) {
+    if (released) {
       throw isOver();
     }
     aborted = aborted != null ? aborted : Objects.requireNonNull(why, "why");
@@ -707,7 +708,7 @@ public final class TurnData extends ReadableData
   }
 
   private void requireOpen() {
-    if (hasEnded()) {
+    if (released) {
       throw lateWrite();
     }
   }
@@ -717,7 +718,7 @@ public final class TurnData extends ReadableData
     return isOver();
   }
 
-  private void check(Runnable write) {
+  private synchronized void check(Runnable write) {
     requireOpen();
     if (!collect(write)) {
       throw batch.refusal();
