@@ -177,6 +177,19 @@ public interface ReadTurn extends Call {
   }
 
   /**
+   * Tells the node how much memory the actor's fields take, so that they count towards its bounds for actors as
+   * declared values do. Without this, large fields are noticed only when the heap is full. It holds until the actor
+   * says otherwise, and is no write.
+   *
+   * @param bytes an estimate, without the declared values; 0 or more
+   * @param worthKeeping false to have the actor evicted whenever it has no requests and no streams
+   * @throws IllegalArgumentException when the bytes are negative
+   */
+  default void weighFields(long bytes, boolean worthKeeping) {
+    // only a node keeps actors
+  }
+
+  /**
    * Returns this partition with keys and values of the application's types.
    *
    * @param keys of the keys

@@ -86,6 +86,10 @@ class ActorMemoryTest {
       Promise<Payload> reply = Promise.promise();
       switch (String.valueOf(turn.payload().<String>body())) {
         case "quick" -> reply.complete(Payload.of(null));
+        case "weigh" -> {
+          turn.weighFields(STATE_BYTES, true);
+          reply.complete(Payload.of(null));
+        }
         case "join" -> reply.complete(Payload.of(null).stream("news", members.add()));
         case "call" -> turn.request("actor-callee", Payload.of("quick"), new RequestOptions()).onComplete(reply);
         default -> open.add(reply);
@@ -142,7 +146,7 @@ class ActorMemoryTest {
 
   /** Opens turns until their actors fill the memory. The node has learnt their size by then. */
   private void fillWithOpenTurns() {
-    touch(20, "quick");
+    touch(12, "quick");
     IntStream.range(100, 104).forEach(i -> ask(i, "slow"));
     Awaitility.await().until(() -> open.size() == 4);
   }
@@ -162,7 +166,14 @@ class ActorMemoryTest {
   void aValueCountsFromWhenItIsWritten(Vertx vertx) {
     start(vertx, true);
     node.stored = null;
-    touch(10, "fill");
+    touch(6, "fill");
+    Awaitility.await().until(() -> node.metric("actors") == 4);
+  }
+
+  @Test
+  void fieldsCountWhenTheirActorReportsThem(Vertx vertx) {
+    start(vertx, false);
+    touch(6, "weigh");
     Awaitility.await().until(() -> node.metric("actors") == 4);
   }
 
@@ -170,16 +181,16 @@ class ActorMemoryTest {
   @Test
   void whatAnActivationHasReadDoesNotEvictItsActor(Vertx vertx) {
     start(vertx, false);
-    touch(20, "quick");
-    assertThat(node.metric("actors")).isEqualTo(20);
+    touch(6, "quick");
+    assertThat(node.metric("actors")).isEqualTo(6);
   }
 
   @Test
   void aFullHeapEvictsActorsHoweverLittleTheyWeigh(Vertx vertx) {
     start(vertx, false);
-    touch(20, "quick");
+    touch(10, "quick");
     heap = new HeapUse(HEAP_BYTES * 4 / 5, HEAP_BYTES * 4 / 5, HEAP_BYTES);
-    Awaitility.await().until(() -> node.answered(ask(0, "quick")) != null && node.metric("actors") <= 10);
+    Awaitility.await().until(() -> node.answered(ask(0, "quick")) != null && node.metric("actors") <= 5);
   }
 
   /** The node does not know the size of the first actors, so it has to stop their loads. */
@@ -232,7 +243,7 @@ class ActorMemoryTest {
     ask(105, "slow");
     Awaitility.await().until(() -> node.metric("actors.waiting") > 0);
 
-    node.answered(ask(19, "call")); // an idle actor, which needs no load
+    node.answered(ask(11, "call")); // an idle actor, which needs no load
   }
 
   /** The node may give 250 kB to these payloads, and each counts twice. */

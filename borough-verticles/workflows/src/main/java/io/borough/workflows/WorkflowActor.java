@@ -17,7 +17,6 @@ import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
-import io.borough.impl.spi.WeighedFields;
 import io.borough.workflows.Replay.NewStep;
 import io.borough.workflows.StepRow.Kind;
 import io.vertx.core.Future;
@@ -144,9 +143,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** Tells the node what the run weighs. Few calls follow a run's end, so the node then keeps no actor for it. */
   private void weigh(ReadTurn call) {
-    if (call instanceof WeighedFields node) {
-      node.weighFields(run == null ? 0 : run.heapBytes(), run != null && !run.row.state.hasEnded());
-    }
+    call.weighFields(run == null ? 0 : run.heapBytes(), run != null && !run.row.state.hasEnded());
   }
 
   @Override

@@ -33,7 +33,6 @@ import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.payload.SentStreams;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.ContextOfCall;
-import io.borough.impl.spi.WeighedFields;
 import io.borough.impl.stream.OutboundStream;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.wire.WireMessage;
@@ -59,8 +58,7 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public class ReadableData extends ReceivedCall
-    implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall, WeighedFields {
+public class ReadableData extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall {
   /** The most turns that wait for one another. */
   static final int MAX_CALL_DEPTH = 32;
 
@@ -315,7 +313,9 @@ public class ReadableData extends ReceivedCall
 
   @Override
   public final void weighFields(long bytes, boolean worthKeeping) {
-    if (cache != null && cache.weight() != null) {
+    if (bytes < 0) {
+      throw new IllegalArgumentException("bytes: " + bytes + " is negative");
+    } else if (cache != null && cache.weight() != null) {
       cache.weight().setFields(bytes, worthKeeping);
     }
   }

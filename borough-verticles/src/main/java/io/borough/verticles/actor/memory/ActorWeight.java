@@ -18,6 +18,7 @@ public final class ActorWeight {
   /** From this size G1 gives an array whole regions of a small heap, of which up to half stays unused. */
   private static final int HUGE_BYTES = 500 << 10;
   private static final int MAX_READ_BYTES = 4 << 20;
+  private static final long MAX_FIELD_BYTES = 1L << 40; // above any limit, and sums of it do not overflow
 
   private enum Use { REQUESTS, STREAMS, IDLE, ENDED }
 
@@ -112,7 +113,7 @@ public final class ActorWeight {
 
   /** Takes what an actor says of itself. */
   public synchronized void setFields(long bytes, boolean keep) {
-    fieldBytes = bytes;
+    fieldBytes = Math.min(bytes, MAX_FIELD_BYTES);
     worthKeeping = keep;
     recount();
   }
