@@ -9,7 +9,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.HandlerHost;
 import io.borough.impl.node.NodeVerticle;
 import io.borough.options.ActorOptions;
-import io.borough.options.BoroughOptions;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.bus.SeparateEventLoops;
 import io.borough.verticles.handler.ActorVerticle;
 import io.borough.verticles.handler.Deployment;
@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * <p>Thread: any; futures complete on the caller's context.
  */
 final class ApplicationDeployer {
-  private final BoroughOptions options;
+  private final RequestLimit limit;
   private final Vertx given; // null when the node creates its own
   private final Supplier<Vertx> ownVertx; // throws while the node does not run
   private final HandlerHost host;
@@ -46,9 +46,9 @@ final class ApplicationDeployer {
   private final Map<String, Supplier<Future<String>>> repeatable = new LinkedHashMap<>(); // by id; guarded by this
   private volatile boolean shared;
 
-  ApplicationDeployer(BoroughOptions options, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
+  ApplicationDeployer(RequestLimit limit, Vertx given, Supplier<Vertx> ownVertx, HandlerHost host,
       HandlerPool handlers, PatternHandlers patterns, DeploymentRegistry registry, SchemaGate gate) {
-    this.options = options;
+    this.limit = limit;
     this.given = given;
     this.ownVertx = ownVertx;
     this.host = host;
@@ -64,7 +64,7 @@ final class ApplicationDeployer {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }
     try {
-      return deployVerticles(() -> new HandlerVerticle(handlers, handler.get(), options.getMaxRequestsInFlight())
+      return deployVerticles(() -> new HandlerVerticle(handlers, handler.get(), limit)
           .orOwnPattern(patterns), deploymentOptions);
     } catch (Throwable e) { // also an Error of the supplier
       return refused(Failures.of(e));
@@ -78,7 +78,7 @@ final class ApplicationDeployer {
       return refused(ErrorCode.INVALID_ARGUMENT.failure("deploy: the handler or its options are null"));
     }
     return reserveAndDeploy(() -> registry.addHandlers(pattern), reserved -> deployVerticles(
-        () -> new HandlerVerticle(reserved.pool(), handler.get(), options.getMaxRequestsInFlight(),
+        () -> new HandlerVerticle(reserved.pool(), handler.get(), limit,
             () -> registry.remove(reserved)), deploymentOptions));
   }
 
@@ -91,7 +91,7 @@ final class ApplicationDeployer {
     ActorOptions bounds = new ActorOptions(deploymentOptions);
     return reserveAndDeploy(() -> registry.addHeldActors(pattern, actor, bounds), reserved -> {
       Future<String> deployed = deployVerticles(
-          () -> new ActorVerticle(host, registry, reserved, bounds, options.getMaxRequestsInFlight()),
+          () -> new ActorVerticle(host, registry, reserved, bounds, limit),
           deploymentOptions);
       return CallerContext.returning(gate.check(reserved, bounds, deployed).compose(accepted -> deployed,
           cause -> deployed.compose(id -> reserved.context().owner().undeploy(id))

@@ -22,6 +22,7 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.node.AbstractNode;
 import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.node.NodeLifecycle;
@@ -31,6 +32,7 @@ import io.borough.impl.topology.OwnPartitions;
 import io.borough.info.Health;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.attempt.TaskInterface;
 import io.borough.verticles.handler.DeploymentRegistry;
 import io.borough.verticles.handler.HandlerPool;
@@ -69,6 +71,7 @@ final class DataNode extends AbstractNode {
   private final Vertx given; // null when the node makes its own
   private final Machine machine;
   private final ClientRuntime client;
+  private final RequestLimit limit;
   private final HandlerPool handlers;
   private final DeploymentRegistry registry;
   private final PatternHandlers patterns;
@@ -115,9 +118,9 @@ final class DataNode extends AbstractNode {
     this.handlers = new HandlerPool(client.ticker());
     this.registry = new DeploymentRegistry(client.ticker());
     this.gate = new SchemaGate(options, registry);
-    this.patterns =
-        new PatternHandlers(registry, client.ticker(), options.getMaxRequestsInFlight(), client::isOpen, client::bus);
-    this.deployer = new ApplicationDeployer(options, given, client::vertx, client.handlerHost(), handlers, patterns,
+    this.limit = RequestLimit.of(options, new MemoryPlan(client.ticker().environment().heapBytes()));
+    this.patterns = new PatternHandlers(registry, client.ticker(), limit, client::isOpen, client::bus);
+    this.deployer = new ApplicationDeployer(limit, given, client::vertx, client.handlerHost(), handlers, patterns,
         registry, gate);
     this.life = new NodeLifecycle(() -> bootstrap(Future::succeededFuture));
     if (given != null) {
@@ -131,7 +134,7 @@ final class DataNode extends AbstractNode {
       return deployments.get();
     };
     parts = new NodeBootstrap(options, given, machine, client,
-        new NodeBootstrap.Application(handlers, registry, gate, withHandlers),
+        new NodeBootstrap.Application(handlers, limit, registry, gate, withHandlers),
         new NodeEvents(id -> nodeId = id, this::left, this::stop, this::report));
     return parts;
   }

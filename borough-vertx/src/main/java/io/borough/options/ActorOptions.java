@@ -42,6 +42,7 @@ public final class ActorOptions extends DeploymentOptions {
   private long idleMs = DEFAULT_IDLE_MS;
   private int maxActive = DEFAULT_MAX_ACTIVE;
   private int maxQueued = DEFAULT_MAX_QUEUED;
+  private boolean hasMaxQueued;
   private long turnTimeoutMs = DEFAULT_TURN_TIMEOUT_MS;
   private long readWaitMs = DEFAULT_READ_WAIT_MS;
   private int maxOutbox = DEFAULT_MAX_OUTBOX;
@@ -65,6 +66,7 @@ public final class ActorOptions extends DeploymentOptions {
       idleMs = actors.idleMs;
       maxActive = actors.maxActive;
       maxQueued = actors.maxQueued;
+      hasMaxQueued = actors.hasMaxQueued;
       turnTimeoutMs = actors.turnTimeoutMs;
       readWaitMs = actors.readWaitMs;
       maxOutbox = actors.maxOutbox;
@@ -114,14 +116,21 @@ public final class ActorOptions extends DeploymentOptions {
     return maxQueued;
   }
 
+  /** {@return whether {@link #setMaxQueued} was called} */
+  public boolean hasMaxQueued() {
+    return hasMaxQueued;
+  }
+
   /**
-   * Sets how many requests to one partition may wait; further ones fail with {@code OVERLOADED}.
+   * Sets how many requests to one partition may wait; further ones fail with {@code OVERLOADED}. Unless it is set, more
+   * may wait as long as they can be answered in time, within a share of the heap.
    *
    * @param count 1 or more; the node's {@code maxRequestsInFlight} bounds all partitions of an instance together
    * @return this
    */
   public ActorOptions setMaxQueued(int count) {
     maxQueued = (int) within("maxQueued", count, Integer.MAX_VALUE);
+    hasMaxQueued = true;
     return this;
   }
 

@@ -162,6 +162,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   private static final Option<PlacementOptions> PLACEMENT =
       SCHEMA.nested("placement", PlacementOptions::new, PlacementOptions::new);
 
+  private boolean hasMaxRequestsInFlight;
+
   /** Makes the default options. */
   public BoroughOptions() {
     super(SCHEMA);
@@ -174,6 +176,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public BoroughOptions(BoroughOptions other) {
     super(other);
+    hasMaxRequestsInFlight = other.hasMaxRequestsInFlight;
   }
 
   /**
@@ -188,6 +191,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   public BoroughOptions(JsonObject json) {
     super(SCHEMA, json);
+    hasMaxRequestsInFlight = json.getValue(MAX_REQUESTS_IN_FLIGHT.name()) != null;
   }
 
   /**
@@ -607,10 +611,20 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   }
 
   /**
+   * {@return whether {@code maxRequestsInFlight} was given, by its setter or in JSON} {@link #toJson()} writes every
+   * option, so options that are made from its result have it.
+   */
+  public boolean hasMaxRequestsInFlight() {
+    return hasMaxRequestsInFlight;
+  }
+
+  /**
    * Sets the largest number of requests that one handler instance has open at once.
    *
    * <p>Past this bound callers get {@code OVERLOADED}. While fewer than 64 partitions have all open requests of a
    * request handler, other partitions get a sixty-fourth more.
+   *
+   * <p>Unless it is set, further requests wait as long as they can be answered in time, within a share of the heap.
    *
    * @param maxRequestsInFlight 1 to 1,000,000; 1,024 by default
    * @return this
@@ -618,7 +632,9 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
    */
   @Override
   public BoroughOptions setMaxRequestsInFlight(int maxRequestsInFlight) {
-    return set(MAX_REQUESTS_IN_FLIGHT, maxRequestsInFlight);
+    set(MAX_REQUESTS_IN_FLIGHT, maxRequestsInFlight);
+    hasMaxRequestsInFlight = true;
+    return this;
   }
 
   /** {@return how long {@code start()} and {@code join()} may take; milliseconds, 100 to 3,600,000} */

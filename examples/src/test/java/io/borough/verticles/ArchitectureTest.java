@@ -468,7 +468,7 @@ class ArchitectureTest {
     assertOrder("verticles.raft", "", ".monitor", ".group", ".server", ".peer", ".folder");
     assertOrder("verticles.shard", "", ".monitor", ".outbox", ".task", ".term", ".replica", ".write", ".time", ".read");
     assertOrder("verticles", ".handler", ".actor", ".actor.version", ".actor.data", ".actor.queue", ".actor.reply",
-        ".actor.deadlock", ".actor.memory");
+        ".actor.deadlock", ".actor.memory", ".actor.admission");
     assertOrder("verticles.storage", "", ".apply", ".feed", ".history", ".compaction", ".rocks", ".format");
     assertOrder("verticles.gateway", "", ".route", ".flow", ".exchange", ".syntax");
     assertOrder("verticles", "", ".node", ".bus", ".net", ".metrics");

@@ -51,6 +51,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
   private final ActorTurns turns;
   private final RequestQueue queue;
   private final PartitionReads reads;
+  private final PartitionAdmission admission;
   private State state = State.BETWEEN_TURNS;
   private ActorCall openTurn; // null unless the state is IN_TURN
   private int calls; // turns and reads that run
@@ -67,13 +68,14 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
     this.queue = new RequestQueue(shared.metrics()::queued);
     this.turns = new ActorTurns(shared, name, queue, this::next);
     this.reads = new PartitionReads(shared, this, queue, turns);
+    this.admission = new PartitionAdmission(shared, queue, this::next);
   }
 
   String name() {
     return name;
   }
 
-  /** Queues a request, or fails it when too many wait, or too many bytes. */
+  /** Queues a request, or fails it when it would be late, or when too many requests or bytes wait. */
   void add(TurnRequest request) {
     assert state != State.EVICTED || broken("an evicted partition gets a request");
     BoroughException refusal = refusalOf(request);
@@ -81,11 +83,11 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
       shared.requests().fail(request, refusal);
     } else {
       queue.add(request);
-      if (state == State.RESTING) {
-        move(State.RESTING, State.BETWEEN_TURNS);
-      }
-      next();
     }
+    if (state == State.RESTING) {
+      move(State.RESTING, State.BETWEEN_TURNS);
+    }
+    next(); // also after a refusal, so that a partition without other requests rests again
   }
 
   /** Returns why a request cannot be queued, or null. */
@@ -94,8 +96,8 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
       if (isFullFor(request)) {
         failExpired();
       }
-      return !isFullFor(request) ? null : ErrorCode.OVERLOADED.failure(queue.size() + " requests of " + queue.bytes()
-          + " bytes to partition " + name + " wait already");
+      return !isFullFor(request) ? admission.refusalOfArrival(request) : ErrorCode.OVERLOADED.failure(
+          queue.size() + " requests of " + queue.bytes() + " bytes to partition " + name + " wait already");
     } catch (BoroughException e) { // the node has stopped, and has no budget
       return e;
     }
@@ -103,8 +105,14 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
 
   /** A trigger always fits: a partition has one batch of timers at a time, and one of messages from each shard. */
   private boolean isFullFor(TurnRequest request) {
-    return request.trigger() == null && (queue.size() >= shared.options().getMaxQueued()
+    return request.trigger() == null && (isFullByCount()
         || queue.bytes() > 0 && queue.bytes() + request.bytes() > maxQueuedBytes());
+  }
+
+  /** Unless the application has set a number, each request counts as the largest that the budget leaves out. */
+  private boolean isFullByCount() {
+    return queue.size() >= shared.options().getMaxQueued() && (shared.options().hasMaxQueued()
+        || queue.size() >= MemoryPlan.actorQueueBytes(shared.budget().get().maxBytes()) / ByteBudget.COUNTED_BYTES);
   }
 
   private long maxQueuedBytes() {
@@ -123,10 +131,28 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
       move(State.STARTING_READS, State.BETWEEN_TURNS);
       if (queue.peek() == null) {
         restIfIdle();
-      } else if (reads.allowTurn()) {
+      } else if (reads.allowTurn() && !reads.isNext() && mayBeginTurn()) {
         runTurn(queue.poll());
       }
     }
+  }
+
+  /**
+   * The turns of an open pipeline follow each other without waiting in a line, where they would keep the gate. A
+   * pipeline is full after a short time.
+   */
+  private boolean mayBeginTurn() {
+    return turns.pipeline().isOpen() || admission.mayBegin();
+  }
+
+  @Override
+  public boolean mayBeginRead() {
+    return admission.mayBegin();
+  }
+
+  @Override
+  public boolean waitsForThread() {
+    return admission.isInLine();
   }
 
   private void runTurn(TurnRequest request) {
@@ -151,14 +177,17 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
   @Override
   public ActorCall callOrFail(TurnRequest request) {
     try {
-      if (request.isLate()) {
-        shared.requests().fail(request, TurnRequest.late());
+      BoroughException late = admission.refusalOfBegin(request);
+      if (late != null) {
+        shared.requests().fail(request, late);
       } else if (request.trigger() == null && request.inbound().hasUnreadReplies()) {
         shared.requests().fail(request, ByteBudget.exhausted());
       } else if (request.trigger() == null && !shared.replies().expectsCapacity(calls == 0)) {
         shared.requests().fail(request, ReplyForecast.exhausted());
       } else {
-        return new ActorCall(shared, request, queue);
+        ActorCall call = new ActorCall(shared, request, queue);
+        call.schedule(admission.begin(request));
+        return call;
       }
     } catch (RuntimeException e) {
       shared.requests().fail(request, Failures.of(e));
@@ -171,6 +200,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
     assert turns.pipeline().state() != PipelineState.OPENING || broken("a turn ends while its pipeline opens");
     countRunning(-1);
     move(State.IN_TURN, State.BETWEEN_TURNS);
+    openTurn.unscheduleAfter(turns.pipeline().lastWrite());
     openTurn = null;
     reads.turnEnded();
     proceed();
@@ -195,6 +225,7 @@ final class ActivePartition implements RequestSlots.Queue, BlockedRequests, Part
     }
     move(State.BETWEEN_TURNS, State.RESTING);
     assert hasNothingOpen();
+    admission.leaveLines();
     reads.rest();
     turns.data().rest();
     onRest.accept(this);

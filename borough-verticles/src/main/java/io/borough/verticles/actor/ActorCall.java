@@ -23,6 +23,7 @@ import io.borough.impl.stream.StreamHasher;
 import io.borough.impl.wire.WireMessage;
 import io.borough.verticles.actor.ActorFate.Outcome;
 import io.borough.verticles.actor.ActorFate.Work;
+import io.borough.verticles.actor.admission.CallScheduler;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.ReadableData;
 import io.borough.verticles.actor.data.SendRules;
@@ -75,6 +76,7 @@ final class ActorCall {
   private boolean waitsForVersion;
   private boolean besideTurn; // a second actor answers the request
   private CallAudit audit; // null without assertions
+  private CallScheduler.Call scheduled; // null for a step of a migration
 
   private enum Purpose { TURN, READ, OTHER }
 
@@ -89,6 +91,25 @@ final class ActorCall {
 
   TurnRequest request() {
     return request;
+  }
+
+  /** Sets what counts this call in its scheduler. */
+  void schedule(CallScheduler.Call call) {
+    scheduled = call;
+  }
+
+  /** Takes this call out of its scheduler's count when its write or its confirmation has ended. */
+  void unscheduleAfter(Future<?> last) {
+    if (last.isComplete()) {
+      scheduled.end();
+    } else {
+      last.onComplete(done -> scheduled.end());
+    }
+  }
+
+  /** Returns why a caller's turn that has its actor now has too little time left, or null. */
+  BoroughException refusal() {
+    return request.isLate() ? TurnRequest.late() : scheduled.refusal(request.arrivedNanos(), request.remainingNanos());
   }
 
   /** Returns the record of the call's steps, and checks the thread. Only assertions may ask. */
@@ -229,14 +250,14 @@ final class ActorCall {
     Promise<T> ended = Contexts.promise(context);
     boolean mayBlock = !context.isEventLoopContext(); // then the time within the call counts too
     if (Activation.mayAwait(context)) {
-      CallerContext.runLater(strand, () -> call(strand, call, ended, turn, untilNanos));
+      CallerContext.runLater(strand, () -> call(strand, call, ended, purpose, untilNanos));
       shared.deadlines().addLater(context, ended, callMs());
       ended.future().onFailure(cause -> interruptIfAbandoned(strand, cause, purpose));
     } else {
       if (mayBlock) {
         setDeadline(ended);
       }
-      call(strand, call, ended, turn, untilNanos);
+      call(strand, call, ended, purpose, untilNanos);
     }
     Future<T> result = ended.future();
     if (!mayBlock && !result.isComplete()) {
@@ -256,23 +277,27 @@ final class ActorCall {
   }
 
   /** Thread: the actor's context. */
-  private <T> void call(Context strand, Supplier<Future<T>> call, Promise<T> ended, boolean turn, long untilNanos) {
+  private <T> void call(Context strand, Supplier<Future<T>> call, Promise<T> ended, Purpose purpose,
+      long untilNanos) {
     if (Activation.mayAwait(context) && ended.future().isComplete()) {
       return; // the call has failed while its task waited
     }
     try {
-      Future<T> done = Contexts.call(strand, call);
+      Future<T> done = timed(strand, call, purpose);
       if (done == null) {
         ended.tryFail("the actor returned a null future");
       } else {
         // Within the actor's task, so that the call ends and the reply is encoded before the actor goes on.
         done.onComplete(outcome -> Strands.runOnMain(context, () -> {
+          if (purpose != Purpose.OTHER && scheduled != null && Contexts.inThread(context)) {
+            scheduled.answered(); // on another thread the end of the call notes it
+          }
           if (outcome.failed()) {
             ended.tryFail(BoroughException.unwrap(outcome.cause()));
             return;
           }
           // a turn that blocks its context holds up the timer too
-          if (turn && shared.ticker().nanos() - untilNanos > 0) {
+          if (purpose == Purpose.TURN && shared.ticker().nanos() - untilNanos > 0) {
             ended.tryFail(new CallDeadlines.Passed());
           }
           if (!ended.tryComplete(outcome.result()) && outcome.result() instanceof Payload late) {
@@ -282,6 +307,19 @@ final class ActorCall {
       }
     } catch (Throwable thrown) { // user code; the caller must see any failure
       Strands.runOnMain(context, () -> ended.tryFail(BoroughException.unwrap(thrown)));
+    }
+  }
+
+  /** Calls the actor, and tells the scheduler how long that has held the thread. Thread: the actor's context. */
+  private <T> Future<T> timed(Context strand, Supplier<Future<T>> call, Purpose purpose) {
+    if (scheduled == null) {
+      return Contexts.call(strand, call);
+    }
+    Strands.runOnMain(context, () -> scheduled.enter(purpose != Purpose.OTHER));
+    try {
+      return Contexts.call(strand, call);
+    } finally {
+      Strands.runOnMain(context, scheduled::exit);
     }
   }
 

@@ -110,8 +110,9 @@ final class ActorTurns {
   }
 
   private Future<Void> callTurn(ActorCall call) {
-    if (call.request().isLate()) { // nobody waits for it any more, and nothing has happened yet
-      return Future.failedFuture(TurnRequest.late());
+    BoroughException late = call.refusal();
+    if (late != null) { // its caller would not get the answer, and nothing has happened yet
+      return Future.failedFuture(late);
     }
     Activation called = active;
     OpenPipeline open = pipeline.current();

@@ -32,6 +32,12 @@ final class PartitionReads {
     /** Returns the call whose turn is open, or null. */
     ActorCall openTurn();
 
+    /** Returns whether the read at the head of the queue may begin now. If not, {@link #next} is called later. */
+    boolean mayBeginRead();
+
+    /** Returns whether the partition waits for its runner's thread. */
+    boolean waitsForThread();
+
     /** Returns the call of a request. Fails the request and returns null if it cannot begin. */
     ActorCall callOrFail(TurnRequest request);
 
@@ -73,12 +79,19 @@ final class PartitionReads {
       passing = pipeline.lastWrite();
     }
     while (reading < shared.slots().maxReads() && mayShare(queue.peek())) {
-      if (pipeline.isApplied()) {
+      if (!pipeline.isApplied()) {
+        queue.setNextAside();
+      } else if (host.mayBeginRead()) {
         read(queue.poll());
       } else {
-        queue.setNextAside();
+        return;
       }
     }
+  }
+
+  /** Returns whether the next request is a read that waits to be passed to the actor, and so needs no turn. */
+  boolean isNext() {
+    return mayShare(queue.peek());
   }
 
   /** Passes a read to the writing actor. Turns wait for it. */
@@ -155,6 +168,7 @@ final class PartitionReads {
         } else {
           call.discard(reply);
           call.superseded();
+          call.unscheduleAfter(Future.succeededFuture());
           unanswered--;
           defer(request);
         }
@@ -186,6 +200,7 @@ final class PartitionReads {
     Future<Long> confirmed = shared.requests().isStopped() ? Future.failedFuture(TakenRequests.undeployed())
         : shared.confirmer().confirm(request.leader(), request.message().partition(), request.inbound().remainingMs());
     assert call.audit().awaitsDirectWrite(confirmed);
+    call.unscheduleAfter(confirmed);
     confirmed.onComplete(current -> {
       if (current.failed()) {
         call.discard(reply);
@@ -237,7 +252,8 @@ final class PartitionReads {
     if (!mayShare(request) || queue.isDeferred(request)) {
       return false;
     } else if (turn == null) {
-      return reading >= shared.slots().maxReads(); // it waits for any one read; otherwise for a turn before it
+      // It waits for any one read, or for the thread; otherwise for a turn before it.
+      return reading >= shared.slots().maxReads() || host.waitsForThread() && isNext();
     } else if (second != null) {
       return activating || second.isCurrent();
     }

@@ -11,6 +11,7 @@ import io.borough.impl.intercept.Interceptors;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.topology.BusId;
 import io.borough.options.ActorOptions;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.data.LocalReplicas;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.SendRules;
@@ -45,7 +46,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
     ReplyMemory replies, ReadConfirmer confirmer, CallDeadlines deadlines, FailedActivations failedActivations,
     CurrentTerms currentTerms, DeadlockDetector deadlocks, Ticker ticker, NodeClock clock, String pattern,
     Interceptors interceptors, SendRules rules, Predicate<String> serves, SessionReplies sessionReplies,
-    VersionCheck versions, RunnerMeters meters, ActorLoads loads) {
+    VersionCheck versions, RunnerMeters meters, ActorLoads loads, RunnerSchedulers schedulers) {
 
   /** Checks the calling thread, for an assertion. The context of a stopped runner may take no more tasks. */
   boolean isOnThread() {
@@ -55,13 +56,13 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
   /**
    * Creates the shared parts of a runner without requests.
    *
-   * @param maxOpen the most requests that may wait or be open
+   * @param limit of the requests that wait or are open
    */
   static TurnContext of(HandlerHost host, Context context, Supplier<? extends PartitionActor> actors,
-      ActorOptions options, TurnMetrics metrics, int maxOpen, SendRules rules, String pattern,
+      ActorOptions options, TurnMetrics metrics, RequestLimit limit, SendRules rules, String pattern,
       Predicate<String> serves) {
     LocalReplicas replicas = new LocalReplicas(host.messenger());
-    RequestSlots slots = new RequestSlots(maxOpen);
+    RequestSlots slots = new RequestSlots(limit);
     ReplyMemory replies = new ReplyMemory(host.budget(), host.ticker());
     int maxActorStreams = Math.max(1, host.maxStreams() / 2); // one partition leaves streams for the others
     DeadlockDetector deadlocks =
@@ -77,6 +78,7 @@ record TurnContext(Context context, Supplier<? extends PartitionActor> actors, A
         new SessionReplies(() -> host.router().get().routes().featureLevel(), host.ticker()),
         new VersionCheck(options.getVersion(), () -> host.router().get().routes().featureLevel(), metrics.versions()),
         new RunnerMeters(metrics.methods(), pattern),
-        new ActorLoads(metrics.activeMemory(), context, deadlines, host.ticker()));
+        new ActorLoads(metrics.activeMemory(), context, deadlines, host.ticker()),
+        RunnerSchedulers.of(context, host.ticker(), limit.perInstance()));
   }
 }

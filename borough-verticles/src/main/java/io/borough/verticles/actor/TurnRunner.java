@@ -14,6 +14,8 @@ import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.options.ActorOptions;
+import io.borough.verticles.actor.admission.CallScheduler;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.data.SendRules;
 import io.borough.verticles.actor.deadlock.BlockedRequests;
 import io.borough.verticles.actor.queue.RequestSlots;
@@ -57,15 +59,15 @@ public final class TurnRunner {
    * @param metrics counts what the actors do
    * @param actors creates an actor
    * @param keepsIdle whether an actor without requests is kept for later ones even if it has cached no value
-   * @param maxOpen the most requests that may wait or be open
+   * @param limit of the requests that wait or are open
    * @param rules for the messages, timers and tasks of turns
    * @param pattern under which the actors are deployed
    * @param serves tells whether a partition belongs to the deployment now
    */
   public TurnRunner(HandlerHost host, Context context, TurnMetrics metrics,
-      Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, int maxOpen,
+      Supplier<? extends PartitionActor> actors, boolean keepsIdle, ActorOptions options, RequestLimit limit,
       SendRules rules, String pattern, Predicate<String> serves) {
-    this.shared = TurnContext.of(host, context, actors, options, metrics, maxOpen, rules, pattern, serves);
+    this.shared = TurnContext.of(host, context, actors, options, metrics, limit, rules, pattern, serves);
     this.leaders = host.leaders();
     this.keepsIdle = keepsIdle;
     this.idle = new IdleActors(metrics.idleMemory(), context);
@@ -233,6 +235,7 @@ public final class TurnRunner {
     idle.close();
     shared.loads().stop();
     List.copyOf(active.values()).forEach(ActivePartition::stop);
+    shared.schedulers().forEach(CallScheduler::stop);
     shared.deadlines().failAll(TakenRequests.undeployed());
     List.copyOf(active.values()).forEach(ActivePartition::next); // now: the context may take no later task
   }

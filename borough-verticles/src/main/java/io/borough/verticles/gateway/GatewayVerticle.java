@@ -58,11 +58,14 @@ import java.util.stream.Stream;
  * <p>Thread: one event loop owns all state of the gateway and never blocks. Deploy one instance.
  */
 public final class GatewayVerticle extends VerticleBase {
-  /** 4,096: with more open requests a node is overloaded, not slow. */
-  private static final int MAX_REQUESTS = 4_096;
+  /**
+   * 4,096 to 6,144, by the heap. This bounds memory and leaves connections for operators; actors and handlers refuse
+   * what would be late.
+   */
+  private static final int MAX_REQUESTS = (int) Math.max(4_096, Math.min(6_144, MemoryPlan.ofJvm().waitingRequests()));
 
-  /** Half of the open requests: feeds last, and must leave capacity for other requests. */
-  private static final int MAX_FEEDS = MAX_REQUESTS / 2;
+  /** At most half of the open requests: feeds last, and must leave capacity for other requests. */
+  private static final int MAX_FEEDS = 2_048;
   /** 8,192, or a quarter of the files that this process may open. */
   private static final int MAX_CONNECTIONS = 8_192;
 

@@ -5,6 +5,7 @@ import io.borough.impl.async.Strands;
 import io.borough.impl.client.HandlerHost;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.actor.TurnRunner;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -19,29 +20,29 @@ public final class ActorVerticle extends VerticleBase {
   private final DeploymentRegistry registry;
   private final Deployment.Actors actors;
   private final ActorOptions options;
-  private final int maxOpen;
+  private final RequestLimit limit;
   private Context runnerContext;
   private TurnRunner runner;
 
   /**
    * Creates the verticle.
    *
-   * @param maxOpen the most requests that its actors may have waiting or open
+   * @param limit of the requests that wait for its actors, or are open
    */
   public ActorVerticle(HandlerHost host, DeploymentRegistry registry, Deployment.Actors actors,
-      ActorOptions options, int maxOpen) {
+      ActorOptions options, RequestLimit limit) {
     this.host = host;
     this.registry = registry;
     this.actors = actors;
     this.options = options;
-    this.maxOpen = maxOpen;
+    this.limit = limit;
   }
 
   @Override
   public Future<?> start() {
     Supplier<? extends PartitionActor> supplier = registry.wrapped(registry.viewSources().watching(actors));
     runnerContext = options.isConcurrentWhenBlocked() ? Strands.open(context, options.getTurnTimeoutMs()) : context;
-    runner = new TurnRunner(host, runnerContext, registry.metrics(), supplier, true, options, maxOpen,
+    runner = new TurnRunner(host, runnerContext, registry.metrics(), supplier, true, options, limit,
         registry.rulesOf(options), actors.pattern(), partition -> registry.serves(actors, partition));
     actors.add(runner, context);
     registry.setVersion(actors, options.getVersion());

@@ -2,8 +2,11 @@ package io.borough.verticles.handler;
 
 import io.borough.Payload;
 import io.borough.Request;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Ticker;
+import io.borough.verticles.actor.admission.CallScheduler;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.reply.ReplyForecast;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -20,16 +23,18 @@ public final class HandlerPool {
 
   private final List<Instance> instances = new CopyOnWriteArrayList<>();
   private final AtomicInteger next = new AtomicInteger();
+  private final Ticker ticker;
   private final ReplyForecast replies;
 
   private volatile Function<Request, Future<Payload>> function;
 
   /** Creates a pool without handlers. */
   public HandlerPool(Ticker ticker) {
-    this(new ReplyForecast(ticker));
+    this(ticker, new ReplyForecast(ticker));
   }
 
-  HandlerPool(ReplyForecast replies) {
+  HandlerPool(Ticker ticker, ReplyForecast replies) {
+    this.ticker = ticker;
     this.replies = replies;
   }
 
@@ -42,12 +47,25 @@ public final class HandlerPool {
     return function;
   }
 
+  /**
+   * Creates a handler without open requests, which is yet to be added.
+   *
+   * @param name its name in the log
+   * @param takesRequests false while the handler starts, and while it finishes its last requests
+   */
+  Instance newInstance(String name, Context context, Function<Request, Future<Payload>> handler, RequestLimit limit,
+      BooleanSupplier takesRequests) {
+    return new Instance(name, context, handler, limit, takesRequests, ticker);
+  }
+
   void add(Instance instance) {
     instances.add(instance);
   }
 
   void remove(Instance instance) {
-    instances.remove(instance);
+    if (instances.remove(instance)) {
+      instance.run(instance.scheduler::stop);
+    }
   }
 
   /** Returns whether no handler takes requests. */
@@ -109,28 +127,31 @@ public final class HandlerPool {
     private final String name;
     private final Context context;
     private final Function<Request, Future<Payload>> handler;
-    private final int maxOpen;
+    private final RequestLimit limit;
+    private final CallScheduler scheduler;
     private final BooleanSupplier takesRequests;
-    private final AtomicInteger open = new AtomicInteger();
+    private final RequestLimit.Count open;
     private final AtomicInteger waiting = new AtomicInteger(); // those of the open requests that were not begun
 
-    /**
-     * Creates a handler without open requests.
-     *
-     * @param name its name in the log
-     */
-    Instance(String name, Context context, Function<Request, Future<Payload>> handler, int maxOpen) {
-      this(name, context, handler, maxOpen, () -> true);
-    }
-
-    /** Creates a handler that is in its pool also while it starts, and while it finishes its last requests. */
-    Instance(String name, Context context, Function<Request, Future<Payload>> handler, int maxOpen,
-        BooleanSupplier takesRequests) {
+    private Instance(String name, Context context, Function<Request, Future<Payload>> handler, RequestLimit limit,
+        BooleanSupplier takesRequests, Ticker ticker) {
       this.takesRequests = takesRequests;
       this.name = name;
       this.context = Contexts.snapshot(context);
       this.handler = handler;
-      this.maxOpen = maxOpen;
+      this.limit = limit;
+      this.open = limit.newCount();
+      this.scheduler = new CallScheduler(context, ticker, limit.perInstance());
+    }
+
+    /** Returns the scheduler, which belongs to the handler's context. */
+    CallScheduler scheduler() {
+      return scheduler;
+    }
+
+    /** Runs a task on the handler's context, unless that has ended. */
+    void run(Runnable task) {
+      CallerContext.run(context, task);
     }
 
     String name() {
@@ -143,9 +164,9 @@ public final class HandlerPool {
     }
 
     private boolean hasRoom(int own, int partitions) {
-      int reserve = maxOpen / RESERVE_SHARE;
-      return takesRequests.getAsBoolean()
-          && open.get() < maxOpen + (own < reserve && partitions < RESERVE_SHARE ? reserve : 0);
+      int reserve = limit.perInstance() / RESERVE_SHARE;
+      return takesRequests.getAsBoolean() && (open.hasRoom() || own < reserve && partitions < RESERVE_SHARE
+          && (!limit.isFixed() || open.get() < limit.perInstance() + reserve));
     }
 
     private boolean isFreerThan(Instance other) {
@@ -155,7 +176,7 @@ public final class HandlerPool {
 
     private void acquire() {
       waiting.incrementAndGet();
-      open.incrementAndGet();
+      open.take();
     }
 
     /** Records that a request does not wait for the handler's context any more. */
@@ -168,7 +189,7 @@ public final class HandlerPool {
     }
 
     void release() {
-      open.decrementAndGet();
+      open.release();
     }
 
     /** Calls the handler; must run on its context. An exception fails the returned future. */

@@ -9,6 +9,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.PayloadStreams;
@@ -22,6 +23,8 @@ import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.actor.admission.CallScheduler;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.data.ReceivedCall;
 import io.borough.verticles.actor.reply.Refusals;
 import io.borough.verticles.actor.reply.ReplyForecast;
@@ -43,6 +46,8 @@ import java.util.function.Supplier;
 final class HandlerRunner {
   /** 1 ms: a handler is not called for a request with less time left. */
   static final long LEAST_MS = 1;
+  /** While fewer partitions have requests, the only request of another one does not wait behind theirs. */
+  private static final int FEW_PARTITIONS = 64;
 
   private final ClusterClient cluster;
   private final Callers callers;
@@ -53,7 +58,7 @@ final class HandlerRunner {
   private final OpenRequests requests;
   private final KeptStreams kept;
   private final HandlerFailureLog failureLog;
-  private final int maxOpen;
+  private final RequestLimit limit;
   private final Supplier<Context> functionContext;
   private Function<Request, Future<Payload>> function; // the function of functionInstance
   private HandlerPool.Instance functionInstance;
@@ -61,12 +66,12 @@ final class HandlerRunner {
   /**
    * Creates a runner without open requests.
    *
-   * @param maxOpen the most requests that the handler function may have open
+   * @param limit of the handler function's requests
    * @param functionContext creates the context of the handler function
    */
   HandlerRunner(ClusterClient cluster, Callers callers, Membership membership, ByteBudget budget, NodeId nodeId,
-      HandlerPool handlers, OpenRequests requests, KeptStreams kept, HandlerFailureLog failureLog, int maxOpen,
-      Supplier<Context> functionContext) {
+      HandlerPool handlers, OpenRequests requests, KeptStreams kept, HandlerFailureLog failureLog,
+      RequestLimit limit, Supplier<Context> functionContext) {
     this.cluster = cluster;
     this.callers = callers;
     this.membership = membership;
@@ -76,7 +81,7 @@ final class HandlerRunner {
     this.requests = requests;
     this.kept = kept;
     this.failureLog = failureLog;
-    this.maxOpen = maxOpen;
+    this.limit = limit;
     this.functionContext = functionContext;
   }
 
@@ -103,14 +108,16 @@ final class HandlerRunner {
     HandlerPool.Instance instance = pool.acquire(own, requests.partitions());
     if (instance == null) {
       inbound.fail(ErrorCode.OVERLOADED.failure(
-          "every handler of node " + nodeId + " has reached maxRequestsInFlight"));
+          "every handler of node " + nodeId + " has reached maxRequestsInFlight, or its share of the heap"));
       return;
     }
     OpenRequest opened =
         new OpenRequest(instance, pool.replies(), inbound, callers.payloadStreams(inbound.from()), requests.nowNanos());
+    boolean passes = own == 0 && requests.partitions() < FEW_PARTITIONS;
     requests.begin(opened);
     try {
-      instance.newContext().runOnContext(ready -> handle(opened, leader));
+      Context context = instance.newContext();
+      context.runOnContext(ready -> new Arrival(opened, leader, context).admit(passes));
     } catch (RejectedExecutionException e) { // its verticle is being undeployed, and was not called
       end(opened, ErrorCode.UNAVAILABLE.failure("the handler has just been undeployed", e));
     }
@@ -131,10 +138,69 @@ final class HandlerRunner {
     function = next;
     functionInstance = null;
     if (next != null) {
-      functionInstance = new HandlerPool.Instance(
-          "requestHandler " + next.getClass().getName(), functionContext.get(), next, maxOpen);
+      functionInstance = handlers.newInstance(
+          "requestHandler " + next.getClass().getName(), functionContext.get(), next, limit, () -> true);
       handlers.add(functionInstance);
     }
+  }
+
+  /** A request that has reached its handler's context, until its call begins. Thread: that context. */
+  private final class Arrival implements CallScheduler.Waiter {
+    private final OpenRequest request;
+    private final LeaderHint leader;
+    private final Context own;
+    private final CallScheduler scheduler;
+
+    Arrival(OpenRequest request, LeaderHint leader, Context own) {
+      this.request = request;
+      this.leader = leader;
+      this.own = own;
+      this.scheduler = request.instance().scheduler();
+    }
+
+    void admit(boolean passesLine) {
+      BoroughException refusal =
+          scheduler.refusalOfArrival(passesLine ? 0 : scheduler.waitNanos(), request.remainingNanos());
+      if (refusal != null) {
+        end(request, refusal);
+      } else if (!passesLine && !scheduler.mayBegin(this)) {
+        scheduler.join(this);
+      } else if (begin()) {
+        handle(request, leader);
+      }
+    }
+
+    /** The handler gets a task of its own: on a virtual thread it may wait, and the line must move meanwhile. */
+    @Override
+    public void leftLine() {
+      if (begin() && !CallerContext.runLater(own, () -> handle(request, leader))) {
+        end(request, ErrorCode.UNAVAILABLE.failure("the handler has just been undeployed"));
+      }
+    }
+
+    @Override
+    public void refuseLate(long inNanos) {
+      BoroughException refusal = scheduler.refusalOfBegin(inNanos, request.beganNanos(), request.remainingNanos());
+      if (refusal != null) {
+        scheduler.leave(this);
+        end(request, refusal);
+      }
+    }
+
+    private boolean begin() {
+      BoroughException refusal = request.inbound().expiresWithin(LEAST_MS) ? expired()
+          : scheduler.refusalOfBegin(0, request.beganNanos(), request.remainingNanos());
+      if (refusal != null) {
+        end(request, refusal);
+      } else {
+        request.schedule(scheduler.begin(this));
+      }
+      return refusal == null;
+    }
+  }
+
+  private static BoroughException expired() {
+    return ErrorCode.UNAVAILABLE.failure("the handler's context was busy until the request's deadline");
   }
 
   /** Runs on the request's own context. */
@@ -143,7 +209,7 @@ final class HandlerRunner {
       return; // it ended while it waited for the handler's context
     }
     if (request.inbound().expiresWithin(LEAST_MS)) {
-      end(request, ErrorCode.UNAVAILABLE.failure("the handler's context was busy until the request's deadline"));
+      end(request, expired());
       return;
     }
     if (request.inbound().hasUnreadReplies()) { // a burst is admitted before its first reply is made
@@ -162,7 +228,10 @@ final class HandlerRunner {
     if (payload != null) {
       LocalRequest local = new LocalRequest(cluster, callers, request.inbound(), leader, payload);
       request.streams().failOnUnhandledItem(payload, cause -> completed(request, local, Future.failedFuture(cause)));
-      call(request, local).onComplete(reply -> {
+      request.scheduled().enter(true);
+      Future<Payload> answer = call(request, local);
+      request.scheduled().exit();
+      answer.onComplete(reply -> {
         local.end();
         completed(request, local, reply);
       });

@@ -5,6 +5,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.node.HandlerAttachment;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -16,7 +17,7 @@ import io.vertx.core.VerticleBase;
 public final class HandlerVerticle extends VerticleBase {
   private final HandlerPool handlers;
   private final RequestVerticle inner;
-  private final int maxOpen;
+  private final RequestLimit limit;
   private final Runnable stopping;
   private DeployedHandlers.Node patterns; // null when the handler's own pattern does not count
   private DeployedHandlers.Registration registration; // null unless the handler serves its own pattern
@@ -25,18 +26,18 @@ public final class HandlerVerticle extends VerticleBase {
   /**
    * Creates the verticle.
    *
-   * @param maxOpen the most requests it may have open
+   * @param limit of its requests
    */
-  public HandlerVerticle(HandlerPool handlers, RequestVerticle inner, int maxOpen) {
-    this(handlers, inner, maxOpen, () -> { });
+  public HandlerVerticle(HandlerPool handlers, RequestVerticle inner, RequestLimit limit) {
+    this(handlers, inner, limit, () -> { });
   }
 
   /** Creates a verticle that calls {@code stopping} when it is undeployed, to give its pattern back. */
-  public HandlerVerticle(HandlerPool handlers, RequestVerticle inner, int maxOpen, Runnable stopping) {
+  public HandlerVerticle(HandlerPool handlers, RequestVerticle inner, RequestLimit limit, Runnable stopping) {
     this.stopping = stopping;
     this.handlers = handlers;
     this.inner = inner;
-    this.maxOpen = maxOpen;
+    this.limit = limit;
   }
 
   /** Lets a handler that has a pattern of its own serve that one, and stay out of the pool. Returns this verticle. */
@@ -57,7 +58,7 @@ public final class HandlerVerticle extends VerticleBase {
       return inner.deploy(context);
     }
     return inner.deploy(context).onSuccess(started -> {
-      instance = new HandlerPool.Instance(inner.getClass().getName(), context, inner::answer, maxOpen);
+      instance = handlers.newInstance(inner.getClass().getName(), context, inner::answer, limit, () -> true);
       handlers.add(instance);
     });
   }

@@ -6,7 +6,10 @@ import io.borough.impl.client.request.PayloadStreams;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.transport.Inbound;
+import io.borough.options.RequestOptions;
+import io.borough.verticles.actor.admission.CallScheduler;
 import io.borough.verticles.actor.reply.ReplyForecast;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -25,6 +28,7 @@ final class OpenRequest {
   private final PayloadStreams streams;
   private final long beganNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
+  private volatile CallScheduler.Call scheduled; // null until the call begins
   private volatile ServedCall served; // null without a tracer and interceptors
 
   private enum State {
@@ -55,6 +59,24 @@ final class OpenRequest {
 
   long beganNanos() {
     return beganNanos;
+  }
+
+  /** Returns how long the caller may yet wait. With an idle timeout, its streams move the deadline. */
+  long remainingNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(
+        message().idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs());
+  }
+
+  /** Sets what counts this request in its handler's scheduler, until the request ends. Thread: the handler's. */
+  void schedule(CallScheduler.Call call) {
+    scheduled = call;
+    if (isEnded()) {
+      call.end();
+    }
+  }
+
+  CallScheduler.Call scheduled() {
+    return scheduled;
   }
 
   HandlerPool.Instance instance() {
@@ -126,6 +148,9 @@ final class OpenRequest {
     State before = state.getAndSet(State.ENDED);
     if (before == State.WAITING) {
       instance.begun();
+    }
+    if (before != State.ENDED && scheduled != null) {
+      instance.run(scheduled::end);
     }
     return before;
   }

@@ -10,6 +10,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.impl.client.bus.NodeBus;
 import io.borough.impl.node.DeployedHandlers;
 import io.borough.impl.topology.NamePattern;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.logging.EscapingLogger;
 import io.vertx.core.Context;
@@ -35,7 +36,7 @@ public final class PatternHandlers implements DeployedHandlers.Node {
 
   private final DeploymentRegistry registry;
   private final Ticker ticker;
-  private final int maxOpen;
+  private final RequestLimit limit;
   private final BooleanSupplier isRunning;
   private final Supplier<NodeBus> bus;
   private final List<Member> members = new ArrayList<>(); // guarded by this
@@ -43,15 +44,15 @@ public final class PatternHandlers implements DeployedHandlers.Node {
   /**
    * Creates the empty set of a node.
    *
-   * @param maxOpen the most requests that an instance may have open
+   * @param limit of an instance's requests
    * @param isRunning whether the node can still send a reply
    * @param bus throws while the node does not run
    */
-  public PatternHandlers(DeploymentRegistry registry, Ticker ticker, int maxOpen, BooleanSupplier isRunning,
+  public PatternHandlers(DeploymentRegistry registry, Ticker ticker, RequestLimit limit, BooleanSupplier isRunning,
       Supplier<NodeBus> bus) {
     this.registry = registry;
     this.ticker = ticker;
-    this.maxOpen = maxOpen;
+    this.limit = limit;
     this.isRunning = isRunning;
     this.bus = bus;
   }
@@ -87,8 +88,8 @@ public final class PatternHandlers implements DeployedHandlers.Node {
       this.deployment = deployment;
       this.handler = handler;
       this.context = context;
-      this.instance =
-          new HandlerPool.Instance(handler.getClass().getName(), context, this::answer, maxOpen, this::takesRequests);
+      this.instance = deployment.pool()
+          .newInstance(handler.getClass().getName(), context, this::answer, limit, this::takesRequests);
     }
 
     /** Vert.x lists a deployment when all its instances have started, and before it tells the caller. */

@@ -30,6 +30,7 @@ import io.borough.impl.transport.MessageDispatcher;
 import io.borough.impl.transport.Messenger;
 import io.borough.options.ActorOptions;
 import io.borough.verticles.actor.TurnRunner;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.queue.TurnRequest;
 import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.Deployment.Functions;
@@ -73,13 +74,13 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   private final Ticker ticker;
   private final Supplier<UUID> ids;
   private final Map<Functions, TurnRunner> functionRunners; // also read by who deploys
-  private final int maxOpen;
+  private final RequestLimit limit;
+  private final RequestLimit.Count early; // requests that wait for the handlers of a node that starts
   private final Supplier<Context> functionContext;
   private final HandlerFailureLog failureLog = new HandlerFailureLog();
   private final TaskBatch turns = new TaskBatch(); // of the current batch of messages
   private RequestGate gate; // set by start
   private HandlerRunner handlerRunner; // set by start
-  private int early; // requests that wait for the handlers of a node that starts
   private boolean retiring;
   private volatile boolean handingOver;
   private volatile long servedNanos; // when the node had started, or 0
@@ -88,12 +89,13 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
    * Creates the dispatcher for one run of the node, whose messenger is open.
    *
    * @param arcs returns the arc that this node's replica of a shard holds, or null when that is not known
-   * @param maxOpen the most requests that the handler function may have open, and that wait for handlers at the start
+   * @param limit of the requests of the handler function, of each function that takes turns, and of those that wait
+   *     for handlers at the start
    * @param functionContext creates a context for the handler function, and one for each function that takes turns
    */
   public RequestDispatcherVerticle(HandlerHost host, Membership membership, RoutingTable routes,
-      Function<ShardId, Arc> arcs, NodeId nodeId, HandlerPool handlers, DeploymentRegistry registry, int maxOpen,
-      Supplier<Context> functionContext) {
+      Function<ShardId, Arc> arcs, NodeId nodeId, HandlerPool handlers, DeploymentRegistry registry,
+      RequestLimit limit, Supplier<Context> functionContext) {
     this.host = host;
     this.messenger = host.messenger().get();
     this.ticker = messenger.ticker();
@@ -106,7 +108,8 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     this.registry = registry;
     this.nodeId = nodeId;
     this.handlers = handlers;
-    this.maxOpen = maxOpen;
+    this.limit = limit;
+    this.early = limit.newCount();
     this.functionContext = functionContext;
   }
 
@@ -115,7 +118,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
     OpenRequests requests = new OpenRequests(vertx, failureLog, ticker);
     gate = new RequestGate(vertx, ticker, requests, routes);
     handlerRunner = new HandlerRunner(host.cluster(), host.callers(), membership, host.budget().get(), nodeId,
-        handlers, requests, new KeptStreams(context, routes), failureLog, maxOpen, functionContext);
+        handlers, requests, new KeptStreams(context, routes), failureLog, limit, functionContext);
     routes.onLeader(leader -> registry.leadershipChanged(leader.shard()));
     routes.onLeadershipLost(registry::leadershipChanged);
     registry.setFunctionRunners(functionRunners.values());
@@ -256,13 +259,13 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
   }
 
   private void awaitHandlers(Inbound<HandlerRequest> inbound) {
-    if (early >= maxOpen) {
-      inbound.fail(ErrorCode.OVERLOADED.failure(early + " requests wait already for the handlers of node " + nodeId));
+    if (!early.tryTake()) {
+      inbound.fail(ErrorCode.OVERLOADED.failure(
+          early.get() + " requests wait already for the handlers of node " + nodeId));
       return;
     }
-    early++;
     vertx.setTimer(DEPLOYING_MS, timer -> {
-      early--;
+      early.release();
       handleRequest(inbound);
       turns.flush();
     });
@@ -397,7 +400,7 @@ public final class RequestDispatcherVerticle extends VerticleBase implements Met
 
   private TurnRunner newRunner(Functions functions) {
     return new TurnRunner(host, functionContext.get(), registry.metrics(), registry.wrapped(functions.actor()),
-        functions.keepsIdle(), new ActorOptions(), maxOpen, registry.rulesOf(new ActorOptions()), functions.pattern(),
+        functions.keepsIdle(), new ActorOptions(), limit, registry.rulesOf(new ActorOptions()), functions.pattern(),
         partition -> registry.serves(functions, partition));
   }
 

@@ -22,6 +22,7 @@ import io.borough.info.NodeState;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.verticles.access.PortGuards;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.backup.BackupVerticle;
 import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.SeparateEventLoops;
@@ -107,7 +108,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
    *
    * @param deployments deploys what the application wants deployed before the node joins its ring
    */
-  public record Application(HandlerPool handlers, DeploymentRegistry registry, SchemaGate gate,
+  public record Application(HandlerPool handlers, RequestLimit limit, DeploymentRegistry registry, SchemaGate gate,
       Supplier<Future<?>> deployments) {}
 
   /** A node whose storage, Raft and backups are deployed. */
@@ -310,7 +311,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
     NodeId nodeId = data.home().nodeId();
     RequestDispatcherVerticle dispatcher = new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
         client.routes(), data.stores()::arc, nodeId, application.handlers(), application.registry(),
-        options.getMaxRequestsInFlight(), () -> functionContext(data.network().vertx()));
+        application.limit(), () -> functionContext(data.network().vertx()));
     application.registry().onChange(client.membership()::setPatterns);
     data.raft().shards().alsoPurge(application.registry().metrics().lastFailures());
     ErasureVerticle erasures = new ErasureVerticle(new ErasureHost(nodeId, client.messenger(), client.routes(),

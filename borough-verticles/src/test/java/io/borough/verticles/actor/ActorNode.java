@@ -46,6 +46,7 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.AdjustableTicker;
 import io.borough.testing.RunningTime;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.handler.ActorVerticle;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.DeploymentRegistry;
@@ -117,10 +118,11 @@ final class ActorNode implements AutoCloseable {
     metrics = turns.metrics();
     turns.onChange(client.membership()::setPatterns);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), shard -> null, nodeId("n1"), handlers, turns, 100, vertx::getOrCreateContext)));
+        client.routes(), shard -> null, nodeId("n1"), handlers, turns, RequestLimit.fixed(100),
+        vertx::getOrCreateContext)));
     kind = turns.addActors(PATTERN, actors, 1);
-    deployment = await(vertx.deployVerticle(
-        new ActorVerticle(client.handlerHost(), turns, kind, new ActorOptions(options), maxOpen), options));
+    deployment = await(vertx.deployVerticle(new ActorVerticle(client.handlerHost(), turns, kind,
+        new ActorOptions(options), RequestLimit.fixed(maxOpen)), options));
     await(client.messenger().handle(new MessageDispatcher(Service.RAFT)
         .on(BeginTurn.class, begin -> {
           closedGates.incrementAndGet();

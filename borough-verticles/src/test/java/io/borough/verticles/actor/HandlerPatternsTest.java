@@ -13,6 +13,7 @@ import io.borough.Turn;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.handler.Deployment;
 import io.borough.verticles.handler.HandlerVerticle;
 import io.vertx.core.DeploymentOptions;
@@ -63,7 +64,7 @@ class HandlerPatternsTest {
 
   private void deploy(String pattern) {
     await(vertx.deployVerticle(
-        new HandlerVerticle(node.turns.addHandlers(pattern).pool(), handler(pattern), 10)));
+        new HandlerVerticle(node.turns.addHandlers(pattern).pool(), handler(pattern), RequestLimit.fixed(10))));
   }
 
   private String ask(String partition) {

@@ -6,6 +6,7 @@ import io.borough.Entry;
 import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.ScanOptions;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.vertx.core.Future;
@@ -125,7 +126,8 @@ abstract class SlowPartitionsContract extends SlowPartitionsFixture {
   void requestsThatAHandlerDoesNotAnswerLeaveRoomForOtherPartitions() {
     node().requestHandler(request -> request.partition().name().equals("unanswered")
         ? released.future().mapEmpty() : Future.succeededFuture());
-    List<Future<Payload>> open = IntStream.range(0, new BoroughOptions().getMaxRequestsInFlight() + 1)
+    long most = new BoroughOptions().getMaxRequestsInFlight() + new MemoryPlan(heapBytes()).waitingRequests();
+    List<Future<Payload>> open = IntStream.rangeClosed(0, (int) most)
         .mapToObj(i -> node().request("unanswered", Payload.of(null), PATIENT)).toList();
     waits().until(() -> open.stream().anyMatch(Future::failed));
     await(node().request("answered", Payload.of(null)));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @UnitTest
 class BoundsHttpTest {
-  private static final int MAX_REQUESTS = 4_096;
+  private static final int MAX_REQUESTS = 6_144; // with the heap of the tests
 
   @RegisterExtension
   final GatewayExtension gateway = new GatewayExtension();

@@ -21,6 +21,7 @@ import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.borough.verticles.actor.reply.ReplyForecast;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -142,10 +143,10 @@ class ReplyForecastTest {
     Awaitility.await().until(() -> client.membership().byNodeId(self.nodeId()) != null);
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), self.nodeId(), 7));
-    HandlerPool handlers = new HandlerPool(forecast);
+    HandlerPool handlers = new HandlerPool(Ticker.SYSTEM, forecast);
     await(vertx.deployVerticle(new RequestDispatcherVerticle(client.handlerHost(), client.membership(),
-        client.routes(), shard -> null, self.nodeId(), handlers, new DeploymentRegistry(Ticker.SYSTEM), MAX_OPEN,
-        vertx::getOrCreateContext)));
+        client.routes(), shard -> null, self.nodeId(), handlers, new DeploymentRegistry(Ticker.SYSTEM),
+        RequestLimit.fixed(MAX_OPEN), vertx::getOrCreateContext)));
     return handlers;
   }
 }

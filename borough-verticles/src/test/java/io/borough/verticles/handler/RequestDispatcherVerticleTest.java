@@ -30,6 +30,7 @@ import io.borough.testing.AdjustableTicker;
 import io.borough.testing.Futures;
 import io.borough.testing.TestSource;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -85,7 +86,7 @@ class RequestDispatcherVerticleTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), shard -> null,
-        nodeId("n1"), handlers, new DeploymentRegistry(ticker), MAX_OPEN, vertx::getOrCreateContext);
+        nodeId("n1"), handlers, new DeploymentRegistry(ticker), RequestLimit.fixed(MAX_OPEN), vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))
         .onComplete(test.succeedingThenComplete());
@@ -270,7 +271,7 @@ class RequestDispatcherVerticleTest {
         }
         return Future.succeededFuture();
       }
-    }, MAX_OPEN), new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    }, RequestLimit.fixed(MAX_OPEN)), new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
     Future<Payload> first = ask("a");
     begun.await();
     Future<Payload> second = ask("b");

@@ -101,6 +101,14 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 16;
   }
 
+  /**
+   * Returns how many requests may wait for a node's actors and handlers, beyond {@code maxRequestsInFlight} for each
+   * instance. They take an eighth: 4 KiB each, for a body that the budget does not count and for a partition's queue.
+   */
+  public long waitingRequests() {
+    return heapBytes / 8 / 4_096;
+  }
+
   /** Returns the bytes of the values that all actors cache, a thirty-second: the store has a cache behind them. */
   public long actorCacheBytes() {
     return heapBytes / 32;

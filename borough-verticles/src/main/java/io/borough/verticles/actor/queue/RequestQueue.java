@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The requests that wait for one partition's actor, in their order. Reads can be set aside, so that turns pass them
- * or they pass turns.
+ * or they pass turns. Triggers alternate with the requests of callers, however many of these wait.
  *
  * <p>Thread: the runner's context.
  */
@@ -24,6 +24,7 @@ public final class RequestQueue {
   private ArrayDeque<TurnRequest> aside = UNUSED;
   private ArrayDeque<TurnRequest> deferred = UNUSED; // aside too, but not for a second actor
   private int reads; // that may share, in all queues
+  private int triggers; // which are never set aside
   private long bytes; // of the requests in all queues
   private long earliestNanos; // no request in the queues has an earlier deadline
 
@@ -43,8 +44,34 @@ public final class RequestQueue {
     return reads > 0;
   }
 
+  /** Returns how many of the requests are reads that may share the actor. */
+  public int reads() {
+    return reads;
+  }
+
+  /** Returns how many of the requests are triggers. */
+  public int triggers() {
+    return triggers;
+  }
+
+  /** Adds a caller's request at the end. A trigger goes behind the other triggers, and behind one more request. */
   public void add(TurnRequest request) {
-    ordered.add(counted(request, 1));
+    if (request.trigger() == null || ordered.size() <= triggers + 1) {
+      ordered.add(counted(request, 1));
+      return;
+    }
+    int before = triggers;
+    counted(request, 1);
+    ArrayDeque<TurnRequest> head = new ArrayDeque<>();
+    while (before > 0) {
+      head.add(ordered.remove());
+      before -= head.getLast().trigger() != null ? 1 : 0;
+    }
+    if (!ordered.isEmpty()) {
+      head.add(ordered.remove());
+    }
+    head.add(request);
+    head.descendingIterator().forEachRemaining(ordered::addFirst);
   }
 
   public void addFirst(TurnRequest request) {
@@ -170,6 +197,7 @@ public final class RequestQueue {
       onChange.accept(change);
       bytes += (long) change * request.bytes();
       reads += request.mayShare() ? change : 0;
+      triggers += request.trigger() != null ? change : 0;
       assert checkCounts(size() + Math.max(0, change)); // a new request is counted before it is added
     }
     return request;
@@ -177,7 +205,8 @@ public final class RequestQueue {
 
   private boolean checkCounts(int requests) {
     assert UNUSED.isEmpty() || broken("a request is in the placeholder that all partitions share");
-    return reads >= 0 && reads <= requests && (requests == 0 ? bytes == 0 : bytes >= 0)
-        || broken("a queue of " + requests + " requests counts " + reads + " reads and " + bytes + " bytes");
+    return reads >= 0 && triggers >= 0 && reads + triggers <= requests && (requests == 0 ? bytes == 0 : bytes >= 0)
+        || broken("a queue of " + requests + " requests counts " + reads + " reads, " + triggers + " triggers and "
+            + bytes + " bytes");
   }
 }

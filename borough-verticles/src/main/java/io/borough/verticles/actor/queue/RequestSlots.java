@@ -6,6 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Inbound;
+import io.borough.verticles.actor.admission.RequestLimit;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -15,21 +16,22 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The slots for one runner's requests, which its partitions share. One partition may use nearly all of them while no
- * other needs any. When none is free, a request takes the slot of the last request in a longer queue: so slow
- * partitions cannot keep the others out.
+ * The slots for one runner's requests, as many as its {@link RequestLimit} has. One partition may use nearly all of
+ * them while no other needs any. When none is free, a request takes the slot of the last request in a longer queue: so
+ * slow partitions cannot keep the others out.
  *
- * <p>The due timers of a partition share one slot. Timers leave half of the slots to callers: after an outage many are
- * due, and they come again by themselves.
+ * <p>The due timers of a partition share one slot. Triggers have at most half of {@code maxRequestsInFlight}: after an
+ * outage many are due, and they come again by themselves. Callers cannot take these slots, unless the limit is fixed.
  *
  * <p>Thread: the runner's context, except where a method says otherwise.
  */
 public final class RequestSlots {
   private static final int MAX_LONG_QUEUES = 64; // so that the longest is found quickly
 
-  private final int slots;
+  private final int slots; // without the room that the node's instances share
+  private final boolean isFixed;
   private final int longQueue; // the requests from which on a queue is long
-  private final AtomicInteger taken = new AtomicInteger();
+  private final RequestLimit.Count taken;
   private final AtomicInteger timers = new AtomicInteger(); // the slots among these that timers have
   private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
   private final Set<Queue> crowded = new LinkedHashSet<>(); // whose queue is long, or has been
@@ -50,13 +52,15 @@ public final class RequestSlots {
     void failLast(BoroughException failure);
   }
 
-  public RequestSlots(int slots) {
-    this.slots = slots;
+  public RequestSlots(RequestLimit limit) {
+    this.slots = limit.perInstance();
+    this.isFixed = limit.isFixed();
+    this.taken = limit.newCount();
     this.longQueue = Math.max(2, slots / MAX_LONG_QUEUES);
   }
 
   public static BoroughException exhausted() {
-    return ErrorCode.OVERLOADED.failure("the actors have reached maxRequestsInFlight");
+    return ErrorCode.OVERLOADED.failure("the actors have reached maxRequestsInFlight, or their share of the heap");
   }
 
   /** Returns how many reads one actor may be called for at once. Further ones wait, and so can lose their slots. */
@@ -66,7 +70,13 @@ public final class RequestSlots {
 
   /** Takes a free slot, or returns false. Any thread. */
   public boolean tryTake(TurnRequest request) {
-    return !exceedsTimers(request) && tryCount(taken, slots) && took(request);
+    if (exceedsTimers(request)) {
+      return false;
+    } else if (request.trigger() != null && !isFixed) {
+      taken.take();
+      return took(request);
+    }
+    return taken.tryTake() && took(request);
   }
 
   private boolean exceedsTimers(TurnRequest request) {
@@ -111,7 +121,7 @@ public final class RequestSlots {
       return false;
     }
     Probes.reached("a request takes the slot of one in a longer queue");
-    taken.incrementAndGet(); // first, so that no other thread takes the slot
+    taken.take(); // first, so that no other thread takes the slot
     longest.failLast(exhausted());
     return took(request);
   }
@@ -137,7 +147,7 @@ public final class RequestSlots {
   /** Frees the slot of a request that has its reply or its failure. Any thread. */
   void release(TurnRequest request) {
     assert holders.remove(request.inbound()) || broken("a request frees a slot that it does not have");
-    taken.decrementAndGet();
+    taken.release();
     if (request.trigger() != null) {
       timers.decrementAndGet();
     }

@@ -14,6 +14,7 @@ import io.borough.impl.transport.Inbound;
 import io.borough.options.RequestOptions;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A request that waits for its partition's actor, or a {@link Trigger}.
@@ -26,9 +27,10 @@ import java.util.List;
  *     run and must run again alone, because the partition was written to meanwhile
  * @param bytes what the request counts as in the node's budget
  * @param trigger null for a request
+ * @param arrivedNanos when it was passed to the runner
  */
 public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read,
-    boolean repeated, int bytes, Trigger trigger) {
+    boolean repeated, int bytes, Trigger trigger, long arrivedNanos) {
   private static final long TRIGGER_MS = 30_000; // the longest turn of a trigger
   private static final long STORING_MS = 10_000; // to store its outcome
   /** The least time of a turn, and of its write: see {@link #workMs}. */
@@ -36,7 +38,7 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
 
   /** A request of a caller. */
   public TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint leader, boolean read, boolean repeated) {
-    this(inbound, message, leader, read, repeated, message.heldBytes(), null);
+    this(inbound, message, leader, read, repeated, message.heldBytes(), null, inbound.ticker().nanos());
   }
 
   /** Returns the first of the timers that are due. */
@@ -63,12 +65,12 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
     PayloadParts nothing = new PayloadParts(BodyCodec.KIND_NULL, "", Buffer.buffer(), List.of(), List.of());
     HandlerRequest message =
         new HandlerRequest(leader.shard(), partition, nothing, Buffer.buffer(), false, false, List.of());
-    return new TurnRequest(inbound, message, leader, false, false, 0, first);
+    return new TurnRequest(inbound, message, leader, false, false, 0, first, inbound.ticker().nanos());
   }
 
   /** Returns the request of another trigger of the same batch. */
   public TurnRequest with(Trigger other) {
-    return new TurnRequest(inbound, message, leader, read, repeated, bytes, other);
+    return new TurnRequest(inbound, message, leader, read, repeated, bytes, other, arrivedNanos);
   }
 
   /**
@@ -83,6 +85,11 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
   /** Returns how long the caller may yet wait. With an idle timeout, it resets the streams of a turn that stalls. */
   public long longestMs() {
     return message.idleTimeoutMs() > 0 ? RequestOptions.MAX_TIMEOUT_MS : inbound.remainingMs();
+  }
+
+  /** Returns {@link #longestMs} in nanoseconds. */
+  public long remainingNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(longestMs());
   }
 
   /** Returns how long the partition is kept from direct writes at most: while its actor is made, and for the turn. */
@@ -124,7 +131,7 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
 
   /** Returns the read that is to run again. */
   public TurnRequest again() {
-    return new TurnRequest(inbound, message, leader, read, true);
+    return new TurnRequest(inbound, message, leader, read, true, bytes, null, arrivedNanos);
   }
 
   /** Returns whether the request has its answer when the partition has the version of its actors. */
@@ -134,6 +141,6 @@ public record TurnRequest(Inbound<?> inbound, HandlerRequest message, LeaderHint
 
   /** Returns the request with the time of a turn, so that an impatient reader does not fail a migration. */
   public TurnRequest asTurn() {
-    return new TurnRequest(inbound, message, leader, false, repeated, bytes, trigger);
+    return new TurnRequest(inbound, message, leader, false, repeated, bytes, trigger, arrivedNanos);
   }
 }

@@ -14,6 +14,7 @@ import io.borough.testing.BrokenInvariants;
 import io.borough.testing.ManualTicker;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -52,7 +53,7 @@ class TurnRequestTest {
   /** The slots of other requests keep the count above zero, so the count alone would not show it. */
   @Test
   void aRequestThatFreesItsSlotTwiceBreaksAnInvariant() {
-    RequestSlots slots = new RequestSlots(2);
+    RequestSlots slots = new RequestSlots(RequestLimit.fixed(2));
     TurnRequest read = request(false, 7, true, false);
     assertThat(List.of(slots.tryTake(read), slots.tryTake(timer(1)))).containsOnly(true);
     slots.release(read.again());

@@ -28,13 +28,16 @@ import java.util.Set;
  * outcome too, because the handler of a send may be who asks.
  *
  * <p>Each partition has a window of open sends. Sends that the router retries may pass each other, so the window begins
- * at one where a retry is likely, and grows with each quick outcome. Thread: the endpoint's.
+ * at one where a retry is likely, and grows with each quick outcome. All partitions together have a window too, which
+ * shrinks while sends take a third of their time: a leader refuses those that would be late. Thread: the endpoint's.
  */
 final class SendQueue {
   /** Fills an entry of the log, and leaves most of an actor's queue to other callers. */
   private static final int TURN_WINDOW = 64;
   /** The window shrinks when turns take longer, so that sends wait here, where their deadline has not begun. */
   private static final long SLOW_MS = 3_000;
+  /** The least window of all partitions together. */
+  private static final int LEAST_TOTAL_WINDOW = 64;
   /** The waits after {@code OVERLOADED}, which says that the send has had no effect. */
   private static final Backoff BACKOFF = new Backoff(10, 500);
 
@@ -47,8 +50,13 @@ final class SendQueue {
   private long heldBytes;
   private long sequence;
   private int openCount;
+  private int pausedCount; // of lines; each keeps a place, or refusals would begin the deadlines of all sends
+  private int totalWindow;
 
-  /** A message, with the context that has its trace. Its deadline is null before the first attempt. */
+  /**
+   * A message, with the context that has its trace. Its deadline is null before the first attempt, and ends its
+   * retries. Each attempt has the whole timeout, because a leader would refuse one with less time again.
+   */
   private record Item(long sequence, BusRequest request, boolean isSend, long bytes, Context context,
       Promise<Payload> outcome, Deadline deadline) {
     Item until(Deadline end) {
@@ -61,6 +69,7 @@ final class SendQueue {
     this.host = host;
     this.options = options;
     this.account = account;
+    this.totalWindow = maxTotalWindow();
   }
 
   /** Returns the outcome of a message. Throws {@code OVERLOADED} when it does not fit. */
@@ -98,10 +107,15 @@ final class SendQueue {
     ready.clear();
   }
 
-  /** Lets the partitions send in turns. Sends leave a quarter of a leader's slots to requests. */
+  /** Sends leave a quarter of a leader's slots to requests. */
+  private int maxTotalWindow() {
+    return Math.max(1, host.maxInFlight() / 4 * 3);
+  }
+
+  /** Lets the partitions send in turns. */
   private void proceed(Line changed) {
     changed.update();
-    while (!ready.isEmpty() && openCount < Math.max(1, host.maxInFlight() / 4 * 3)) {
+    while (!ready.isEmpty() && openCount + pausedCount < totalWindow) {
       Line next = ready.iterator().next();
       ready.remove(next);
       next.sendNext();
@@ -154,8 +168,8 @@ final class SendQueue {
       Item next = waiting.remove();
       Item item = next.deadline() != null ? next
           : next.until(Deadline.after(host.ticker(), next.request().options().getTimeoutMs()));
-      item.request().options().setTimeoutMs(Math.max(1, item.deadline().remainingMs()));
       Deadline slow = Deadline.after(host.ticker(), SLOW_MS);
+      Deadline early = Deadline.after(host.ticker(), item.request().options().getTimeoutMs() / 3);
       count(item, 1);
       send(item).onComplete(done -> {
         count(item, -1);
@@ -166,6 +180,8 @@ final class SendQueue {
         } else {
           overloadCount = 0;
           window = hasTurns && slow.hasPassed() ? Math.max(1, window / 2) : Math.min(maxWindow, window + 1);
+          int change = early.hasPassed() ? -1 : 1;
+          totalWindow = Math.min(maxTotalWindow(), Math.max(LEAST_TOTAL_WINDOW, totalWindow + change));
           item.outcome().handle(done);
         }
         proceed(this);
@@ -187,8 +203,14 @@ final class SendQueue {
       window = 1;
       if (!paused) {
         paused = true;
+        pausedCount++;
         Contexts.setTimer(context, BACKOFF.delayMs(overloadCount++), over -> {
           paused = false;
+          pausedCount--;
+          update();
+          if (ready.remove(this)) { // in the place that it has kept
+            sendNext();
+          }
           proceed(this);
         });
       }

@@ -20,6 +20,7 @@ import io.borough.impl.wire.WireMessage;
 import io.borough.testing.Ids;
 import io.borough.testing.ManualTicker;
 import io.borough.verticles.TestInbound;
+import io.borough.verticles.actor.admission.RequestLimit;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -169,7 +170,7 @@ public final class QueueWalks {
 
   /** Triggers get half of the slots. A request without a slot takes one of the longest queue, if that is fairer. */
   private void slots(int most) {
-    RequestSlots slots = new RequestSlots(most);
+    RequestSlots slots = new RequestSlots(RequestLimit.fixed(most));
     TakenRequests taken = new TakenRequests(slots, new ReplyMemory(null, ticker), ticker.environment());
     List<Line> lines = Stream.generate(() -> new Line(taken)).limit(random.nextInt(2, 8)).toList();
     Supplier<Stream<TurnRequest>> held = () -> lines.stream().flatMap(line -> line.requests.stream());

@@ -77,6 +77,9 @@ public final class OptionVariables {
   /** Returns a copy of options in which the variables have replaced the values. */
   public BoroughOptions over(BoroughOptions options) {
     Map<String, Object> values = flatten(options.toJson());
+    if (!options.hasMaxRequestsInFlight()) {
+      values.remove("maxRequestsInFlight"); // a given number is a fixed bound, and the default is none
+    }
     settings.forEach((option, setting) -> values.put(option, setting.value()));
     return new BoroughOptions(new JsonObject(values));
   }

@@ -1,0 +1,68 @@
+package io.borough.verticles.actor;
+
+import io.borough.Borough;
+import io.borough.options.ActorOptions;
+import io.borough.testing.LongTest;
+import io.borough.testing.NodeTest;
+import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.Waits;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Overloads a real node with calls of 5 ms, and prints the share of its capacity that it answers in time. Each load
+ * lasts {@code -Dborough.loadSeconds}, by default 20.
+ */
+@NodeTest
+@LongTest
+class OverloadTest extends OverloadContract {
+  private final Vertx vertx = Vertx.vertx();
+  private LocalCluster cluster;
+
+  @BeforeEach
+  void start(@TempDir Path folder) {
+    cluster = new LocalCluster(folder).start(1);
+    deploy(new ActorOptions());
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+    waits().await(vertx.close());
+  }
+
+  @Override
+  Borough node() {
+    return cluster.node(0);
+  }
+
+  @Override
+  Vertx vertx() {
+    return vertx;
+  }
+
+  @Override
+  Waits waits() {
+    return Waits.REAL;
+  }
+
+  @Override
+  void block(long nanos) {
+    LockSupport.parkNanos(nanos);
+  }
+
+  @Override
+  long turnMs() {
+    return 5;
+  }
+
+  @Override
+  Duration loadTime() {
+    return Duration.ofSeconds(Long.getLong("borough.loadSeconds", 20));
+  }
+}
