@@ -119,7 +119,7 @@ class InternalsDocTest {
   @CsvSource({
       "Chain, verticles.backup impl.security",
       "Lease, cluster",
-      "Mark, impl.command.Outbox impl.message.Outbox",
+      "Mark, impl.command.Outbox impl.message.Outbox verticles.shard.outbox",
       "Lane, impl.transport",
       "View, View impl.spi.RangedView impl.view info.View verticles.bench.BenchView verticles.cli.data.View"
           + " verticles.erasure verticles.gateway.route.View verticles.gateway.syntax.View verticles.handler.View"

@@ -275,7 +275,8 @@ final class OpenPipeline {
    * @param proof what holds right after this write only if the pipeline's changes so far are applied
    */
   private Future<WriteReply> propose(ActorCall call, TurnData data, Command changes, Condition proof, long nextMs) {
-    Command command = (data == null ? changes : data.withVersion(changes)).with(unapplied()).withTerm(leader.term());
+    Command command =
+        (data == null ? changes : data.withVersion(changes)).withLink(unapplied()).withTerm(leader.term());
     assert !released || broken("a write is proposed after the gate was released");
     assert command.term() == call.request().leader().term() && (data == null || data.leader().equals(leader))
         || broken("a write of another term is in the pipeline of term " + leader.term());

@@ -5,6 +5,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.OutboxSweep;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
@@ -109,6 +110,7 @@ final class EntryCodec {
       case ERASURE -> ended(wire,
           new LogEntry.Erasure(level, timeMs, new ErasureStep(wire.list(WireReader::int64), wire.int64())));
       case SET_SEARCH_ARC -> ended(wire, new LogEntry.SetSearchArc(level, timeMs, Arc.readFrom(wire)));
+      case SWEEP -> ended(wire, new LogEntry.Sweep(level, timeMs, RecordCodec.of(OutboxSweep.class).read(wire)));
       case UNSUPPORTED, MALFORMED -> new LogEntry.Unsupported(level, timeMs);
     };
   }

@@ -4,6 +4,7 @@ import io.borough.error.RejectedException;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.ErasureStep;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.OutboxSweep;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.RingSplit;
@@ -49,6 +50,7 @@ public sealed interface LogEntry {
     TRIM(6, FeatureLevel.LEVEL_11),
     ERASURE(7, FeatureLevel.LEVEL_11),
     SET_SEARCH_ARC(8, FeatureLevel.LEVEL_12),
+    SWEEP(9, FeatureLevel.LEVEL_13),
     UNSUPPORTED(-1, Integer.MAX_VALUE), // these two are never written
     MALFORMED(-2, Integer.MAX_VALUE);
 
@@ -136,6 +138,11 @@ public sealed interface LogEntry {
   /** Returns an encoded entry that says within which arc shards may have bytes of this shard's partitions. */
   static byte[] setSearchArc(int level, long timeMs, Arc arc) {
     return EntryCodec.encode(Kind.SET_SEARCH_ARC, level, timeMs, 0, wire -> wire.message(arc));
+  }
+
+  /** Returns an encoded entry that raises the floors of messages, and removes marks below them. */
+  static byte[] sweep(int level, long timeMs, OutboxSweep step) {
+    return EntryCodec.encode(Kind.SWEEP, level, timeMs, 0, wire -> wire.message(step));
   }
 
   /**
@@ -241,6 +248,14 @@ public sealed interface LogEntry {
     @Override
     public Kind kind() {
       return Kind.SET_SEARCH_ARC;
+    }
+  }
+
+  /** Raises the floors of messages, and removes marks below them. Content: an {@link OutboxSweep}. */
+  record Sweep(int level, long timeMs, OutboxSweep step) implements LogEntry {
+    @Override
+    public Kind kind() {
+      return Kind.SWEEP;
     }
   }
 

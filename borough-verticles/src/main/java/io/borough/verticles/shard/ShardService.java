@@ -18,6 +18,7 @@ import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.OutboxListMessages.DeadLettersRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxRequest;
 import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
+import io.borough.impl.message.OutboxMessages.FloorRequest;
 import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.PurgeMessages.PurgeRequest;
@@ -67,6 +68,7 @@ import io.borough.verticles.shard.monitor.IsolatedLeaders;
 import io.borough.verticles.shard.monitor.ReplicaPurges;
 import io.borough.verticles.shard.monitor.StepDownOnStop;
 import io.borough.verticles.shard.outbox.Courier;
+import io.borough.verticles.shard.outbox.MarkDriver;
 import io.borough.verticles.shard.outbox.OutboxDriver;
 import io.borough.verticles.shard.replica.ArcProposer;
 import io.borough.verticles.shard.replica.DiskSpaceGuard;
@@ -145,6 +147,7 @@ public final class ShardService implements MetricSource {
   private final ExpiryDriver expiries;
   private final TimerDriver timers;
   private final OutboxDriver outboxes;
+  private final MarkDriver marks;
   private final TaskDriver tasks;
   private final LagMetrics behind;
   private final List<Duty> duties;
@@ -206,6 +209,7 @@ public final class ShardService implements MetricSource {
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
     outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
+    marks = new MarkDriver(messenger, routes, courier, setup.features(), scheduler, pollMs);
     tasks = new TaskDriver(messenger, peers, routes, functions, scheduler, eventLoop, pollMs, setup);
     behind = new LagMetrics(ticker, timers.stats(), outboxes, tasks, clocks);
     duties = duties(electionTimeoutMs);
@@ -245,6 +249,7 @@ public final class ShardService implements MetricSource {
         .on(PartitionsRequest.class, reads::read)
         .on(ReleaseDue.class, due -> outboxes.releaseDue(due, replicas.led(due, due.message().shard())))
         .on(OutboxRequest.class, reads::read)
+        .on(FloorRequest.class, reads::read)
         .on(DeadLettersRequest.class, reads::read)
         .on(StoredErasuresRequest.class, reads::read)
         .on(LogErasureStep.class, writes::logErasureStep)
@@ -294,6 +299,7 @@ public final class ShardService implements MetricSource {
     fullDisks.retain(open.stream().map(Replica::groupId));
     timers.measure(open, routes.longestWaitMs());
     outboxes.measure();
+    marks.measure();
     tasks.measure();
     behind.poll(open, routes.longestWaitMs());
     isolated.poll(open);
@@ -311,6 +317,7 @@ public final class ShardService implements MetricSource {
         Duty.atChange(timers::forget).onlyIf(Replica::isUntrimmed),
         Duty.atChange(splits::poll),
         Duty.atChange(outboxes::poll),
+        Duty.atChange(marks::poll),
         Duty.atChange(tasks::poll),
         Duty.periodic(replica -> fullDisks.poll(replica.groupId(), replica.quorum(),
             voter -> replica.keepsUp(voter, electionTimeoutMs), replica.log().footprint())),
@@ -362,7 +369,7 @@ public final class ShardService implements MetricSource {
 
   @Override
   public void registerMetrics(MetricRegistrar registrar) {
-    List.of(metrics, shards, space, audit, timers.stats(), outboxes, tasks, behind)
+    List.of(metrics, shards, space, audit, timers.stats(), outboxes, marks, tasks, behind)
         .forEach(owner -> owner.registerMetrics(registrar));
   }
 
@@ -448,6 +455,7 @@ public final class ShardService implements MetricSource {
     stopped = true;
     polls.forEach(vertx::cancelTimer);
     outboxes.stop();
+    marks.stop();
     tasks.stop();
     writes.stop();
     reads.barrier().stop();
@@ -505,6 +513,7 @@ public final class ShardService implements MetricSource {
     @Override
     public void removed(Replica replica) {
       outboxes.remove(replica);
+      marks.remove(replica);
       tasks.remove(replica);
       writes.removed(replica);
       reads.barrier().closed(replica);

@@ -119,6 +119,9 @@ public interface ShardStore {
   /** Returns what the outboxes of the shard's partitions hold. Any thread. */
   OutboxTotals outboxTotals();
 
+  /** Returns a revision after which no mark of a message was set. It rises with each mark. Any thread. */
+  long markRevision();
+
   /**
    * Sets who is told of new messages. A message that a read after this call does not find is told. Any thread.
    *

@@ -50,7 +50,9 @@ final class OutboxQueries {
     List<Long> numbers = store.onCurrent(current -> current.use("read marks", db -> {
       List<Long> read = new ArrayList<>();
       for (String sender : request.senders()) {
-        read.add(OutboxLayout.numberOf(db.get(OutboxLayout.mark(prefix, sender))));
+        long mark = OutboxLayout.numberOf(db.get(OutboxLayout.mark(prefix, sender))); // before the floor is read
+        long floor = store.memory().floors().floors().numberOf(sender, request.receiver());
+        read.add(Math.max(mark, floor - 1));
       }
       return read;
     }));

@@ -11,6 +11,7 @@ import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.MessageFloors;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.OutboxLayout.Letter;
 import io.borough.verticles.storage.format.OutboxLayout.Queue;
@@ -52,6 +53,7 @@ final class OutboxVerifier {
       for (KeySpace space : EnumSet.range(KeySpace.MESSAGE, KeySpace.QUEUE)) {
         RangeIterator.forEach(db, space.prefix(), each -> verify(space, each.key(), each.value()));
       }
+      MessageFloors.of(db.get(OutboxLayout.FLOORS_KEY));
       OutboxTotals totals = OutboxLayout.totalsOf(db.get(OutboxLayout.TOTALS_KEY));
       OutboxTotals found = new OutboxTotals(queued, delayed, dead);
       require(totals.equals(found), "the shard counts " + totals + ", and has " + found);

@@ -210,6 +210,12 @@ final class RocksStore implements ShardStore {
     }
   }
 
+  /** Settles a journal, and returns a revision up to which later reads of the database find the journal's records. */
+  synchronized long settledRevision(JournalLayout journal) { // the monitor excludes an install
+    settle(journal);
+    return revision();
+  }
+
   /** Rewrites all tables, and their list, which names keys. Only for a store that nothing else uses. */
   synchronized void rewriteAll() {
     reopenPaused().rewrite(new byte[1], new byte[] {-1}); // paused, since it would skip another compaction's tables
@@ -392,6 +398,11 @@ final class RocksStore implements ShardStore {
   @Override
   public OutboxTotals outboxTotals() {
     return memory().outboxTotals();
+  }
+
+  @Override
+  public long markRevision() {
+    return memory().floors().markRevision();
   }
 
   @Override

@@ -15,8 +15,10 @@ import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.FloorRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.Service;
@@ -156,6 +158,8 @@ public final class StorageVerticle extends VerticleBase {
         .on(StoredTimerRequest.class, byReader(requests::storedTimer))
         .on(DueTimersRequest.class, byReader(requests::dueTimers)) // no timer waits for a slow scan
         .on(MarksRequest.class, gatheredMarks::add)
+        .on(StoredMarksRequest.class, byScanner(requests::storedMarks))
+        .onForwarded(FloorRequest.class, byScanner(requests::floor))
         .on(BatchesRequest.class, byReader(requests::batches))
         .on(QueuesRequest.class, byReader(requests::queues))
         .on(DueMessagesRequest.class, byReader(requests::dueMessages))

@@ -19,8 +19,10 @@ import io.borough.impl.message.OutboxListMessages.OutboxesRequest;
 import io.borough.impl.message.OutboxListMessages.QueueAgesRequest;
 import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.FloorRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
+import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
@@ -165,6 +167,14 @@ final class StoreQueries {
 
   void marks(Inbound<MarksRequest> inbound) {
     answer(inbound, request -> OutboxQueries.marks(store(request.shard()), request));
+  }
+
+  void storedMarks(Inbound<StoredMarksRequest> inbound) {
+    answer(inbound, request -> FloorQueries.marks(store(request.shard()), request));
+  }
+
+  void floor(Inbound<FloorRequest> inbound) {
+    answer(inbound, request -> FloorQueries.floor(store(request.shard()), request));
   }
 
   void batches(Inbound<BatchesRequest> inbound) {

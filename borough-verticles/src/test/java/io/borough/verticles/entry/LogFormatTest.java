@@ -12,9 +12,11 @@ import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.EncodedMutations;
 import io.borough.impl.command.GeneratedId;
 import io.borough.impl.command.ImportFlag;
+import io.borough.impl.command.MessageFloor;
 import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
+import io.borough.impl.command.OutboxSweep;
 import io.borough.impl.command.RangeCondition;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.topology.Arc;
@@ -213,6 +215,25 @@ class LogFormatTest {
     assertThat(bytes).isEqualTo(hex("03 05 0a 0000000000000007 4c6685b0 0000000000000009 00000001 00002710"));
     assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.Hold(10, 7, hold));
     assertThat(LogEntry.of(LogEntry.hold(9, 7, hold)).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
+  }
+
+  @Test
+  void aSweepOfMarksIsTheseBytes() {
+    OutboxSweep sweep = new OutboxSweep(new Arc(1, 257, 10, List.of(), List.of()),
+        List.of(new MessageFloor(2, -1, 1_024, List.of(new MessageFloor.OpenQueue(3, 4, 5)))),
+        List.of(new OutboxSweep.Mark("r", "s")));
+    byte[] bytes = hex("03 09 0d 0000000000000007 b43c5b7f"
+        + "00000021 01 0000000000000001 0000000000000101 000000000000000a 00000000 00000000"
+        + "00000001 00000038 0000000000000002 ffffffffffffffff 0000000000000400"
+        + "00000001 00000018 0000000000000003 0000000000000004 0000000000000005"
+        + "00000001 0000000a 00000001 72 00000001 73");
+    assertThat(LogEntry.sweep(13, 7, sweep)).isEqualTo(bytes);
+    assertThat(LogEntry.of(bytes)).isEqualTo(new LogEntry.Sweep(13, 7, sweep));
+    assertThat(LogEntry.of(LogEntry.sweep(12, 7, sweep)).kind()).isEqualTo(LogEntry.Kind.UNSUPPORTED);
+
+    Arrays.fill(bytes, 68, 76, (byte) 0); // the floor's last point, which is then before its first
+    EntryChecksum.write(bytes);
+    assertThat(LogEntry.of(bytes).kind()).isEqualTo(LogEntry.Kind.MALFORMED);
   }
 
   @Test

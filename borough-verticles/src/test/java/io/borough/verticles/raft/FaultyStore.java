@@ -80,6 +80,11 @@ public record FaultyStore(ShardStore store, BooleanSupplier failing, UnaryOperat
   }
 
   @Override
+  public long markRevision() {
+    return store.markRevision();
+  }
+
+  @Override
   public Map<String, TaskTotals> taskTotals() {
     return store.taskTotals();
   }

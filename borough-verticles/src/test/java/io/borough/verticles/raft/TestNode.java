@@ -223,7 +223,7 @@ public final class TestNode implements PeerDirectory {
         new RaftConfig(nodeId, peerId(nodeId), "127.0.0.1", port, folder, options, minFreeBytes, 0,
             snapshotBytesPerSecond, certificates, () -> FeatureLevel.NEWEST, messenger.ticker(), clock, handshakes,
             refusals),
-        messenger, wrapped(), this, routes, (receiver, messages) -> Future.failedFuture("no turns run here"),
+        messenger, wrapped(), this, routes, new IdleCourier(),
         new TaskFunctions(name -> null, name -> false,
             (task, leads) -> TaskAttempt.of(Future.failedFuture("no tasks run here")), () -> false,
             List::of, () -> Future.succeededFuture(TaskSettings.NONE), () -> null));

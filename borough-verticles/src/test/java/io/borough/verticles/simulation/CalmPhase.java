@@ -19,6 +19,8 @@ import io.borough.verticles.simulation.loop.Life;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.SeedFolder;
 import io.borough.verticles.statemachine.ShardStore;
+import io.borough.verticles.storage.StoredRecords;
+import io.borough.verticles.storage.format.KeySpace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +67,13 @@ public final class CalmPhase {
     cluster.awaitSettled();
     await(() -> missingNodes().findAny().isPresent() ? missingNodes() : openWork());
     cluster.ring().shards().forEach(this::compareReplicas);
+  }
+
+  /** Runs until the shards have swept all marks, after {@link #verify}. */
+  public void verifyNoMarks() {
+    await(() -> cluster.nodes().stream().flatMap(node -> node.shards().replicas().all().stream()
+        .filter(replica -> StoredRecords.count(node.stores(), replica.shard()).containsKey(KeySpace.MARK))
+        .map(replica -> "shard " + replica.shard() + " on " + node + " has marks")));
   }
 
   /**

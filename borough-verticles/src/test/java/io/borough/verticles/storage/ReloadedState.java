@@ -19,7 +19,8 @@ public final class ReloadedState {
       "StoreMemory.indexes", "StoreMemory.outboxRecords", "StoreMemory.taskRecords", "StoreMemory.rangeDeletions",
       "HoldApplier.position", "HoldApplier.changedIndex", "SessionTable.index", "SessionTable.timeMs",
       "ReplyTable.index", "ReplyTable.nextExpiryMs", "ReplySession.mostReplies", "ErasureTable.replies",
-      "ErasureTable.bounded", "ErasureTable.index", "ErasureTable.timersMs", "StoreMemory.emptyRanges");
+      "ErasureTable.bounded", "ErasureTable.index", "ErasureTable.timersMs", "StoreMemory.emptyRanges",
+      "FloorApplier.markRevision");
 
   private ReloadedState() {}
 

@@ -46,6 +46,15 @@ public record Command(String partition, long term, List<Condition> conditions, L
         : new Command(partition, term, joined(conditions, List.of(condition)), mutations);
   }
 
+  /**
+   * Returns the command with a last condition that the log checks on its own, even if the command has it already.
+   *
+   * @param link null for none
+   */
+  public Command withLink(Condition link) {
+    return link == null ? this : new Command(partition, term, joined(conditions, List.of(link)), mutations);
+  }
+
   /** Returns the command with a mutation before its own. */
   public Command withFirst(Mutation first) {
     return new Command(partition, term, conditions, joined(List.of(first), mutations));

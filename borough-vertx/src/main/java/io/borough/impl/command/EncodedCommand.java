@@ -32,7 +32,7 @@ public final class EncodedCommand {
   private final int start;
   private final int end;
   private boolean malformed;
-  private boolean setsMark;
+  private OutboxChange.SetMark mark;
   private boolean changesEntries;
   private boolean setsCron;
   private boolean erases;
@@ -165,7 +165,12 @@ public final class EncodedCommand {
 
   /** Returns whether a message takes effect by the command, or is refused by it. */
   public boolean setsMark() {
-    return setsMark;
+    return mark != null;
+  }
+
+  /** Returns the last mark that the command sets, or null. */
+  public OutboxChange.SetMark mark() {
+    return mark;
   }
 
   /** Returns the request of the first reply that the command stores in a session, or null. */
@@ -300,7 +305,7 @@ public final class EncodedCommand {
   }
 
   private boolean checkOutbox(OutboxChange change) {
-    setsMark |= change instanceof OutboxChange.SetMark;
+    mark = change instanceof OutboxChange.SetMark set ? set : mark;
     if (change.numbersMessage() && ++numbered > OutboxChange.MAX_MESSAGES) {
       throw new WireFormatException("more than " + OutboxChange.MAX_MESSAGES + " messages");
     }

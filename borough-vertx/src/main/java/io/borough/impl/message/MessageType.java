@@ -69,11 +69,15 @@ import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.DueMessages;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
 import io.borough.impl.message.OutboxMessages.DueReleased;
+import io.borough.impl.message.OutboxMessages.FloorPage;
+import io.borough.impl.message.OutboxMessages.FloorRequest;
 import io.borough.impl.message.OutboxMessages.Marks;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.ReleaseDue;
+import io.borough.impl.message.OutboxMessages.StoredMarks;
+import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
 import io.borough.impl.message.PendingMessages.PendingPage;
 import io.borough.impl.message.PendingMessages.PendingRequest;
 import io.borough.impl.message.PlacementMessages.PrepareReplica;
@@ -281,6 +285,10 @@ public enum MessageType {
   DELIVERED(111, Delivered.class, null, Sender.NODE),
   MARKS_REQUEST(112, MarksRequest.class, Service.STORAGE, Sender.SELF),
   MARKS(113, Marks.class, null, Sender.SELF),
+  STORED_MARKS_REQUEST(244, StoredMarksRequest.class, Service.STORAGE, Sender.SELF),
+  STORED_MARKS(245, StoredMarks.class, null, Sender.SELF),
+  FLOOR_REQUEST(246, FloorRequest.class, Service.RAFT, Sender.NODE),
+  FLOOR_PAGE(247, FloorPage.class, null, Sender.NODE),
   BATCHES_REQUEST(114, BatchesRequest.class, Service.STORAGE, Sender.SELF),
   BATCHES(115, Batches.class, null, Sender.SELF),
   QUEUES_REQUEST(116, QueuesRequest.class, Service.STORAGE, Sender.SELF),

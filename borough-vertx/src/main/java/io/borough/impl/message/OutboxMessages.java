@@ -1,6 +1,9 @@
 package io.borough.impl.message;
 
+import io.borough.impl.command.MessageFloor;
+import io.borough.impl.command.OutboxSweep.Mark;
 import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec;
 import io.borough.impl.wire.RecordCodec.Nullable;
@@ -93,8 +96,43 @@ public sealed interface OutboxMessages extends RecordMessage {
   /** Asks the own store for a partition's marks of some senders; answered with {@link Marks}. */
   record MarksRequest(ShardId shard, String receiver, List<String> senders) implements OutboxMessages {}
 
-  /** For each sender the number of its last message that the partition has taken, or 0. */
+  /** For each sender the number up to which the partition has taken its messages, by their mark or their floor. */
   record Marks(List<Long> numbers) implements OutboxMessages {}
+
+  /**
+   * Asks the own store which marks it has; answered with {@link StoredMarks}.
+   *
+   * @param after the last mark of the page before, or null
+   */
+  record StoredMarksRequest(ShardId shard, @Nullable Mark after, int limit) implements OutboxMessages {}
+
+  /**
+   * A mark as the store has it.
+   *
+   * @param revision of the write that has set it
+   */
+  record StoredMark(Mark name, long number, long revision) {}
+
+  /** A page of marks; the last page is shorter than the limit. */
+  record StoredMarks(List<StoredMark> marks) implements OutboxMessages {}
+
+  /**
+   * Asks a shard for the floor of its partitions' messages to some receivers; answered with {@link FloorPage}.
+   *
+   * @param point of one sender, which the shard must hold
+   * @param after the last queue of the page before, or null
+   * @param limit how many queues are read
+   * @param maxNamed how many queues the floor may name
+   */
+  record FloorRequest(ShardId shard, long point, Arc receivers, @Nullable QueueName after, int limit, int maxNamed)
+      implements OutboxMessages, ShardRead {}
+
+  /**
+   * The floor of one page of a shard's queues.
+   *
+   * @param last the last queue that was read; null on the last page
+   */
+  record FloorPage(MessageFloor floor, @Nullable QueueName last) implements OutboxMessages {}
 
   /** The place in a queue behind a message, or 0 for its beginning. */
   record QueueCursor(String sender, long after) {}

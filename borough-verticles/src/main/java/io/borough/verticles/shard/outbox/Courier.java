@@ -5,23 +5,45 @@ import io.borough.impl.client.routing.RetryPolicy;
 import io.borough.impl.client.routing.RoutedReply;
 import io.borough.impl.message.OutboxMessages.Deliver;
 import io.borough.impl.message.OutboxMessages.Delivered;
+import io.borough.impl.message.OutboxMessages.FloorPage;
+import io.borough.impl.message.OutboxMessages.FloorRequest;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.topology.ShardId;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Function;
 
-/** Brings messages to the leader of their receiver's shard, whichever node that is or becomes. */
-@FunctionalInterface
+/**
+ * Brings messages to the leader of their receiver's shard, and asks the leader of their sender's shard for its floor,
+ * whichever nodes those are or become. The futures complete on the caller's context.
+ */
 public interface Courier {
   /** The time of a delivery: to wait for other turns of the receiver, and to run for 30 s. */
   long DELIVER_MS = 60_000;
+  /** The time for a page of a floor, which outlasts an election. */
+  long FLOOR_MS = 5_000;
 
-  /** Delivers messages. The future completes on the caller's context. */
+  /** Delivers messages. */
   Future<Delivered> deliver(String receiver, List<QueuedMessage> messages);
 
-  /** Returns the courier that retries as writes do: the receiver's marks make a second copy harmless. */
+  /** Asks the shard that holds a point. */
+  Future<FloorPage> floorAt(long point, Function<ShardId, FloorRequest> request);
+
+  /** Returns the courier that retries deliveries as writes are: the receiver's marks make a second copy harmless. */
   static Courier of(RequestRouter router) {
-    return (receiver, messages) -> router.<Delivered>call(receiver,
-        (shard, busId) -> new Deliver(shard, receiver, messages), RetryPolicy.WRITE, null, DELIVER_MS)
-        .map(RoutedReply::reply);
+    return new Courier() {
+      @Override
+      public Future<Delivered> deliver(String receiver, List<QueuedMessage> messages) {
+        return router.<Delivered>call(receiver,
+            (shard, busId) -> new Deliver(shard, receiver, messages), RetryPolicy.WRITE, null, DELIVER_MS)
+            .map(RoutedReply::reply);
+      }
+
+      @Override
+      public Future<FloorPage> floorAt(long point, Function<ShardId, FloorRequest> request) {
+        return router.<FloorPage>callAt(point, (shard, busId) -> request.apply(shard), RetryPolicy.LONG_READ, FLOOR_MS)
+            .map(RoutedReply::reply);
+      }
+    };
   }
 }

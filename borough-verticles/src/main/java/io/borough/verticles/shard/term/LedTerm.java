@@ -15,6 +15,7 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -142,6 +143,15 @@ public final class LedTerm {
   /** Writes changes as {@link #write} does, in the entry of another write if one comes soon. */
   public Future<Void> writeAsRider(String partition, List<Command.Mutation> changes) {
     return ask(WriteRequest.rider(shard(), commandOf(partition, changes))).mapEmpty();
+  }
+
+  /**
+   * Proposes an entry of the leader's own. Succeeds when the entry was applied or has failed.
+   *
+   * @param encoder returns the entry with the given clock
+   */
+  public Future<Void> propose(LongFunction<byte[]> encoder) {
+    return resultOf(Future.future(ended -> replica.propose(encoder, ended::complete)));
   }
 
   /** Repeats a write of changes that may be applied twice. Succeeds when they are applied, or after the term. */

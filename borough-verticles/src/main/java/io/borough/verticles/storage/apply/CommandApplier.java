@@ -213,8 +213,20 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     if (command.answered() != null && sessionReplies.find(command.answered()) != ReplyTable.NONE) {
       return new CommandResult(CommandResult.Status.REFUSED, 0); // another copy of the request may have taken effect
     }
+    String marked = command.setsMark() ? command.mark().sender() : null; // until a condition has checked its mark
+    long floor = marked == null ? 0 : memory.floors().floors().numberOf(marked, command.partition());
+    if (marked != null && command.mark().number() < floor) {
+      return new CommandResult(CommandResult.Status.REFUSED, 0); // a late copy, whose mark may have been swept
+    }
     for (Condition condition : command.conditions()) {
-      if (condition.revision() == Condition.UNCHANGED) {
+      if (condition.revision() == OutboxCondition.MARK_IS
+          && OutboxCondition.of(condition) instanceof OutboxCondition.MarkIs read && read.sender().equals(marked)) {
+        if (!outboxes().isUnchanged(prefix, read, floor)) {
+          return new CommandResult(CommandResult.Status.REFUSED, 0);
+        }
+        marked = null; // a second condition is a link, which no floor may satisfy
+        continue;
+      } else if (condition.revision() == Condition.UNCHANGED) {
         if (!isUnchanged(RangeCondition.of(condition))) {
           return new CommandResult(CommandResult.Status.REFUSED, 0);
         }
@@ -503,6 +515,9 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   public void drop() throws RocksDBException {
     if (tasks != null || !memory.taskTotals().isEmpty()) {
       tasks().drop(prefix, revision);
+    }
+    if (current.entryLevel() >= FeatureLevel.LEVEL_13 && !current.erases()) { // an erasure's sweep removes them all
+      timers.removePointersOf(db, batch, KeySpace.TIMER.key(prefix));
     }
     for (KeySpace space : CLEARED_BY_DROP) {
       byte[] first = space.key(prefix);

@@ -179,6 +179,8 @@ public final class EntryApplier {
         memory.erasures().setSearchArc(batch, ((LogEntry.SetSearchArc) decoded).arc());
         yield APPLIED;
       }
+      case SWEEP -> appliedIf(memory.floors()
+          .apply(db, batch, ((LogEntry.Sweep) decoded).step(), memory.untrimmed() == null ? memory.arc() : null));
       case UNSUPPORTED -> only(Status.UNSUPPORTED);
       case MALFORMED -> only(Status.MALFORMED);
     };
@@ -280,6 +282,9 @@ public final class EntryApplier {
     boolean hasMoreDelayed = outboxes.totals().delayed() > memory.outboxTotals().delayed();
     memory.delayedMessages().written(db);
     memory.setOutboxTotals(outboxes.totals());
+    if (outboxes.hasMarks()) {
+      memory.floors().marksWritten(memory.applied().revision());
+    }
     if (hasMoreDelayed || !outboxes.added().isEmpty()) {
       onMessages.accept(outboxes.added());
     }

@@ -35,6 +35,7 @@ public final class ExpiryIndex {
    */
   public static final long MAX_READ_BYTES = 4 << 20;
 
+  private static final int MAX_DROPPED = 1_024; // decides what entries do, as the bytes above
   private static final byte[] NOTHING = {};
   private static final byte[] ANCHOR = {1};
 
@@ -223,6 +224,23 @@ public final class ExpiryIndex {
     long expiresMs = readBytes < maxReadBytes ? expiryOf(db, key) : 0;
     if (expiresMs != 0) {
       removePointer(changes, key, expiresMs);
+    }
+  }
+
+  /**
+   * Adds the removal of the pointers to a partition's records, which are about to be deleted as a range. Those beyond
+   * the first {@value #MAX_DROPPED} records, or beyond {@link #MAX_READ_BYTES}, stay until their time.
+   */
+  void removePointersOf(RocksDB db, RawWriteBatch changes, byte[] prefix) throws RocksDBException {
+    byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
+    try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
+      RocksIterator records = range.first();
+      for (int read = 0; read < MAX_DROPPED && readBytes < maxReadBytes && records.isValid(); read++, records.next()) {
+        byte[] key = records.key();
+        readBytes += key.length + records.value(header);
+        removePointer(changes, key, KeyLayout.expiresMs(header));
+      }
+      records.status(); // throws after a failure, which looks like the end
     }
   }
 

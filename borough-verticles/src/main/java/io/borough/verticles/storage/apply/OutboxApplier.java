@@ -5,6 +5,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.entry.CommandResult.Status;
 import io.borough.verticles.statemachine.NewMessage;
 import io.borough.verticles.statemachine.OutboxTotals;
@@ -69,14 +70,34 @@ final class OutboxApplier {
   /** Returns the status of a command of a partition whose condition does not hold, or null when it holds. */
   Status refusal(byte[] partition, OutboxCondition condition) throws RocksDBException {
     if (condition instanceof OutboxCondition.MarkIs mark) {
-      byte[] key = OutboxLayout.mark(partition, mark.sender());
-      byte[] ofEntry = marks.get(key);
-      return OutboxLayout.numberOf(ofEntry != null ? ofEntry : db.get(key)) == mark.number() ? null : Status.REFUSED;
+      return markOf(partition, mark.sender()) == mark.number() ? null : Status.REFUSED;
     } else if (condition instanceof OutboxCondition.HoldsAtMost most) {
       return OutboxLayout.numberOf(get(OutboxLayout.count(partition))) <= most.messages() ? null : Status.OUTBOX_FULL;
     }
     long number = ((OutboxCondition.HasDeadLetter) condition).number();
     return get(OutboxLayout.deadLetter(partition, number)) != null ? null : Status.REFUSED;
+  }
+
+  /**
+   * Returns whether a mark is as a turn has read it. All marks below the floor say the same, and a sweep may have
+   * removed one since the read.
+   */
+  boolean isUnchanged(byte[] partition, OutboxCondition.MarkIs read, long floor) throws RocksDBException {
+    long stored = markOf(partition, read.sender());
+    Probes.reached("a floor passes a mark that a turn has read",
+        stored != read.number() && stored < floor && read.number() < floor - 1);
+    return stored == read.number() || stored < floor && read.number() < floor;
+  }
+
+  private long markOf(byte[] partition, String sender) throws RocksDBException {
+    byte[] key = OutboxLayout.mark(partition, sender);
+    byte[] ofEntry = marks.get(key);
+    return OutboxLayout.numberOf(ofEntry != null ? ofEntry : db.get(key));
+  }
+
+  /** Returns whether the entry has set a mark. */
+  boolean hasMarks() {
+    return !marks.isEmpty();
   }
 
   /** Applies a change of the command that has this partition's prefix and this revision. */

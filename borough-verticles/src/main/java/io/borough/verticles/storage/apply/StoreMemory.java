@@ -10,6 +10,7 @@ import io.borough.verticles.statemachine.Untrimmed;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.MessageFloors;
 import io.borough.verticles.storage.format.OutboxLayout;
 import io.borough.verticles.storage.format.RunningDigest;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
@@ -38,6 +39,7 @@ public final class StoreMemory {
   private final Journal taskRecords;
   private final ArcApplier arcs;
   private final HoldApplier hold;
+  private final FloorApplier floors;
   private final RunningDigest digests = new RunningDigest();
   private final EmptyRanges emptyRanges = new EmptyRanges();
   private volatile AppliedState applied;
@@ -62,6 +64,8 @@ public final class StoreMemory {
     taskTotals = database.use("count tasks", db -> TaskApplier.readTotals(db, taskRecords));
     byte[] storedHold = database.use("read the hold of messages", db -> db.get(KeyLayout.HOLD_KEY));
     hold = new HoldApplier(HoldApplier.stateOf(storedHold), applied.index());
+    byte[] storedFloors = database.use("read the floors of messages", db -> db.get(OutboxLayout.FLOORS_KEY));
+    floors = new FloorApplier(MessageFloors.of(storedFloors), applied.revision());
   }
 
   public AppliedState applied() {
@@ -95,6 +99,10 @@ public final class StoreMemory {
 
   public HoldApplier hold() {
     return hold;
+  }
+
+  public FloorApplier floors() {
+    return floors;
   }
 
   public SessionTable sessions() {

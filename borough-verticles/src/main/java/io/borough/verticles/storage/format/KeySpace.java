@@ -38,7 +38,7 @@ public enum KeySpace {
   TIMER(0x04, BY_PARTITION, CLEARED, CLEARED, REMOVED, CONTENT, LISTED, EXPORTED),
   /** Outlives its partition, since the message was sent. An erasure removes those to the partition itself. */
   MESSAGE(0x05, BY_PARTITION, KEPT, KEPT, REMOVED, CONTENT),
-  /** Outlives its partition, so that a late copy of a message does not take effect. */
+  /** Outlives its partition until a floor passes it, so that a late copy of a message does not take effect. */
   MARK(0x06, BY_PARTITION, KEPT, KEPT, CLEARED),
   DEAD_LETTER(0x07, BY_PARTITION, KEPT, REMOVED, REMOVED, CONTENT),
   DELAYED(0x08, BY_PARTITION, KEPT, KEPT, REMOVED, CONTENT),
@@ -55,7 +55,8 @@ public enum KeySpace {
   JOURNAL(0x10, BY_POSITION, KEPT, REMOVED, REMOVED, CONTENT),
   /** Has the entry's key, which a later erasure would not reach in the other half of a split. */
   ENTRY_POINTER(0x12, BY_TIME, STALE, SWEPT, REMOVED, CONTENT),
-  TIMER_POINTER(0x13, BY_TIME, STALE, SWEPT, REMOVED, CONTENT),
+  /** A drop leaves stale ones below feature level 13, and beyond a bound. */
+  TIMER_POINTER(0x13, BY_TIME, REMOVED, SWEPT, REMOVED, CONTENT),
   REPLY_POINTER(0x14, BY_TIME, KEPT, KEPT, STALE),
   DELAYED_POINTER(0x15, BY_TIME, KEPT, KEPT, REMOVED),
   TASK_POINTER(0x16, BY_NAME, REMOVED, REMOVED, REMOVED, CONTENT),

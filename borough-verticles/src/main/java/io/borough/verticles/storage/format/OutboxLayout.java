@@ -15,6 +15,7 @@ import java.util.Arrays;
  * are those of {@link KeyLayout}, and PEER stands for int16 length and name of the receiver. Times are those of timers.
  *
  * <pre>
+ * 00 | "floors"                      -> {@link MessageFloors}; since feature level 13
  * 00 | "outbox"                      -> int64 queued | int64 delayed | int64 dead: the shard's totals
  * 05 | NAME | PEER | int64 number    -> 02 | int64 revision | int64 when it was queued | the message
  * 06 | NAME | name of a sender       -> 01 | int64 revision | int64 number of its last message that was taken
@@ -30,6 +31,8 @@ import java.util.Arrays;
 public final class OutboxLayout {
   /** Metadata: the shard's {@link OutboxTotals}; absent until it has had a message. */
   public static final byte[] TOTALS_KEY = KeyLayout.metadata("outbox");
+  /** Metadata: the shard's {@link MessageFloors}; absent until it has swept marks. */
+  public static final byte[] FLOORS_KEY = KeyLayout.metadata("floors");
 
   private OutboxLayout() {}
 

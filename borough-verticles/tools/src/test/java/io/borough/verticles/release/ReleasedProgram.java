@@ -1,6 +1,8 @@
 package io.borough.verticles.release;
 
 import io.borough.Borough;
+import io.borough.impl.node.AbstractNode;
+import io.borough.impl.transport.Messenger;
 import io.borough.info.NodeInfo;
 import io.borough.verticles.kit.PatientCalls;
 import java.io.ByteArrayOutputStream;
@@ -48,6 +50,7 @@ final class ReleasedProgram implements AutoCloseable {
   private final URLClassLoader loader;
   private final Class<?> program;
   private Borough node; // null unless it runs
+  private AbstractNode started; // the last node, without the longer deadlines
 
   /** Loads the program from a jar or a folder of classes. */
   ReleasedProgram(Path classes) throws IOException, ClassNotFoundException {
@@ -72,7 +75,8 @@ final class ReleasedProgram implements AutoCloseable {
   }
 
   void start(Path data) throws ReflectiveOperationException {
-    node = PatientCalls.of((Borough) call("start", data.toString()));
+    started = (AbstractNode) call("start", data.toString());
+    node = PatientCalls.of(started);
   }
 
   void stop() throws TimeoutException {
@@ -106,6 +110,10 @@ final class ReleasedProgram implements AutoCloseable {
 
   Borough node() {
     return node;
+  }
+
+  Messenger messenger() {
+    return started.messenger();
   }
 
   GatewayFacts gateway() throws ReflectiveOperationException, TimeoutException {

@@ -98,6 +98,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     calm.awaitNodes();
     applications.verify();
     calm.verify();
+    calm.verifyNoMarks();
     calm.verifyNoLeaks();
     applications.verifyRestore();
   }

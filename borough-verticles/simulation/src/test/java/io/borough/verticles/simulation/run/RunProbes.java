@@ -9,6 +9,9 @@ import java.util.TreeMap;
 
 /** Counts the probes that one run reaches, and shrinks the limits that its seed chooses, until it is closed. */
 final class RunProbes implements Probes.Observer, AutoCloseable {
+  /** A run is too short for the usual pause, and each of its messages should meet sweeps. */
+  private static final String ALWAYS_SMALL = "the milliseconds between sweeps of marks";
+
   private final World world;
   private final double shrunkShare;
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -30,7 +33,7 @@ final class RunProbes implements Probes.Observer, AutoCloseable {
   @Override
   public long limit(String name, long usual, long least) {
     if (!factors.containsKey(name)) {
-      int factor = world.choices().isOn("limit " + name, shrunkShare)
+      int factor = name.equals(ALWAYS_SMALL) || world.choices().isOn("limit " + name, shrunkShare)
           ? world.choices().oneOf("size of " + name, List.of(1, 1, 2, 3, 7)) : 0;
       factors.put(name, factor);
       if (factor > 0) {

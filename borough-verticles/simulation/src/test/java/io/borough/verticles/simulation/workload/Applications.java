@@ -104,6 +104,7 @@ public final class Applications {
     next.await(next.clients().get(0).call(node -> node.admin().resume()));
     restored.forEach(Workload::verifyResumed);
     calm.verify();
+    calm.verifyNoMarks();
     calm.verifyNoLeaks();
   }
 }

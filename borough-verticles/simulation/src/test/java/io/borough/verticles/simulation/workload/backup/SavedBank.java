@@ -24,7 +24,9 @@ import io.borough.verticles.kit.history.Ledger.Payment;
 import io.borough.verticles.storage.StoreSeed;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
+import io.borough.verticles.storage.format.MessageFloors;
 import io.borough.verticles.storage.format.OutboxLayout;
+import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -33,6 +35,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,6 +53,7 @@ final class SavedBank {
   private final Journals journals = new Journals();
   private final List<Waiting> messages = new ArrayList<>();
   private final Map<Buffer, Long> marks = new HashMap<>(); // by their keys
+  private final Map<Arc, MessageFloors> floors = new LinkedHashMap<>(); // by their receivers
 
   /** A message in an outbox. One that is delayed has no place in its queue yet, and has the highest number. */
   private record Waiting(QueueName queue, long number, StoredMessage message) {}
@@ -113,6 +117,10 @@ final class SavedBank {
   private void read(Path store) throws RocksDBException {
     try (Options options = new Options().setMaxFileOpeningThreads(1);
         RocksDB db = RocksDB.openReadOnly(options, store.toString())) {
+      byte[] storedFloors = db.get(OutboxLayout.FLOORS_KEY);
+      if (storedFloors != null) {
+        floors.put(GuardedRocksDb.arcOf(db.get(KeyLayout.ARC_KEY), store), MessageFloors.of(storedFloors));
+      }
       for (KeySpace space : List.of(KeySpace.ENTRY, KeySpace.MARK, KeySpace.MESSAGE, KeySpace.DELAYED)) {
         RangeIterator.forEach(db, space.prefix(), record -> {
           if (KeyLayout.partition(record.key()).startsWith(prefix)) {
@@ -141,6 +149,8 @@ final class SavedBank {
   int deliverMessages() {
     messages.removeIf(each -> each.number() <= marks.getOrDefault(
         Buffer.buffer(OutboxLayout.mark(KeyLayout.prefix(each.queue().receiver()), each.queue().sender())), 0L));
+    floors.forEach((receivers, stored) -> messages.removeIf(each -> receivers.contains(each.queue().receiver())
+        && each.number() < stored.numberOf(each.queue().sender(), each.queue().receiver())));
     messages.sort(Comparator.comparing(each -> each.message().refusal() == null)); // refusals are on their way back
     for (Waiting each : messages) {
       Payment payment = each.message().payload().body().toJsonObject().mapTo(Payment.class);

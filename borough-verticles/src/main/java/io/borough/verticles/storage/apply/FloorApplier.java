@@ -1,0 +1,69 @@
+package io.borough.verticles.storage.apply;
+
+import io.borough.impl.command.MessageFloor;
+import io.borough.impl.command.OutboxSweep;
+import io.borough.impl.topology.Arc;
+import io.borough.impl.wire.WireWriter;
+import io.borough.verticles.storage.format.KeyLayout;
+import io.borough.verticles.storage.format.MessageFloors;
+import io.borough.verticles.storage.format.OutboxLayout;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Keeps a store's {@link MessageFloors}, and applies the entries that raise them and remove the marks below them.
+ *
+ * <p>Threads: one at a time applies, and any may call the public methods.
+ */
+public final class FloorApplier {
+  // The applier raises the floors, and then writes the batch. A reader reads a mark, and then the floors. So a reader
+  // that misses a mark which a sweep has removed finds the floor above it.
+  private volatile MessageFloors floors;
+  private volatile long markRevision;
+
+  FloorApplier(MessageFloors floors, long revision) {
+    this.floors = floors;
+    this.markRevision = revision;
+  }
+
+  public MessageFloors floors() {
+    return floors;
+  }
+
+  /** Returns a revision after which no mark was set. */
+  public long markRevision() {
+    return markRevision;
+  }
+
+  /** Notes that an entry with marks was written. */
+  void marksWritten(long revision) {
+    markRevision = revision;
+  }
+
+  /**
+   * Applies a step, and returns whether it counts. It does not if the store has other receivers than the step names.
+   *
+   * @param arc the store's; null while it has none, or has records outside it
+   */
+  boolean apply(RocksDB db, RawWriteBatch batch, OutboxSweep step, Arc arc) throws RocksDBException {
+    if (arc == null || !step.receivers().covers(arc)) {
+      return false;
+    }
+    MessageFloors raised = floors;
+    for (MessageFloor floor : step.floors()) {
+      raised = raised.raisedTo(floor);
+    }
+    if (!raised.equals(floors)) {
+      batch.put(OutboxLayout.FLOORS_KEY, WireWriter.bytesOf(raised));
+      floors = raised;
+    }
+    for (OutboxSweep.Mark mark : step.marks()) {
+      byte[] key = OutboxLayout.mark(KeyLayout.prefix(mark.receiver()), mark.sender());
+      byte[] stored = db.get(key);
+      if (stored != null && OutboxLayout.numberOf(stored) < raised.numberOf(mark.sender(), mark.receiver())) {
+        batch.delete(key);
+      }
+    }
+    return true;
+  }
+}
