@@ -229,8 +229,8 @@ public final class Attention {
         + "than its senders; \"borough outbox --all\" lists the senders.");
     ofDelay(Kind.BACKLOG, nodeId, late.delayedMs(), "delayed message", "More become due than the shard can queue. "
         + "Spread their times, or add nodes.");
-    ofDelay(Kind.BACKLOG, nodeId, late.tasksMs(), "task " + late.task(), "Raise its maxRunning or its limits, or make "
-        + "its function faster; \"borough task-limits\" shows how many wait.");
+    ofDelay(Kind.BACKLOG, nodeId, late.tasksMs(), "task " + late.task(), "Raise its maxRunning or its limits, make "
+        + "its function faster, or repair what it calls; \"borough task-limits\" shows how many wait.");
     ofDelay(Kind.BACKLOG, nodeId, late.resultsMs(), "result of a task", "Make the turns that take the results "
         + "faster, or start fewer tasks in one partition.");
     ofDelay(Kind.BACKLOG, nodeId, late.expiryMs(), "expired entry", "Entries expire faster than the shard removes "

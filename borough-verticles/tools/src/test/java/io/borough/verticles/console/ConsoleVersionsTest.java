@@ -81,6 +81,32 @@ class ConsoleVersionsTest {
     assertThat(PageAudit.flaws(browser, user, "versions")).isEmpty();
   }
 
+  /** Real items take a minute and a half to appear, so a script puts some into each status that the page gets. */
+  @Test
+  void whatFallsBehindIsShownAsTextAndLeadsToItsPage() {
+    user.visit("");
+    browser.script("""
+        return import('/console/gateway/cluster.js').then(({ cluster }) => {
+          const attention = [['CLOCK', 'Wrong.'], ['OVERLOAD', 'Full.'], ['LATE_TIMER', 'Late.'],
+              ['BACKLOG', 'The task <b>mail waits.'], ['LAGGING_VIEW', 'Behind.', '.view/<i>sales'],
+              ['LAGGING_VIEW', 'Unnamed.']]
+            .map(([kind, message, partition]) => ({ kind, message, partition, severity: 'warning' }))
+          let status = cluster.status
+          Object.defineProperty(cluster, 'status',
+            { configurable: true, get: () => status && { ...status, attention }, set: next => { status = next } })
+        })""", Void.class);
+    try {
+      browser.awaitTexts("#attention li > span:last-child", List.of("Wrong. See the nodes", "Full. See the nodes",
+          "Late.", "The task <b>mail waits.", "Behind. See the view <i>sales", "Unnamed. See the views"));
+      assertThat(PageAudit.flaws(browser, user, "behind")).isEmpty();
+    } finally {
+      browser.script("""
+          return import('/console/gateway/cluster.js').then(({ cluster }) => {
+            Object.defineProperty(cluster, 'status', { value: null, writable: true })
+          })""", Void.class);
+    }
+  }
+
   @Test
   void aViewShowsWhatItSkipsAndThatItsKeeperIsGone() {
     await(cluster.node(0).partition("order/1").put(Buffer.buffer("k"), Buffer.buffer("<i>LAPSED")));
