@@ -25,6 +25,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ReadRequest;
@@ -157,6 +158,7 @@ public final class StorageVerticle extends VerticleBase {
         .on(StoredReplyRequest.class, byReader(requests::storedReply))
         .on(StoredTimerRequest.class, byReader(requests::storedTimer))
         .on(DueTimersRequest.class, byReader(requests::dueTimers)) // no timer waits for a slow scan
+        .on(OldestTimersRequest.class, byReader(requests::oldestTimers))
         .on(MarksRequest.class, gatheredMarks::add)
         .on(StoredMarksRequest.class, byScanner(requests::storedMarks))
         .onForwarded(FloorRequest.class, byScanner(requests::floor))

@@ -28,6 +28,7 @@ import io.borough.impl.message.ScheduleMessages.SchedulesRequest;
 import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyReply;
 import io.borough.impl.message.StorageMessages.PropertyRequest;
@@ -203,6 +204,10 @@ final class StoreQueries {
 
   void dueTimers(Inbound<DueTimersRequest> inbound) {
     answer(inbound, request -> TimerQueries.due(store(request.shard()), request));
+  }
+
+  void oldestTimers(Inbound<OldestTimersRequest> inbound) {
+    answer(inbound, request -> TimerQueries.oldest(store(request.shard()), request));
   }
 
   /** Answers with names of the shard's partitions. */

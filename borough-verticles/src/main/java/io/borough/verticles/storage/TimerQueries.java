@@ -5,6 +5,8 @@ import io.borough.impl.command.ImportFlag;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.OldestTimers;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -15,10 +17,12 @@ import io.borough.verticles.storage.apply.AddedTimers.Taken;
 import io.borough.verticles.storage.apply.ExpiryIndex;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
+import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -26,6 +30,9 @@ import org.rocksdb.RocksIterator;
 /** Reads the timers of a store: by time those that are due, by their ids those of a partition. Any thread. */
 final class TimerQueries {
   private static final int PAGE_BYTES = 1 << 20;
+  /** How many bytes of a partition's timers are searched for its oldest ones: some milliseconds of work. */
+  private static final int SEARCHED_BYTES = 8 << 20;
+  private static final int LEAST_TIMER_BYTES = 512; // what a small timer counts as
 
   private TimerQueries() {}
 
@@ -63,6 +70,45 @@ final class TimerQueries {
     }
     byte[] timer = KeyLayout.timer(KeyLayout.prefix(position.partition()), position.id());
     return Expiring.TIMERS.pointer(position.atMs(), timer);
+  }
+
+  /** Finds the oldest due timers of partitions among their own records, and so reads past no other partition's. */
+  static OldestTimers oldest(RocksStore store, OldestTimersRequest request) {
+    return store.onCurrent(current -> current.use("read the oldest timers", db -> {
+      List<DueTimer> found = new ArrayList<>();
+      int partitions = 0;
+      for (long bytes = 0; partitions < request.partitions().size() && bytes < SEARCHED_BYTES; partitions++) {
+        bytes += addOldest(db, request.partitions().get(partitions), request, found);
+      }
+      return new OldestTimers(found, partitions);
+    }));
+  }
+
+  /** Adds nothing unless it has seen all timers of the partition. Returns the bytes that it has searched. */
+  private static long addOldest(RocksDB db, String partition, OldestTimersRequest request, List<DueTimer> found)
+      throws RocksDBException {
+    byte[] prefix = KeySpace.TIMER.key(KeyLayout.prefix(partition));
+    TreeSet<DueTimer> oldest = new TreeSet<>();
+    long bytes = 0;
+    try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
+      RocksIterator timers = range.first();
+      for (; timers.isValid() && bytes < SEARCHED_BYTES; timers.next()) {
+        byte[] timer = timers.value();
+        bytes += Math.max(LEAST_TIMER_BYTES, timer.length);
+        long atMs = KeyLayout.expiresMs(timer);
+        if (atMs >= 0 && atMs <= request.upToMs()) { // the times that a page of the index can have
+          oldest.add(new DueTimer(partition, KeyLayout.userKey(timers.key()), atMs));
+        }
+        if (oldest.size() > request.limit()) {
+          oldest.pollLast();
+        }
+      }
+      timers.status();
+      if (!timers.isValid()) {
+        found.addAll(oldest);
+      }
+    }
+    return bytes;
   }
 
   /**

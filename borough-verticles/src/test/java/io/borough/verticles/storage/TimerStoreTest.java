@@ -9,6 +9,8 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.OldestTimers;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -76,6 +78,28 @@ class TimerStoreTest extends OpenStore {
       from = page.next();
     }
     assertThat(paged).hasSize(200).isSorted().isEqualTo(due(3_000, 200));
+  }
+
+  private OldestTimers oldest(int limit, String... partitions) {
+    return TimerQueries.oldest(store, new OldestTimersRequest(SHARD, List.of(partitions), 3_000, limit));
+  }
+
+  @Test
+  void theOldestDueTimersOfAPartitionAreFoundWithoutTheIndex() {
+    apply(1_000, set("p", "a", 3_000), set("p", "b", 2_500), set("p", "c", 2_000), set("p2", "a", 1_500),
+        set("q", "a", 3_001), set("q", "b", 3_000));
+    assertThat(oldest(2, "p", "none", "q")).isEqualTo(new OldestTimers(List.of(new DueTimer("p", bytes("c"), 2_000),
+        new DueTimer("p", bytes("b"), 2_500), new DueTimer("q", bytes("b"), 3_000)), 3));
+  }
+
+  /** The oldest timer may be among those that were not searched, and no later one may pass it. */
+  @Test
+  void aPartitionWithTooManyTimersToSearchGetsNone() {
+    for (int i = 0; i < 140; i++) {
+      apply(1_000, Command.of("p", new Mutation.SetTimer(bytes("t" + i), Buffer.buffer(new byte[1 << 16]), 2_000)));
+    }
+    apply(1_000, set("p", "the oldest", 1_500), set("q", "a", 2_000));
+    assertThat(oldest(2, "p", "q")).isEqualTo(new OldestTimers(List.of(), 1));
   }
 
   @Test

@@ -134,6 +134,11 @@ public record MemoryPlan(long heapBytes) {
     return heapBytes / 32;
   }
 
+  /** Returns the bytes of the names of due timers that a node's shards share, a sixteenth: the rest is on the disk. */
+  public long dueTimerBytes() {
+    return heapBytes / 16;
+  }
+
   /** Returns the most bytes of messages that the leader of one shard delivers at a time. */
   public long deliveryBytes() {
     return heapBytes / 64;

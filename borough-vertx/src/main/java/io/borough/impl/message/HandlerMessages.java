@@ -259,9 +259,15 @@ public sealed interface HandlerMessages extends RecordMessage {
    * @param timers one or more; a stored timer with another time has replaced the one that is named here
    * @param nowMs the time by which the shard's timers run
    * @param mayBeBehind whether that time may lack an outage
+   * @param ofBacklog whether the timers are a part of their shard's backlog, and must leave room for new timers
    */
-  record FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs, boolean mayBeBehind)
-      implements HandlerMessages {}
+  record FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs, boolean mayBeBehind,
+      boolean ofBacklog) implements HandlerMessages {
+    /** Creates a batch that is no part of a backlog. */
+    public FireTimer(ShardId shard, String partition, List<DueTimer> timers, long nowMs, boolean mayBeBehind) {
+      this(shard, partition, timers, nowMs, mayBeBehind, false);
+    }
+  }
 
   /**
    * Tells what has become of each timer of a {@link FireTimer}.

@@ -136,6 +136,8 @@ import io.borough.impl.message.StorageMessages.CompactRequest;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.OldestTimers;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.PartitionsPage;
 import io.borough.impl.message.StorageMessages.PartitionsRequest;
 import io.borough.impl.message.StorageMessages.PropertyReply;
@@ -258,6 +260,8 @@ public enum MessageType {
   TIMER_FIRED(86, TimerFired.class, null, Sender.SELF),
   DUE_TIMERS_REQUEST(87, DueTimersRequest.class, Service.STORAGE, Sender.SELF),
   DUE_TIMERS(88, DueTimers.class, null, Sender.SELF),
+  OLDEST_TIMERS_REQUEST(252, OldestTimersRequest.class, Service.STORAGE, Sender.SELF),
+  OLDEST_TIMERS(253, OldestTimers.class, null, Sender.SELF),
   STORED_TIMER_REQUEST(89, StoredTimerRequest.class, Service.STORAGE, Sender.SELF),
   TIMERS_REQUEST(90, TimersRequest.class, Service.RAFT, Sender.CLUSTER),
   PARTITIONS_REQUEST(91, PartitionsRequest.class, Service.RAFT, Sender.CLUSTER),

@@ -311,6 +311,23 @@ public sealed interface StorageMessages extends RecordMessage {
   record DueTimers(List<DueTimer> timers, DueTimer next, List<TimerRange> added, long missedMs)
       implements StorageMessages {}
 
+  /**
+   * Asks for the oldest due timers of some partitions, wherever they lie among those of the shard; answered with
+   * {@link OldestTimers}.
+   *
+   * @param limit the most timers of each partition
+   */
+  record OldestTimersRequest(ShardId shard, List<String> partitions, long upToMs, int limit)
+      implements StorageMessages {}
+
+  /**
+   * The oldest due timers of the first partitions of a request, one at least.
+   *
+   * @param timers in their order within each partition; none of a partition that has too many timers to go through
+   * @param partitions how many partitions were read
+   */
+  record OldestTimers(List<DueTimer> timers, int partitions) implements StorageMessages {}
+
   /** The timers of one partition from one to another, both included. */
   record TimerRange(DueTimer first, DueTimer last) {
     /** Returns the smallest range that has this one and another. */

@@ -4,6 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.actor.admission.RequestLimit;
@@ -34,6 +35,7 @@ public final class RequestSlots {
   private final RequestLimit.Count taken;
   private final AtomicInteger timers = new AtomicInteger(); // the slots among these that timers have
   private final AtomicInteger contenders = new AtomicInteger(); // on their way to the context without a slot
+  private final AtomicInteger backlog = new AtomicInteger(); // the timers' slots that a backlog has
   private final Set<Queue> crowded = new LinkedHashSet<>(); // whose queue is long, or has been
   private final Set<Queue> busy = new LinkedHashSet<>(); // that have a queue, or have had one
   /** The requests that have a slot. Only assertions fill this set. */
@@ -80,13 +82,20 @@ public final class RequestSlots {
   }
 
   private boolean exceedsTimers(TurnRequest request) {
-    return request.trigger() != null && timers.get() >= Math.max(1, slots / 2);
+    return request.trigger() != null && timers.get() >= Math.max(1, slots / 2)
+        || isOfBacklog(request) && backlog.get() >= Math.max(1, slots / 4);
+  }
+
+  /** A backlog of timers leaves half of the triggers' slots to new timers, messages and tasks. */
+  private static boolean isOfBacklog(TurnRequest request) {
+    return request.inbound().message() instanceof FireTimer batch && batch.ofBacklog();
   }
 
   private boolean took(TurnRequest request) {
     assert holders.add(request.inbound()) || broken("a request takes a second slot");
     if (request.trigger() != null) {
       timers.incrementAndGet();
+      backlog.addAndGet(isOfBacklog(request) ? 1 : 0);
     }
     return true;
   }
@@ -150,6 +159,7 @@ public final class RequestSlots {
     taken.release();
     if (request.trigger() != null) {
       timers.decrementAndGet();
+      backlog.addAndGet(isOfBacklog(request) ? -1 : 0);
     }
     assert taken.get() >= 0 && timers.get() >= 0 || broken("more slots are freed than were taken");
   }

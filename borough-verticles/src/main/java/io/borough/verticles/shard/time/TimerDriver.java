@@ -6,11 +6,14 @@ import io.borough.Timer;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.invariant.OwnerThread;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.OldestTimers;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -21,6 +24,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Makes the timers of the shards that this node leads run their turns when they are due. Their time is that of the
@@ -29,19 +33,24 @@ import java.util.Map;
  * <p>A partition has one batch of timers open, its oldest, and {@link DueTimerQueue} has the partitions take turns. So
  * a partition whose timers do not end takes one place, however many it has.
  *
- * <p>Paced, so that requests go on while millions of timers are due after a night without a cluster: a shard begins at
- * most {@link #ROUND_BATCHES} batches in {@link #ROUND_MS}. While no partition has to wait for that, the batches share
- * {@link #ROUND_FOLLOWERS} further timers, which are cheaper because they are pipelined. A batch that was refused, for
- * example because its node has no actors yet, comes again after {@link #AGAIN_MS}; such batches leave half of a round
- * to the others. What a turn has done is stored with its timer, not here: this class may forget everything at any time.
+ * <p>The open batches are bounded, and not their rate: see {@link BatchPlaces}. The shards of a node share
+ * {@link #PLACES} for their oldest timers, and as many for the new timers that a {@link PresentCursor} finds beside a
+ * backlog. While few partitions have due timers, their batches are long, which is cheaper because they are pipelined.
  *
- * <p>Thread: the event loop. Bounds for each shard: those of its queue, and one read.
+ * <p>A shard looks for new timers once in {@link #ROUND_MS}. A batch that was refused, for example because its node has
+ * no actors yet, comes again after {@link #AGAIN_MS}; at most {@link #ROUND_REFUSALS} such batches are refused again in
+ * a round. What a turn has done is stored with its timer, not here: this class may forget everything at any time.
+ *
+ * <p>Thread: the event loop. Bounds for each shard: those of its queue and its cursor, and one read.
  */
 public final class TimerDriver {
-  static final int ROUND_BATCHES = 64;
-  static final int ROUND_FOLLOWERS = 192;
-  static final long ROUND_MS = 128; // 500 batches and 2,000 timers a second; other writes have the rest of the log
+  static final int PLACES = 128; // enough to fill the entries of the logs; a caller waits behind so many turns
+  static final int SHARED_TIMERS = 512; // of the batches that a shard has open for its oldest timers
+  static final int BATCH_TIMERS = 256; // the turns of one pipeline
+  static final int ROUND_REFUSALS = 32;
+  static final long ROUND_MS = 128;
   static final long AGAIN_MS = 1_000;
+  private static final int LEAST_PLACES = 8; // of a shard
   private static final long READ_MS = 10_000;
   private static final long FIRE_MS = 60_000; // to wait for other turns of the partition, and to run for 30 s
 
@@ -63,6 +72,7 @@ public final class TimerDriver {
   private final Services services;
   private final DueAlarm<LedShard> alarm;
   private final Map<LedShard, ShardTimers> shards = new LinkedHashMap<>(); // whose timers are due
+  private final long maxBytes; // of the queues of these shards
   private final TimerStats stats;
   private final OwnerThread owner = new OwnerThread();
 
@@ -72,6 +82,11 @@ public final class TimerDriver {
    * @param pollMs the time between two calls of {@link #poll}
    */
   public TimerDriver(Scheduler timer, Services services, long pollMs, Ticker ticker) {
+    this(timer, services, pollMs, ticker, MemoryPlan.ofJvm());
+  }
+
+  TimerDriver(Scheduler timer, Services services, long pollMs, Ticker ticker, MemoryPlan memory) {
+    this.maxBytes = memory.dueTimerBytes();
     this.timer = timer;
     this.services = services;
     this.alarm = new DueAlarm<>(timer, pollMs);
@@ -117,12 +132,15 @@ public final class TimerDriver {
   private final class ShardTimers {
     private final LedShard shard;
     private final DueTimerQueue queue;
-    private final int roundBatches = Probes.limit("the batches of timers in a round", ROUND_BATCHES, 4);
-    private final int roundFollowers = Probes.limit("the further timers in a round", ROUND_FOLLOWERS, 2);
-    private int batches; // that may still begin in this round
-    private int followers; // the timers that these batches may have behind their first ones
+    private final PresentCursor present;
+    private final BatchPlaces ofOldest = new BatchPlaces();
+    private final BatchPlaces ofPromoted = new BatchPlaces();
+    private final int batchTimers = Probes.limit("the timers of a batch", BATCH_TIMERS, 2);
+    private int places; // of each kind, in this round
+    private boolean awaitsPlace;
     private boolean frontIsDue; // new timers have not been looked for in this round
     private boolean frontWasLast;
+    private int presentReads; // in a row
     private boolean reading;
     private boolean readFailed; // in this round
     private boolean over;
@@ -130,12 +148,14 @@ public final class TimerDriver {
     ShardTimers(LedShard shard) {
       this.shard = shard;
       this.queue = new DueTimerQueue(shard.shard());
+      this.present = new PresentCursor(shard.shard(), queue);
     }
 
     void beginRound() {
-      batches = roundBatches;
-      followers = roundFollowers;
-      queue.allowRetries(roundBatches / 2);
+      long sharing = shards.values().stream().filter(each -> !present.isActive() || each.present.isActive()).count();
+      places = Probes.limit("the open batches of timers", Math.max(LEAST_PLACES, PLACES / (int) sharing), 1);
+      queue.limitBytes(maxBytes / shards.size());
+      queue.allowRetries(ROUND_REFUSALS);
       frontIsDue = true;
       readFailed = false;
       timer.after(ROUND_MS, this::endRound);
@@ -149,6 +169,7 @@ public final class TimerDriver {
         shards.remove(shard, this);
         poll(shard);
       } else {
+        present.beginRound();
         beginRound();
       }
     }
@@ -161,16 +182,69 @@ public final class TimerDriver {
       }
       boolean mayBeBehind = shard.mayTimersBeBehind(); // first, because another thread applies the lag
       long nowMs = shard.timersMs();
-      while (batches > 0 && queue.hasReady() && nowMs >= queue.readUpToMs()) {
-        int sharing = Math.max(1, queue.readyForMany());
-        List<DueTimer> batch = queue.take(sharing > batches ? 1 : 1 + followers / sharing);
-        batches--;
-        followers -= batch.size() - 1;
-        fire(batch, nowMs, mayBeBehind);
+      while (nowMs >= queue.readUpToMs()) {
+        if (queue.readyPromoted() > 0 && ofPromoted.taken(nowMs) < places) {
+          fire(queue.takePromoted(DueTimerQueue.PROMOTED_TIMERS), ofPromoted, nowMs, mayBeBehind);
+        } else if (queue.hasReady() && ofOldest.taken(nowMs) < places) {
+          fire(queue.take(batchLimit(queue.readyForMany() + ofOldest.taken(nowMs))), ofOldest, nowMs, mayBeBehind);
+        } else {
+          awaitPlace();
+          break;
+        }
       }
       if (!reading && !readFailed) {
-        read(nextRead(nowMs));
+        readNext(nowMs);
       }
+    }
+
+    /** Goes on when the open batches have freed their places, in case none of them ends before. */
+    private void awaitPlace() {
+      if (!awaitsPlace && (queue.readyPromoted() > 0 || queue.hasReady())) {
+        awaitsPlace = true;
+        timer.after(BatchPlaces.HELD_MS, () -> {
+          awaitsPlace = false;
+          proceed();
+        });
+      }
+    }
+
+    /** Returns the most timers of a batch, when so many partitions have or await a place. */
+    private int batchLimit(int partitions) {
+      return Math.min(batchTimers, SHARED_TIMERS / Math.max(1, Math.min(places, partitions)));
+    }
+
+    /** New timers go first, with the two reads that they need. Then the queue gets a read. */
+    private void readNext(long nowMs) {
+      if (!(presentReads < 2 && readPresent(nowMs) || readQueue(nowMs))) {
+        readPresent(nowMs);
+      }
+    }
+
+    private boolean readPresent(long nowMs) {
+      DueTimersRequest page = present.readPage(nowMs);
+      OldestTimersRequest oldest = page == null ? present.readOldest() : null;
+      if (page == null && oldest == null) {
+        return false;
+      }
+      presentReads++;
+      if (page != null) {
+        this.<DueTimers>read(page, reply -> present.add(page, reply));
+      } else {
+        this.<OldestTimers>read(oldest, reply -> present.add(oldest, reply));
+      }
+      return true;
+    }
+
+    private boolean readQueue(long nowMs) {
+      DueTimersRequest request = nextRead(nowMs);
+      presentReads = 0;
+      if (request != null) {
+        this.<DueTimers>read(request, page -> {
+          queue.add(request, page);
+          present.addReported(request, page);
+        });
+      }
+      return request != null;
     }
 
     /** Returns the next request to the store, or null. The front and the backlogs alternate. */
@@ -182,32 +256,32 @@ public final class TimerDriver {
       return front != null ? front : backlog != null ? backlog : queue.readBacklog();
     }
 
-    private void read(DueTimersRequest request) {
-      if (request == null) {
-        return;
-      }
+    private <R extends WireMessage> void read(WireMessage request, Consumer<R> take) {
       assert !reading || broken("shard " + shard.shard() + " reads its due timers twice at once");
       reading = true;
-      services.<DueTimers>request(request, READ_MS).onComplete(page -> {
+      services.<R>request(request, READ_MS).onComplete(reply -> {
         reading = false;
-        if (page.succeeded()) {
-          queue.add(request, page.result());
+        readFailed = reply.failed();
+        if (reply.succeeded()) {
+          take.accept(reply.result());
           proceed();
-        } else {
-          readFailed = true;
-          queue.failed(request);
+        } else if (request instanceof DueTimersRequest page) {
+          queue.failed(page);
         }
       });
     }
 
-    private void fire(List<DueTimer> batch, long nowMs, boolean mayBeBehind) {
+    private void fire(List<DueTimer> batch, BatchPlaces among, long nowMs, boolean mayBeBehind) {
       assert batch.get(batch.size() - 1).atMs() <= nowMs
           || broken("a timer for " + batch.get(batch.size() - 1).atMs() + " fires at " + nowMs);
-      assert batches >= 0 && followers >= 0
-          || broken("a round is left with " + batches + " batches and " + followers + " further timers");
-      FireTimer due = new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs, mayBeBehind);
+      BatchPlaces.Place place = among.take(nowMs);
+      FireTimer due = new FireTimer(shard.shard(), batch.get(0).partition(), batch, nowMs, mayBeBehind,
+          among == ofOldest && present.isActive());
       services.<TimerFired>request(due, FIRE_MS)
-          .onSuccess(fired -> fired(batch, fired.failures()))
+          .onSuccess(fired -> {
+            place.free();
+            fired(batch, fired.failures());
+          })
           .onFailure(cause -> timer.after(AGAIN_MS, () -> refused(batch)));
     }
 
@@ -218,9 +292,7 @@ public final class TimerDriver {
         if (outcome == TimerFired.NOT_RUN) {
           Probes.reached("a batch leaves a timer for the next one");
           left.add(batch.get(i));
-        } else if (outcome == TimerFired.GONE) { // it had no turn, so that what a drop has left goes quickly
-          followers = Math.min(roundFollowers, followers + 1);
-        } else {
+        } else if (outcome != TimerFired.GONE) {
           stats.ended(shard.shard(), batch.get(i), outcome >= Timer.STUCK_FAILURES);
         }
       }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.HandlerMessages.FireTimer;
 import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.OldestTimers;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.TimerRange;
 import io.borough.impl.wire.WireMessage;
 import io.borough.testing.Trials;
@@ -29,6 +32,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,7 @@ class TimerDriverTest {
 
   private final FakeLedShard shard = new FakeLedShard();
   private final TreeSet<DueTimer> stored = new TreeSet<>();
+  private final Map<String, TreeSet<DueTimer>> everSet = new HashMap<>(); // by partition
   private final Map<String, TimerRange> added = new HashMap<>();
   private final List<DueTimer> ran = new ArrayList<>();
   private long watchedMs = -1;
@@ -47,15 +52,22 @@ class TimerDriverTest {
   private BooleanSupplier losesReply = () -> false;
   private final Map<FireTimer, Promise<TimerFired>> fired = new LinkedHashMap<>();
   private final TreeMap<Long, List<Runnable>> tasks = new TreeMap<>();
-  private final TimerDriver driver = new TimerDriver(
-      (ms, task) -> tasks.computeIfAbsent(shard.nowMs + ms, at -> new ArrayList<>()).add(task), this::ask, LOOK_MS,
-      Ticker.SYSTEM);
+  private TimerDriver driver = driverWithHeap(256 << 20);
+
+  private TimerDriver driverWithHeap(long bytes) {
+    return new TimerDriver((ms, task) -> tasks.computeIfAbsent(shard.nowMs + ms, at -> new ArrayList<>()).add(task),
+        this::ask, LOOK_MS, Ticker.SYSTEM, new MemoryPlan(bytes));
+  }
 
   @SuppressWarnings("unchecked") // as a messenger, whose callers know the reply's class
   private <R extends WireMessage> Future<R> ask(WireMessage message, long timeoutMs) {
     if (message instanceof DueTimersRequest due) {
       DueTimers page = read(due);
       return losesReply.getAsBoolean() ? Future.failedFuture("lost") : (Future<R>) Future.succeededFuture(page);
+    }
+    if (message instanceof OldestTimersRequest request) {
+      return losesReply.getAsBoolean() ? Future.failedFuture("lost")
+          : (Future<R>) Future.succeededFuture(oldest(request));
     }
     Promise<TimerFired> outcome = Promise.promise();
     fired.put((FireTimer) message, outcome);
@@ -75,9 +87,20 @@ class TimerDriverTest {
     return new DueTimers(due, next, ranges, Long.MAX_VALUE);
   }
 
+  private OldestTimers oldest(OldestTimersRequest request) {
+    return new OldestTimers(request.partitions().stream().flatMap(partition -> storedOf(partition)
+        .filter(timer -> timer.atMs() <= request.upToMs()).limit(request.limit())).toList(),
+        request.partitions().size());
+  }
+
+  private Stream<DueTimer> storedOf(String partition) {
+    return everSet.get(partition).stream().filter(stored::contains);
+  }
+
   private void set(String partition, String id, long atMs) {
     DueTimer timer = new DueTimer(partition, Buffer.buffer(id), atMs);
     stored.add(timer);
+    everSet.computeIfAbsent(partition, name -> new TreeSet<>()).add(timer);
     if (atMs <= watchedMs) {
       added.merge(partition, new TimerRange(timer, timer), TimerRange::span);
     }
@@ -86,8 +109,12 @@ class TimerDriverTest {
 
   /** Sets one timer in each of so many partitions. */
   private void set(int count, long atMs) {
+    setEach("p", count, atMs);
+  }
+
+  private void setEach(String prefix, int count, long atMs) {
     for (int i = 0; i < count; i++) {
-      set("p" + i, "t", atMs);
+      set(prefix + i, "t", atMs);
     }
   }
 
@@ -202,30 +229,143 @@ class TimerDriverTest {
 
   /** After a night without a cluster, requests must go on beside the timers that are due. */
   @Test
-  void manyTimersRunInTheirOrderAndAtAPace() {
+  void manyTimersRunInTheirOrderAsFastAsTheyEndWithFewOpenAtOnce() {
     for (int i = 0; i < 10_000; i++) { // more partitions than the driver keeps
       set("p" + i, "t", 1 + i);
     }
     List<DueTimer> oldestFirst = List.copyOf(stored);
     driver.poll(shard);
-    for (int round = 1; !stored.isEmpty(); round++) {
-      succeedForARound();
-      assertThat(ran.size()).isEqualTo(Math.min(10_000, round * TimerDriver.ROUND_BATCHES));
+    while (!open().isEmpty()) {
+      assertThat(open()).hasSizeLessThanOrEqualTo(TimerDriver.PLACES);
+      open().forEach(this::succeed);
     }
-    assertThat(ran).isEqualTo(oldestFirst);
+    assertThat(ran).as("the timers that have run while no time has passed").isEqualTo(oldestFirst);
   }
 
   @Test
-  void theBacklogOfOnePartitionRunsInBatchesInItsOrderAndAtAPace() {
+  void theBacklogOfOnePartitionRunsInLongBatchesInItsOrderAsFastAsTheyEnd() {
     setBacklog("p", 5_000);
     driver.poll(shard);
-    assertThat(open()).singleElement().matches(batch -> batch.timers().size() > TimerDriver.ROUND_FOLLOWERS);
-    for (int round = 1; !stored.isEmpty(); round++) {
-      succeedForARound();
-      assertThat(ran.size())
-          .isEqualTo(Math.min(5_000, round * (TimerDriver.ROUND_BATCHES + TimerDriver.ROUND_FOLLOWERS)));
+    assertThat(open()).singleElement().matches(batch -> batch.timers().size() == TimerDriver.BATCH_TIMERS);
+    while (!open().isEmpty()) {
+      open().forEach(this::succeed);
     }
-    assertThat(ran).isSorted();
+    assertThat(ran).hasSize(5_000).isSorted();
+  }
+
+  /** Lets time pass on a machine that ends one batch in a millisecond, in the order in which they began. */
+  private void work(long ms, Predicate<FireTimer> ends) {
+    for (long i = 0; i < ms; i++) {
+      fired.keySet().stream().filter(ends).findFirst().ifPresent(this::succeedInOrder);
+      pass(1);
+    }
+  }
+
+  private void succeedInOrder(FireTimer batch) {
+    assertThat(batch.timers().stream().filter(stored::contains))
+        .allMatch(timer -> storedOf(batch.partition()).takeWhile(each -> each.isBefore(timer))
+            .allMatch(batch.timers()::contains), "no older timer of its partition is left out");
+    succeed(batch);
+  }
+
+  /** Lets a second pass, in which the batches of a backlog end slowly and all others at once. */
+  private void workForASecond() {
+    for (int i = 0; i < 100; i++) {
+      open().stream().filter(batch -> !batch.ofBacklog()).forEach(this::succeedInOrder);
+      work(10, batch -> true);
+    }
+  }
+
+  @Test
+  void aNewTimerRunsWithinASecondBesideBacklogsOfSeveralInstants() {
+    for (String backlog : List.of("a", "b")) {
+      setEach(backlog, 12_000, shard.nowMs);
+      set("just behind " + backlog, "t", shard.nowMs + 1);
+      driver.poll(shard);
+      workForASecond();
+      assertThat(storedOf("just behind " + backlog)).isEmpty();
+    }
+    set("later", "t", shard.nowMs + 100);
+    set("set in the past", "t", shard.nowMs - 300);
+    workForASecond();
+    assertThat(Stream.concat(storedOf("later"), storedOf("set in the past"))).isEmpty();
+    assertThat(stored).as("the backlogs").hasSizeGreaterThan(DueTimerQueue.MAX_PARTITIONS);
+  }
+
+  @Test
+  void aNewTimerTakesTheOlderOnesOfItsPartitionAlong() {
+    setEach("p", 8_000, shard.nowMs - 60_000);
+    set("other", "old", shard.nowMs - 59_000);
+    set("other", "new", shard.nowMs + 300);
+    driver.poll(shard);
+    workForASecond();
+    assertThat(ran).filteredOn(timer -> timer.partition().equals("other")).extracting(timer -> timer.id().toString())
+        .containsExactly("old", "new");
+  }
+
+  @Test
+  void theTimersOfPartitionsWithLongNamesAreReadOnlyAsFarAsTheHeapAllows() {
+    driver = driverWithHeap(16 << 20);
+    for (int i = 0; i < 1_000; i++) {
+      set("p".repeat(500) + i, "t", 1 + i);
+    }
+    driver.poll(shard);
+    driver.measure(List.of(shard), Long.MAX_VALUE);
+    assertThat(timerMetrics("due").get(0)).isBetween(200L, 300L);
+    while (!open().isEmpty()) {
+      open().forEach(this::succeed);
+    }
+    assertThat(ran).hasSize(1_000);
+  }
+
+  @Test
+  void batchesThatHangFreeTheirPlaces() {
+    setEach("hangs", 3 * TimerDriver.PLACES, shard.nowMs - 60_000);
+    setEach("p", 500, shard.nowMs - 59_000);
+    driver.poll(shard);
+    work(1_000, batch -> !batch.partition().startsWith("hangs"));
+    assertThat(ran).hasSize(500);
+  }
+
+  @Test
+  void aNewTimerPassesMorePartitionsWithoutActorsThanTheDriverKeeps() {
+    set(2 * DueTimerQueue.MAX_PARTITIONS, shard.nowMs);
+    driver.poll(shard);
+    for (int round = 0; round < 40; round++) { // new ones of them too, more than may pass
+      setEach("round " + round + "/", 100, shard.nowMs);
+      refuseForARound();
+    }
+    set("other", "t", shard.nowMs);
+    for (int round = 0; round < 1_000 / TimerDriver.ROUND_MS; round++) {
+      refuseForARound();
+    }
+    assertThat(ran).extracting(DueTimer::partition).containsExactly("other");
+  }
+
+  /** The cursor for new timers skips, promotes and forgets, and none of that may lose a timer or change an order. */
+  @Test
+  void everyTimerRunsInItsPartitionsOrderWhileBurstsComeAndRepliesAreLost() {
+    Trials.run(1, values -> {
+      Random random = values.random();
+      losesReply = () -> random.nextInt(50) == 0;
+      set("hangs", "t", 1);
+      for (int step = 0; step < 20; step++) {
+        long atMs = shard.nowMs + 1 + random.nextInt(100);
+        for (int i = step % 8 == 0 ? 5_000 : 50; i > 0; i--) {
+          set("p" + random.nextInt(8_000), "t" + step, atMs + random.nextInt(1 + step));
+        }
+        driver.poll(shard);
+        open().stream().filter(batch -> random.nextInt(20) == 0 && !batch.partition().equals("hangs"))
+            .forEach(batch -> fired.remove(batch).fail(ErrorCode.OVERLOADED.failure("full")));
+        work(150, batch -> !batch.partition().equals("hangs"));
+      }
+      losesReply = () -> false;
+      for (int round = 0; round < 2_000 && stored.size() > 1; round++) {
+        open().stream().filter(batch -> !batch.partition().equals("hangs")).forEach(this::succeedInOrder);
+        pass(TimerDriver.ROUND_MS);
+      }
+      assertThat(stored).hasSize(1);
+    });
   }
 
   @Test
@@ -247,13 +387,13 @@ class TimerDriverTest {
       setBacklog("p" + i, 20);
     }
     driver.poll(shard);
-    for (int round = 0; round < 40; round++) {
-      succeedForARound();
-    }
+    work(1_500, batch -> true);
     set("other", "t", shard.nowMs);
     for (int round = 0; round < 3; round++) {
-      succeedForARound();
+      pass(TimerDriver.ROUND_MS);
+      open().forEach(this::succeed);
     }
+    assertThat(stored).isNotEmpty();
     assertThat(ran).extracting(DueTimer::partition).contains("other");
   }
 
@@ -294,7 +434,7 @@ class TimerDriverTest {
   void aTimerThatWasReadDoesNotRunEarlyWhenTheClockIsSetBack() {
     shard.lagMs = 60_000L;
     shard.appliedLagMs = 60_000;
-    set(100, shard.nowMs + 60_000);
+    set(2 * TimerDriver.PLACES, shard.nowMs + 60_000);
     driver.poll(shard);
     shard.lagMs = 0L;
     set("other", "t", shard.nowMs);

@@ -9,6 +9,8 @@ import io.borough.impl.message.HandlerMessages.TimerFired;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.message.StorageMessages.DueTimers;
 import io.borough.impl.message.StorageMessages.DueTimersRequest;
+import io.borough.impl.message.StorageMessages.OldestTimers;
+import io.borough.impl.message.StorageMessages.OldestTimersRequest;
 import io.borough.impl.message.StorageMessages.TimerRange;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.wire.WireMessage;
@@ -32,11 +34,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Gives the drivers of expiries and timers random backlogs, which a cluster is too slow to have. Each backlog ends at
- * exactly its driver's pace. No timer is early or lost, whatever is refused, and the metrics of timers are exact.
+ * Gives the drivers of expiries and timers random backlogs, which a cluster is too slow to have. Expiries end at
+ * exactly their driver's pace, and timers as fast as their turns. No timer is early or lost, whatever is refused, and
+ * the metrics of timers are exact.
  */
 public final class DriversWalk {
   private static final long POLL_MS = 250;
+  private static final long TURN_MS = 5; // of a batch, while nothing is disturbed
   private static final long STUCK_MS = Duration.ofMinutes(12).toMillis();
 
   private final Random random;
@@ -64,8 +68,8 @@ public final class DriversWalk {
     DriversWalk walk = new DriversWalk(random);
     walk.poll();
     IntStream.range(0, 4).forEach(walk::expire);
-    walk.paceTimers(1, TimerDriver.ROUND_BATCHES + TimerDriver.ROUND_FOLLOWERS);
-    walk.paceTimers(Integer.MAX_VALUE, TimerDriver.ROUND_BATCHES);
+    walk.runBacklog(1, TimerDriver.BATCH_TIMERS);
+    walk.runBacklog(Integer.MAX_VALUE, TimerDriver.PLACES);
     walk.disturbTimers();
   }
 
@@ -128,14 +132,14 @@ public final class DriversWalk {
     shard.nextTimerMs = stored.first().atMs();
   }
 
-  private void paceTimers(int partitions, int perRound) {
-    int count = random.nextInt(4 * perRound);
+  private void runBacklog(int partitions, int atOnce) {
+    int count = random.nextInt(4 * atOnce);
     int delayMs = random.nextInt(300, 900);
     IntStream.range(0, count).forEach(id -> set("p" + id % partitions, id, shard.nowMs + delayMs));
-    pass(delayMs - 1);
-    for (int left = count; left > -2 * perRound; left -= perRound) {
-      assertThat(stored.size()).as("the timers that a round leaves").isEqualTo(Math.max(0, left));
-      pass(TimerDriver.ROUND_MS);
+    pass(delayMs + 1);
+    for (int left = count; left > -2 * atOnce; left -= atOnce) {
+      assertThat(stored.size()).as("the timers that the ended batches leave").isEqualTo(Math.max(0, left));
+      pass(TURN_MS);
     }
   }
 
@@ -156,7 +160,7 @@ public final class DriversWalk {
           .isEqualTo(List.of((long) stuckMs.size(), ended, Math.max(0, shard.nowMs - shard.nextTimerMs) / 1_000));
     }
     faulty = false;
-    pass(2 * TimerDriver.AGAIN_MS + stored.size() * TimerDriver.ROUND_MS / TimerDriver.ROUND_BATCHES);
+    pass(2 * TimerDriver.AGAIN_MS + 2 * TimerDriver.ROUND_MS + stored.size());
     timers.measure(List.of(shard), Long.MAX_VALUE);
     assertThat(stored).as("the timers that are left").hasSize(1);
     assertThat(valueOf(timers.stats(), "borough.timers.due")).as("the due timers").isBetween(1L, 2L);
@@ -164,7 +168,17 @@ public final class DriversWalk {
 
   @SuppressWarnings("unchecked") // as a messenger, whose callers know the reply's class
   private <R extends WireMessage> Future<R> request(WireMessage message, long timeoutMs) {
-    return (Future<R>) (message instanceof FireTimer batch ? fire(batch) : read((DueTimersRequest) message));
+    return (Future<R>) (message instanceof FireTimer batch ? fire(batch)
+        : message instanceof OldestTimersRequest asked ? oldest(asked) : read((DueTimersRequest) message));
+  }
+
+  private Future<OldestTimers> oldest(OldestTimersRequest request) {
+    int partitions = faulty ? 1 + random.nextInt(request.partitions().size()) : request.partitions().size();
+    OldestTimers oldest = new OldestTimers(request.partitions().stream().limit(partitions).flatMap(partition -> stored
+        .stream().filter(each -> each.partition().equals(partition) && each.atMs() <= request.upToMs())
+        .limit(request.limit())).toList(), partitions);
+    return !faulty ? Future.succeededFuture(oldest) : random.nextInt(30) == 0 ? Future.failedFuture("lost")
+        : Future.future(reply -> after(random.nextInt(20), () -> reply.complete(oldest)));
   }
 
   private Future<DueTimers> read(DueTimersRequest request) {
@@ -193,7 +207,7 @@ public final class DriversWalk {
     busyUntilMs.put(batch.partition(), Long.MAX_VALUE);
     Promise<TimerFired> reply = Promise.promise();
     if (!batch.partition().equals("hangs")) {
-      after(faulty ? random.nextInt(100) : 0, () -> reply.complete(runTurns(batch)));
+      after(faulty ? random.nextInt(100) : TURN_MS, () -> reply.complete(runTurns(batch)));
     }
     return reply.future();
   }
