@@ -251,7 +251,8 @@ final class Activation {
     try {
       actor.deactivate(end.deactivation());
     } catch (Throwable thrown) { // user code; the other actors must go on
-      LOG.warn("the actor of partition {} failed when it was deactivated", partition, thrown);
+      metrics.failureLog()
+          .warn(LOG, false, "the actor of partition {} failed when it was deactivated", partition, thrown);
     }
   }
 }

@@ -49,7 +49,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /**
  * One request while its partition's actor answers it: calls the actor within the request's deadline, and ends the
@@ -476,9 +475,12 @@ final class ActorCall {
       LOG.debug("a turn of partition {} failed: {}", request.message().partition(), cause.getMessage());
       return (BoroughException) cause;
     }
-    boolean isOverload = cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED;
-    LOG.atLevel(isOverload ? Level.DEBUG : Level.WARN).setCause(cause)
-        .log("a turn of partition {} failed; nothing was written", request.message().partition());
+    String text = "a turn of partition {} failed; nothing was written";
+    if (cause instanceof BoroughException known && known.code() == ErrorCode.OVERLOADED) {
+      LOG.debug(text, request.message().partition(), cause);
+    } else {
+      shared.metrics().failureLog().warn(LOG, request.trigger() != null, text, request.message().partition(), cause);
+    }
     return ErrorCode.TURN_FAILED.failure(Failures.messageOf(cause), cause);
   }
 
@@ -557,7 +559,8 @@ final class ActorCall {
   }
 
   private void callCommitHandlers(TurnData data, long revision) {
-    data.committed(revision, cause -> LOG.warn("a commit handler of partition {} failed", data.partition(), cause));
+    data.committed(revision, cause -> shared.metrics().failureLog()
+        .warn(LOG, false, "a commit handler of partition {} failed", data.partition(), cause));
   }
 
   /** Ends a read with the actor's reply or failure. */

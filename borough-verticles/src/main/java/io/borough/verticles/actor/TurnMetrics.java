@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TurnMetrics implements MetricSource {
   private final Ticker ticker;
   private final TriggerFailures triggerFailures;
+  private final ActorFailureLog failureLog;
   private final VersionTroubles versions;
   private final BusyPartitions busy;
   private final MethodMeters methods;
@@ -68,6 +69,7 @@ public final class TurnMetrics implements MetricSource {
   public TurnMetrics(Ticker ticker) {
     this.ticker = ticker;
     this.triggerFailures = new TriggerFailures(ticker);
+    this.failureLog = new ActorFailureLog(ticker);
     this.versions = new VersionTroubles(ticker);
     this.busy = new BusyPartitions(ticker);
     this.methods = new MethodMeters(ticker);
@@ -99,6 +101,10 @@ public final class TurnMetrics implements MetricSource {
 
   public TriggerFailures triggerFailures() {
     return triggerFailures;
+  }
+
+  ActorFailureLog failureLog() {
+    return failureLog;
   }
 
   /** Notes that an actor is called for a turn; to be passed to {@link #ended(Open)} when its future has completed. */

@@ -21,6 +21,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.spi.BlockingFunction;
+import io.borough.impl.text.LogLimiter;
 import io.borough.verticles.actor.TurnMetrics;
 import io.borough.verticles.actor.reply.Refusals;
 import io.borough.verticles.attempt.TaskAttempt;
@@ -35,6 +36,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +57,7 @@ public final class TaskCaller {
   private static final Logger LOG = EscapingLogger.of(TaskCaller.class);
   private static final int MAX_OUTCOME_BYTES = 256 * 1_024; // more than a body and headers; bounds a refusal
 
+  private final LogLimiter unusableLines = new LogLimiter(1, Duration.ofSeconds(1), 20);
   private final TaskRegistry registry;
   private final ClusterClient cluster;
   private final Supplier<Context> functionContext;
@@ -210,7 +213,11 @@ public final class TaskCaller {
     } catch (Throwable thrown) { // user code, such as the getters of a body
       problem = Failures.messageOf(thrown);
     }
-    LOG.warn("the result of task {} of partition {} is unusable: {}", task.key(), task.partition(), problem);
+    long omitted = unusableLines.tryAcquire();
+    if (omitted != LogLimiter.NO_LINE) {
+      LOG.warn("the result of task {} of partition {} is unusable: {}{}", task.key(), task.partition(), problem,
+          omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");
+    }
     return TaskOutcome.ofFailure(attempts, TaskResult.UNUSABLE_RESULT, problem).inheriting(due.input()).toBuffer();
   }
 }

@@ -208,7 +208,7 @@ public final class ShardService implements MetricSource {
     lags = new ClockLagProposer(setup.features());
     expiries = new ExpiryDriver(scheduler, setup.features(), pollMs);
     timers = new TimerDriver(scheduler, new TimerDriver.OwnServices(messenger), pollMs, setup.ticker());
-    outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs);
+    outboxes = new OutboxDriver(messenger, routes, courier, scheduler, eventLoop, pollMs, setup.clock());
     marks = new MarkDriver(messenger, routes, courier, setup.features(), scheduler, pollMs);
     tasks = new TaskDriver(messenger, peers, routes, functions, scheduler, eventLoop, pollMs, setup);
     behind = new LagMetrics(ticker, timers.stats(), outboxes, tasks, clocks);

@@ -38,6 +38,8 @@ import org.rocksdb.RocksIterator;
 final class OutboxQueries {
   /** After so many pointers of the shard, the records of one sender are the shorter way to its due messages. */
   private static final int MAX_POINTERS = 512;
+  /** The bytes at which a page of due messages ends: the replicas copy each message when it is released. */
+  private static final int DUE_BYTES = 8 << 20;
 
   private OutboxQueries() {}
 
@@ -103,10 +105,15 @@ final class OutboxQueries {
       List<DueMessage> due = new ArrayList<>();
       try (RangeIterator range = new RangeIterator(db, first, end, null)) {
         RocksIterator pointers = range.first();
-        for (int passed = 0; due.size() < request.limit() && pointers.isValid(); pointers.next()) {
+        long bytes = 0;
+        for (int passed = 0; due.size() < request.limit() && bytes < DUE_BYTES && pointers.isValid(); pointers.next()) {
           byte[] pointer = pointers.key();
-          DueMessage message = dueMessage(Expiring.MESSAGES.pointedTo(pointer), Expiring.MESSAGES.pointerMs(pointer));
-          if (request.sender() == null || request.sender().equals(message.queue().sender())) {
+          byte[] key = Expiring.MESSAGES.pointedTo(pointer);
+          DueMessage message = dueMessage(key, Expiring.MESSAGES.pointerMs(pointer));
+          if (request.sender() == null) {
+            due.add(message);
+            bytes += Math.max(0, db.get(key, new byte[0])); // the length of the whole value
+          } else if (request.sender().equals(message.queue().sender())) {
             due.add(message);
           } else if (++passed == MAX_POINTERS) {
             return dueOfSender(db, request);

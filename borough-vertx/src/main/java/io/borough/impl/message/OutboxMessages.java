@@ -185,15 +185,27 @@ public sealed interface OutboxMessages extends RecordMessage {
   /**
    * Asks the own store for the delayed messages that are due, the oldest first; answered with {@link DueMessages}.
    *
-   * @param sender null for all senders
+   * @param sender null for all senders; their page also ends at a bound in bytes
    */
   record DueMessagesRequest(ShardId shard, long upToMs, int limit, @Nullable String sender) implements OutboxMessages {}
 
-  /** Has this node, as the leader, queue a sender's messages that are due; answered with {@link DueReleased}. */
-  record ReleaseDue(ShardId shard, String sender) implements OutboxMessages {}
+  /**
+   * Asks this node, as the leader, for a sender's next delayed messages, which the sender's turns then release
+   * themselves; answered with {@link DueReleased}.
+   *
+   * @param room how many due messages the reply may have. If more are due, the leader releases them first
+   * @param ahead how many messages the reply may have that are not due yet
+   */
+  record ReleaseDue(ShardId shard, String sender, int room, int ahead) implements OutboxMessages {}
 
-  /** Tells for how long after the request none of the sender's remaining delayed messages is due. */
-  record DueReleased(long noneDueForMs) implements OutboxMessages {}
+  /**
+   * The delayed messages of a sender that are left, the oldest first.
+   *
+   * @param next all that are due before {@code untilMs}
+   * @param nowMs the time of timers at the request, which is before {@code untilMs}
+   * @param nanos the node's monotonic clock at that time
+   */
+  record DueReleased(List<DueMessage> next, long untilMs, long nowMs, long nanos) implements OutboxMessages {}
 
   /** A delayed message that is due. */
   record DueMessage(QueueName queue, long number, long dueMs) {}

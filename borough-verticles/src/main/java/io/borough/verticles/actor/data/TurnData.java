@@ -34,6 +34,7 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
+import io.borough.impl.message.OutboxMessages.DueMessage;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.DecodedEntries;
 import io.borough.impl.spi.KeyUpdates;
@@ -830,6 +831,16 @@ public final class TurnData extends ReadableData
   /** Returns the delays of the turn's messages, in milliseconds. */
   public LongStream messageDelaysMs() {
     return outbox == null ? LongStream.empty() : outbox.delaysMs();
+  }
+
+  /** Returns how many delayed messages a turn that sends may release, so that its command keeps within the limits. */
+  public int roomForReleases() {
+    return outbox.roomForReleases(calls().limits().maxBatchBytes() / 2 - batch.bytes());
+  }
+
+  /** Has the command of a turn that sends put due delayed messages into their queues, before the turn's messages. */
+  public void release(List<DueMessage> due) {
+    outbox.release(due);
   }
 
   /** Adds the turn's writes to those of former turns. */

@@ -16,7 +16,10 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
+import io.borough.impl.message.OutboxMessages.DueMessage;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.spi.TypedTasks.Callback;
+import io.borough.impl.topology.PartitionHash;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +31,12 @@ import java.util.stream.LongStream;
 
 /** The messages that one turn sends. Its methods throw the coded failures of bad input. Thread: the actor's context. */
 final class TurnOutbox {
+  private static final int MAX_RELEASES = 128; // the replicas copy each message
+  private static final int MAX_RELEASE_BYTES = PartitionHash.MAX_NAME_BYTES + 24;
+
   private final List<Message> messages = new ArrayList<>(1);
   private final Principal principal; // null for nobody
+  private List<Command.Mutation> releases = List.of();
 
   TurnOutbox(Principal principal) {
     this.principal = principal;
@@ -123,6 +130,19 @@ final class TurnOutbox {
     return messages.stream().mapToLong(each -> each.delayMs);
   }
 
+  /** Returns how many releases fit into some bytes, and leave a number to each message and to an answer. */
+  int roomForReleases(long freeBytes) {
+    int numbers = OutboxChange.MAX_MESSAGES - messages.size() - 1;
+    int most = Probes.limit("the delayed messages that a turn releases", MAX_RELEASES, 0);
+    return (int) Math.max(0, Math.min(Math.min(most, numbers), freeBytes / MAX_RELEASE_BYTES));
+  }
+
+  void release(List<DueMessage> due) {
+    releases = due.stream()
+        .<Command.Mutation>map(each -> new OutboxChange.Release(each.queue().receiver(), each.number(), each.dueMs()))
+        .toList();
+  }
+
   private static String checked(String receiver) {
     try {
       return SizeLimits.name(receiver);
@@ -132,7 +152,7 @@ final class TurnOutbox {
   }
 
   /**
-   * Returns a command with the messages behind its mutations.
+   * Returns a command with the releases and the messages behind its mutations.
    *
    * @param capacity how many messages the partition's outbox may have afterwards
    * @param salt see {@link StoredMessage}
@@ -143,6 +163,7 @@ final class TurnOutbox {
     List<Command.Mutation> sends = messages.stream().<Command.Mutation>map(each -> new OutboxChange.Send(each.receiver,
         new StoredMessage(each.payload, each.onRefusal, null, salt, principal,
             turn == null ? null : each.causeIn(turn, counts), each.question).toBuffer(), each.delayMs)).toList();
-    return command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition()).withLast(sends);
+    Command fitting = command.with(new OutboxCondition.HoldsAtMost(capacity - sends.size()).toCondition());
+    return (releases.isEmpty() ? fitting : fitting.withLast(releases)).withLast(sends);
   }
 }

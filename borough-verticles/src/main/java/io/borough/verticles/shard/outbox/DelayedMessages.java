@@ -7,13 +7,18 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.message.OutboxMessages.DueMessage;
 import io.borough.impl.message.OutboxMessages.DueMessages;
 import io.borough.impl.message.OutboxMessages.DueMessagesRequest;
+import io.borough.impl.message.OutboxMessages.DueReleased;
+import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.ShardId;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.time.DueAlarm;
 import io.borough.verticles.statemachine.ShardStore;
 import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +30,11 @@ import java.util.Map;
  * <p>Thread: the event loop. Bounds: one round of writes.
  */
 final class DelayedMessages {
-  private static final int ROUND = 128; // the replicas copy each message
-  private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next message
+  private static final int ROUND = OutboxChange.MAX_MESSAGES; // the store ends a page of large messages sooner
+  private static final int SENDER_ROUND = 128; // of any size, and the replicas copy each message
+  private static final int WRITE_BYTES = 48 << 10; // fits into the smallest entry that the options allow
+  private static final int RELEASE_BYTES = 24; // of a mutation, besides the receiver's name
+  private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next messages
 
   private final int round = Probes.limit("the delayed messages of a round", ROUND, 1);
   private final LedTerm led;
@@ -64,22 +72,29 @@ final class DelayedMessages {
   }
 
   /**
-   * Releases all messages of one sender that are due at a time. A round of {@link #poll} may run meanwhile: both
-   * release the oldest first, and a second release of a message does nothing.
+   * Answers a sender's request. A round of {@link #poll} may run meanwhile, and beside the sender's turns: all release
+   * the oldest first, and a second release of a message does nothing.
    *
-   * @return for how many milliseconds after that time no other message of the sender is due
+   * @param nanos the node's monotonic clock at the time {@code nowMs}
    */
-  Future<Long> releaseOf(String sender, long nowMs) {
-    long nextMs = led.store().nextMessageMs();
-    if (nextMs > nowMs + LOOK_AHEAD_MS) {
-      return Future.succeededFuture(LOOK_AHEAD_MS);
+  Future<DueReleased> nextOf(ReleaseDue request, long nowMs, long nanos) {
+    long endMs = nowMs + LOOK_AHEAD_MS;
+    if (led.store().nextMessageMs() >= endMs) {
+      return Future.succeededFuture(new DueReleased(List.of(), endMs, nowMs, nanos));
     }
-    return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), nowMs + LOOK_AHEAD_MS, round, sender))
+    int limit = Math.max(Math.min(round, SENDER_ROUND), request.ahead());
+    return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), endMs - 1, limit, request.sender()))
         .map(DueMessages::messages).compose(next -> {
-          List<DueMessage> due = next.stream().filter(each -> each.dueMs() <= nowMs).toList();
-          Probes.reached("a turn waits for the release of its delayed messages", !due.isEmpty());
-          return due.isEmpty() ? Future.succeededFuture(next.isEmpty() ? LOOK_AHEAD_MS : next.get(0).dueMs() - nowMs)
-              : Future.all(release(due, nowMs)).compose(released -> releaseOf(sender, nowMs));
+          List<DueMessage> due = next.stream().takeWhile(each -> each.dueMs() <= nowMs).toList();
+          if (due.size() > request.room() || due.size() == limit) {
+            Probes.reached("a turn waits for the release of its delayed messages");
+            return Future.all(release(due.subList(0, Math.min(SENDER_ROUND, due.size())), nowMs))
+                .compose(released -> nextOf(request, nowMs, nanos));
+          }
+          int end = Math.min(limit - 1, due.size() + request.ahead()); // the first message that is left out
+          long untilMs = end < next.size() ? next.get(end).dueMs() : endMs;
+          return Future.succeededFuture(new DueReleased(
+              next.stream().takeWhile(each -> each.dueMs() < untilMs).toList(), untilMs, nowMs, nanos));
         });
   }
 
@@ -87,8 +102,15 @@ final class DelayedMessages {
   private List<Future<Void>> release(List<DueMessage> due, long nowMs) {
     assert due.stream().allMatch(each -> each.dueMs() <= nowMs) || broken("a delayed message is released early");
     Map<String, List<Command.Mutation>> bySender = new LinkedHashMap<>();
-    due.forEach(each -> bySender.computeIfAbsent(each.queue().sender(), sender -> new ArrayList<>())
-        .add(new OutboxChange.Release(each.queue().receiver(), each.number(), each.dueMs())));
+    Map<String, Integer> bytes = new HashMap<>();
+    for (DueMessage each : due) {
+      QueueName queue = each.queue();
+      OutboxChange release = new OutboxChange.Release(queue.receiver(), each.number(), each.dueMs());
+      int size = RELEASE_BYTES + queue.receiver().getBytes(StandardCharsets.UTF_8).length;
+      if (bytes.merge(queue.sender(), size, Integer::sum) <= WRITE_BYTES) { // the others are left to the next round
+        bySender.computeIfAbsent(queue.sender(), sender -> new ArrayList<>()).add(release);
+      }
+    }
     return bySender.entrySet().stream().map(sender -> led.write(sender.getKey(), sender.getValue())).toList();
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.shard.outbox;
 
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
 import io.borough.impl.message.OutboxMessages.DueReleased;
@@ -17,6 +18,7 @@ import io.borough.verticles.shard.term.LedTerm.LateResults;
 import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.statemachine.OutboxTotals;
 import io.borough.verticles.statemachine.ShardStore;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -28,14 +30,16 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
   private final RoutingTable routes;
   private final Courier courier;
   private final Executor eventLoop;
+  private final NodeClock clock;
   private final OutboxMetrics metrics = new OutboxMetrics();
 
   public OutboxDriver(Messenger messenger, RoutingTable routes, Courier courier, Scheduler scheduler,
-      Executor eventLoop, long pollMs) {
+      Executor eventLoop, long pollMs, NodeClock clock) {
     super(messenger, scheduler, pollMs);
     this.routes = routes;
     this.courier = courier;
     this.eventLoop = eventLoop;
+    this.clock = clock;
   }
 
   @Override
@@ -44,7 +48,7 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
   }
 
   /**
-   * Queues the delayed messages of one sender that are due, ahead of other senders'.
+   * Tells a sender its next delayed messages. Releases the due ones, ahead of other senders', if they are many.
    *
    * @param replica null when the request has been refused
    */
@@ -52,7 +56,7 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
     if (replica == null) {
       return;
     } else if (replica.store().nextMessageMs() == ShardStore.NEVER) {
-      request.reply(new DueReleased(Integer.MAX_VALUE));
+      request.reply(new DueReleased(List.of(), Integer.MAX_VALUE, 0, clock.nanos()));
       return;
     }
     long term = replica.servingTerm();
@@ -61,8 +65,8 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
       return;
     }
     LedTerm led = ledTerm(replica, term, LateResults.DELIVERED);
-    new DelayedMessages(led).releaseOf(request.message().sender(), led.timersMs())
-        .onComplete(ms -> request.reply(new DueReleased(ms)), cause -> request.fail(Failures.of(cause)));
+    new DelayedMessages(led).nextOf(request.message(), led.timersMs(), clock.nanos())
+        .onComplete(request::reply, cause -> request.fail(Failures.of(cause)));
   }
 
   /** Measures what the outboxes of the shards that this node leads hold. */

@@ -2,7 +2,9 @@ package io.borough.verticles.shard.outbox;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
+import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.OutboxMessages.Queues;
 import io.borough.impl.message.OutboxMessages.QueuesRequest;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
@@ -14,7 +16,8 @@ import java.util.List;
 
 /**
  * Finds the queues that have messages and are not active: those of former terms, those whose pause has ended, and those
- * for which there was no capacity. So a backlog of any size costs no memory.
+ * for which there was no capacity. So a backlog of any size costs no memory. A retry may also wait for
+ * its receiver: see {@link FailingReceivers}.
  *
  * <p>Thread: the event loop. Bounds: one read.
  */
@@ -27,6 +30,7 @@ final class QueueSweep {
   private final LedTerm led;
   private final ActiveQueues active;
   private final Runnable found;
+  private final FailingReceivers failing = new FailingReceivers();
   private long dueMs = Long.MIN_VALUE; // when the next pause ends, by the time of timers
   private boolean missed; // a queue has found no capacity
   private long leftAtBegin;
@@ -56,6 +60,13 @@ final class QueueSweep {
     dueMs = Math.min(dueMs, pausedUntilMs);
   }
 
+  /** Notes the outcome of a delivery, by which the retries to its receiver are paused or go on. */
+  void delivered(String receiver, List<QueuedMessage> messages, Delivered outcome) {
+    if (failing.delivered(receiver, messages, outcome)) {
+      at(Long.MIN_VALUE);
+    }
+  }
+
   /** Begins a sweep if one may find something. */
   void poll() {
     if (sweeping || led.timersMs() < dueMs && !(missed && active.left() > leftAtBegin)) {
@@ -79,15 +90,19 @@ final class QueueSweep {
     assert sweeping || broken("two sweeps have overlapped");
     long nowMs = led.timersMs();
     for (WaitingQueue queue : page) {
-      if (queue.pausedUntilMs() > nowMs) {
+      if (!active.contains(queue.name()) && failing.holdsBack(queue, nowMs)) {
+        at(Math.max(queue.pausedUntilMs(), nowMs + FailingReceivers.PAUSE_MS));
+      } else if (queue.pausedUntilMs() > nowMs) {
         at(queue.pausedUntilMs());
       } else {
         missed |= !active.add(queue.name());
       }
     }
-    assert page.stream().allMatch(queue -> queue.pausedUntilMs() > nowMs ? dueMs <= queue.pausedUntilMs()
-        : missed || active.contains(queue.name())) || broken("a sweep passes a queue that no later sweep is due for");
+    assert page.stream().allMatch(queue -> queue.pausedUntilMs() <= nowMs && (missed || active.contains(queue.name()))
+        || queue.pausedUntilMs() != 0 && dueMs <= Math.max(queue.pausedUntilMs(), nowMs + FailingReceivers.PAUSE_MS))
+        || broken("a sweep passes a queue that no later sweep is due for");
     if (page.size() < pageQueues) {
+      failing.takeProbes(nowMs).forEach(queue -> missed |= !active.add(queue));
       sweeping = false;
       first = false;
     } else {

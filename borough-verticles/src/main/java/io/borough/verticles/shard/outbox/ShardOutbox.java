@@ -167,6 +167,7 @@ final class ShardOutbox implements TermDriver.Work {
       freeBytes += bytes;
       Delivered outcome = done.succeeded() ? done.result() : new Delivered(List.of(), List.of());
       metrics.delivered(outcome);
+      sweep.delivered(receiver.name(), messages, outcome);
       if (receiver.endDelivery(messages, outcome, outcomes::add)) {
         active.release(receiver);
       } else {

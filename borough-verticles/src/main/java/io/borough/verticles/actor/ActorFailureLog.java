@@ -1,0 +1,35 @@
+package io.borough.verticles.actor;
+
+import io.borough.impl.async.Ticker;
+import io.borough.impl.text.LogLimiter;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Logs what the code of a node's actors throws, at a limited rate. The lines above the limit have the level
+ * {@code DEBUG}, and the next warning counts them. Timers, messages and tasks fail again by themselves, so they have a
+ * lower limit of their own, and hide no failure of a request.
+ *
+ * <p>Thread: any.
+ */
+final class ActorFailureLog {
+  private final LogLimiter ofTriggers = new LogLimiter(1, Duration.ofSeconds(1), 20);
+  private final LogLimiter ofOthers = new LogLimiter(10, Duration.ofSeconds(1), 20);
+  private final Ticker ticker;
+
+  ActorFailureLog(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /**
+   * Logs a failure with its stack.
+   *
+   * @param text has one placeholder, for the partition
+   */
+  void warn(Logger log, boolean ofTrigger, String text, String partition, Throwable cause) {
+    long omitted = (ofTrigger ? ofTriggers : ofOthers).tryAcquire(ticker.nanos());
+    log.atLevel(omitted == LogLimiter.NO_LINE ? Level.DEBUG : Level.WARN).setCause(cause)
+        .log(omitted > 0 ? text + " (" + omitted + " such lines were omitted)" : text, partition);
+  }
+}
