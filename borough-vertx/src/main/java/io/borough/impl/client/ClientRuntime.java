@@ -135,6 +135,7 @@ public final class ClientRuntime {
 
   private void begin(
       Vertx vertx, FrameMessenger messenger, Membership membership, RoutingTable routes, MessageStreams streams) {
+    messenger.assertRules();
     messenger.onLateReply((from, reply) -> releaseLate(messenger, from, reply));
     RequestRouter router = new RequestRouter(vertx, messenger, membership, routes,
         options.getStream().getMaxPendingCalls());

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
  * may be called from a task. The returned futures complete outside of every node, also when the life ends first.
  */
 public final class SimulatedNode {
+  private static final Pattern MISADDRESSED = Pattern.compile(
+      "must wait for its reply|has no reply|never sent from one node|only from a data node|leads the system shard");
+
   private final SimulatedCluster cluster;
   private final World world;
   private final String name;
@@ -92,12 +96,20 @@ public final class SimulatedNode {
     Future<Void> end = ended.future();
     started = call(node -> (isClient() ? node.start() : node.start(() -> cluster.deploy(this)))
         .onSuccess(up -> trace("is up"))
+        .onSuccess(up -> messenger().refusals().onRefusal(this::refused))
         .onFailure(cause -> {
           hasLeft |= Failures.of(cause).code() == ErrorCode.NODE_LEFT;
           world.trace().note(name, cause.toString());
           exit("has not started: " + Failures.of(cause).code());
         }), ErrorCode.STOPPED).recover(cause -> end.compose(over -> Future.failedFuture(cause)));
     return started;
+  }
+
+  /** A sender may be of another cluster for a while, but a message of the wrong kind is always a bug. */
+  private void refused(String sender, String why) {
+    if (why != null && MISADDRESSED.matcher(why).find()) {
+      world.fail(new AssertionError(name + " has refused a message of " + sender + ": " + why));
+    }
   }
 
   /** Ends the life between two tasks. The seed says whether its connections are reset, or only fall silent. */

@@ -13,6 +13,7 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ final class ShardSnapshot extends ShardSource {
   private long revision;
   private String partition; // of the next entries
   private boolean awaitsReader; // whether the scan has more pages after one that is not delivered yet
+  private Future<?> keptOpen = Future.succeededFuture(); // the last call of keepOpen
 
   /**
    * Creates a scan that has not begun.
@@ -84,10 +86,10 @@ final class ShardSnapshot extends ShardSource {
     }
   }
 
-  /** Resets the scan's idle time while its page waits for the reader. */
+  /** Resets the scan's idle time while its page waits for the reader. The next page tells of a scan that is lost. */
   void keepOpen() {
-    if (awaitsReader && !isStopped()) {
-      node.messenger().send(holder, new ScanNext(scanId, Buffer.buffer(0)));
+    if (awaitsReader && !isStopped() && keptOpen.isComplete()) {
+      keptOpen = node.messenger().request(holder, new ScanNext(scanId, Buffer.buffer(0)), PAGE_TIMEOUT_MS);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.borough.impl.transport.peer;
 
+import static io.borough.impl.invariant.Invariants.broken;
+
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
@@ -57,6 +59,7 @@ public final class FrameMessenger implements Messenger {
   private final PeerConnections connections;
   private final Map<Service, ServiceInbox> inboxes = new EnumMap<>(Service.class);
   private volatile boolean stopped;
+  private volatile boolean keepsRules; // false only for a messenger that is not a node's
   private Future<Void> closing; // guarded by this
 
   private FrameMessenger(Vertx vertx, Carrier carrier, String clusterId, StreamOptions options,
@@ -230,6 +233,9 @@ public final class FrameMessenger implements Messenger {
 
   @Override
   public void send(BusId to, WireMessage message) {
+    assert !keepsRules || MessageType.of(message).mayBeOneWay()
+        || MessageType.of(message).sender() == MessageType.Sender.SELF && to.equals(busId)
+        || broken(MessageType.of(message) + " is sent one way, which another node refuses");
     if (stopped) {
       return; // one-way messages are sent at most once, and a stopped node sends none
     }
@@ -297,6 +303,11 @@ public final class FrameMessenger implements Messenger {
    */
   public void onLateReply(BiConsumer<BusId, WireMessage> handler) {
     pending.onLateReply(handler);
+  }
+
+  /** Makes it a broken invariant to send a message one way that other nodes take only as a call, even to this node. */
+  public void assertRules() {
+    keepsRules = true;
   }
 
   /**
