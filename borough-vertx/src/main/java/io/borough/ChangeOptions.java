@@ -8,6 +8,7 @@ package io.borough;
 public final class ChangeOptions {
   private ChangeCursor after;
   private boolean snapshot;
+  private boolean interleaved;
   private boolean startOver;
   private KeyRange range = KeyRange.all();
   private boolean values = true;
@@ -24,6 +25,7 @@ public final class ChangeOptions {
   public ChangeOptions(ChangeOptions other) {
     after = other.after;
     snapshot = other.snapshot;
+    interleaved = other.interleaved;
     startOver = other.startOver;
     range = other.range;
     values = other.values;
@@ -64,6 +66,27 @@ public final class ChangeOptions {
     return this;
   }
 
+  /** {@return whether a snapshot has changes among its entries} */
+  public boolean isInterleaved() {
+    return interleaved;
+  }
+
+  /**
+   * Lets each snapshot of the feed have changes among its entries, so that it ends at any size, under any writes that
+   * the reader can follow. It also continues when a node dies or the reader pauses. Use it to keep a copy.
+   *
+   * <p>The entries are then read a page at a time, and each is current at its place in the feed. The changes since the
+   * first page come between them: whole, in order, and also for keys that are unread. So an entry may repeat a put, and
+   * only at {@link Change.Kind#SNAPSHOT_END} is the copy complete. An entry has no {@linkplain Change#time() time}.
+   *
+   * @param interleaved false, the default, reads each shard as it was at one moment
+   * @return this
+   */
+  public ChangeOptions setInterleaved(boolean interleaved) {
+    this.interleaved = interleaved;
+    return this;
+  }
+
   /** {@return whether a feed that has lost its history starts over with a snapshot} */
   public boolean isStartOver() {
     return startOver;
@@ -71,7 +94,8 @@ public final class ChangeOptions {
 
   /**
    * Makes a feed start over with a snapshot where it would fail with {@code COMPACTED}. A feed over a prefix starts
-   * over for all partitions, also when only one shard has lost the history.
+   * over for all partitions, also when only one shard has lost the history. If the feed has lost it between a snapshot
+   * and catching up, the next snapshot is {@linkplain #setInterleaved interleaved}.
    *
    * @param startOver false by default
    * @return this

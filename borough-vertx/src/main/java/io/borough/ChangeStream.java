@@ -12,11 +12,12 @@ import io.vertx.core.streams.ReadStream;
  * other shards have while one is unavailable. For the same reason the changes of a shard whose entries are complete may
  * come before {@link Change.Kind#SNAPSHOT_END}. A snapshot begins again with another {@link
  * Change.Kind#SNAPSHOT_BEGIN} when its node dies, when the reader takes nothing for {@code storage.scanIdleMs}, and
- * when a shard's entries take more than a day.
+ * when a shard's entries take more than a day, unless it is {@linkplain ChangeOptions#setInterleaved interleaved}.
  *
  * <p>Made by {@link Partition#changes} and {@link Borough#changes}. The feed begins at once, and holds its first
  * changes until {@link #handler} sets a handler or the stream is piped. It reads one page ahead for each shard: 256 KiB
- * or one larger write, and for all shards together about 6 MiB and up to four larger writes. A slow reader falls behind
+ * or one larger write, and for all shards together about 6 MiB and up to four larger writes. During a snapshot it holds
+ * up to 1 MiB more of each shard's changes, and all feeds of a node 8 MiB together. A slow reader falls behind
  * in the history, and costs other nodes no memory.
  *
  * <p>Thread: handlers run on the context on which the feed was made; methods may be called from any thread.

@@ -3,8 +3,10 @@ package io.borough.verticles.storage;
 import io.borough.error.BoroughException;
 import io.borough.error.StorageException;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.message.StorageMessages.ScanPage;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.BusId;
 import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -22,12 +24,13 @@ import org.rocksdb.RocksIterator;
 
 /**
  * One open snapshot of a feed: gives the snapshot's revision, and then the entries of the feed's partitions, as {@link
- * io.borough.impl.message.FeedMessages.FeedSnapshotOpen} says.
+ * FeedSnapshotOpen} says.
  */
 final class FeedSnapshotCursor extends SnapshotCursor {
   private static final int PAGE_ITEMS = 2_048;
   private static final int PAGE_SEEKS = 10_000; // some hundredths of a second when the tables are in memory
 
+  private final FeedSnapshotOpen request;
   private final FeedScope scope;
   private final int pageBytes;
   private final byte[] end; // stored keys, as the following
@@ -38,10 +41,11 @@ final class FeedSnapshotCursor extends SnapshotCursor {
   private boolean named; // whether the reader has the name of that partition
 
   /** Opens a snapshot of the current state of the database; the parameters are those of a {@link ScanCursor}. */
-  FeedSnapshotCursor(GuardedRocksDb database, FeedScope scope, int pageBytes, BusId owner,
+  FeedSnapshotCursor(GuardedRocksDb database, FeedSnapshotOpen request, int pageBytes, BusId owner,
       Function<StorageException, BoroughException> onFailure) {
-    super(database, scope.name(), owner, onFailure);
-    this.scope = scope;
+    super(database, request.scope().name(), owner, onFailure);
+    this.request = request;
+    this.scope = request.scope();
     this.pageBytes = pageBytes;
     this.end = KeyLayout.afterAll(scope.byPrefix() ? KeyLayout.from(scope.lastPoint()) : prefix());
   }
@@ -57,7 +61,7 @@ final class FeedSnapshotCursor extends SnapshotCursor {
       return new ScanPage(id, List.of(), false);
     }
     if (from == null) {
-      from = scope.byPrefix() ? KeyLayout.from(scope.firstPoint()) : prefix();
+      from = firstKey();
       return new ScanPage(id, List.of(new ScanEntry(null, null, revision(db))), false);
     }
     try (RangeIterator range = new RangeIterator(db, from, end, snapshot())) {
@@ -67,6 +71,15 @@ final class FeedSnapshotCursor extends SnapshotCursor {
       from = keys.isValid() ? keys.key() : end;
       return new ScanPage(id, items, !keys.isValid());
     }
+  }
+
+  private byte[] firstKey() {
+    byte[] first = scope.byPrefix() ? KeyLayout.from(scope.firstPoint()) : prefix();
+    if (request.afterPartition() == null || request.afterKey() == null) {
+      return first;
+    }
+    byte[] next = KeyLayout.after(KeyLayout.key(KeyLayout.prefix(request.afterPartition()), request.afterKey()));
+    return Arrays.compareUnsigned(next, first) < 0 ? first : Arrays.compareUnsigned(next, end) < 0 ? next : end;
   }
 
   /** Reads the revision through the snapshot: the store's own may be later, and changes would be missed. */
@@ -80,7 +93,9 @@ final class FeedSnapshotCursor extends SnapshotCursor {
   private List<ScanEntry> items(RocksIterator keys) {
     List<ScanEntry> items = new ArrayList<>();
     long bytes = 0;
-    for (int seeks = 0; keys.isValid() && items.size() < PAGE_ITEMS && bytes < pageBytes && seeks < PAGE_SEEKS;) {
+    int maxItems = Probes.limit("the items of a page of a feed's snapshot", PAGE_ITEMS, 2);
+    int maxSeeks = Probes.limit("the seeks of a page of a feed's snapshot", PAGE_SEEKS, 4);
+    for (int seeks = 0; keys.isValid() && items.size() < maxItems && bytes < pageBytes && seeks < maxSeeks;) {
       byte[] key = keys.key();
       enterPartitionOf(key);
       boolean isPast = Arrays.compareUnsigned(key, wantedTo) >= 0;
@@ -89,17 +104,27 @@ final class FeedSnapshotCursor extends SnapshotCursor {
         seeks++;
         continue;
       }
-      if (!named) {
-        named = true;
-        items.add(new ScanEntry(null, Buffer.buffer(KeyLayout.partition(key)), 0));
-        bytes += partition.length;
-      }
+      bytes += name(key, items);
       ScanEntry entry = entry(key, keys, true, scope.values());
       items.add(entry);
       bytes += bytes(entry);
       keys.next();
     }
+    if (items.isEmpty() && keys.isValid()) { // a reader in ranges continues from here
+      enterPartitionOf(keys.key());
+      name(keys.key(), items);
+    }
     return items;
+  }
+
+  /** Adds the name of a key's partition unless the reader has it, and returns the added bytes. */
+  private int name(byte[] key, List<ScanEntry> items) {
+    if (named) {
+      return 0;
+    }
+    named = true;
+    items.add(new ScanEntry(null, Buffer.buffer(KeyLayout.partition(key)), 0));
+    return partition.length;
   }
 
   private void enterPartitionOf(byte[] key) {

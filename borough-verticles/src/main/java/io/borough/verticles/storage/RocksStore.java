@@ -10,6 +10,7 @@ import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OpenErasure;
 import io.borough.impl.command.WriteId;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.RaftMessages.Digest;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadResult;
@@ -707,8 +708,8 @@ final class RocksStore implements ShardStore {
   }
 
   /** Opens a feed's snapshot of the current state. */
-  FeedSnapshotCursor feedSnapshot(FeedScope scope, int pageBytes, BusId owner) {
-    return onCurrent(current -> new FeedSnapshotCursor(current, scope, pageBytes, owner, e -> failed(current, e)));
+  FeedSnapshotCursor feedSnapshot(FeedSnapshotOpen request, int pageBytes, BusId owner) {
+    return onCurrent(current -> new FeedSnapshotCursor(current, request, pageBytes, owner, e -> failed(current, e)));
   }
 
   /** Returns roughly the bytes of a range, in memory and in files. */

@@ -4,7 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
-import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
@@ -76,8 +76,8 @@ final class ScanRegistry {
   }
 
   /** Opens the snapshot of a feed, which counts as a scan from then on, and reads its first page. */
-  ScanPage open(RocksStore store, FeedScope scope, BusId owner) {
-    return open(() -> store.feedSnapshot(scope, pageBytes, owner));
+  ScanPage open(RocksStore store, FeedSnapshotOpen request, BusId owner) {
+    return open(() -> store.feedSnapshot(request, pageBytes, owner));
   }
 
   /** Frees a scan's place, and returns the scan that was removed to make room on standby. */

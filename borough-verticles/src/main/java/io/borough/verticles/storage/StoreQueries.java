@@ -9,7 +9,6 @@ import io.borough.impl.message.Ack;
 import io.borough.impl.message.ErasureMessages.StoredErasuresRequest;
 import io.borough.impl.message.FeedMessages.FeedHead;
 import io.borough.impl.message.FeedMessages.FeedHeadRequest;
-import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.FeedMessages.RecentWrites;
 import io.borough.impl.message.FeedMessages.RecentWritesRequest;
@@ -274,9 +273,9 @@ final class StoreQueries {
 
   /** Opens the snapshot of a feed and answers with its first page. */
   void openFeedSnapshot(Inbound<FeedSnapshotOpen> inbound) {
-    FeedScope scope = inbound.message().scope();
-    open(inbound, scope.shard(), store -> store.ensureHeld(scope),
-        store -> stores.scans().open(store, scope, inbound.from()));
+    FeedSnapshotOpen request = inbound.message();
+    open(inbound, request.shard(), store -> store.ensureHeld(request.scope()),
+        store -> stores.scans().open(store, request, inbound.from()));
   }
 
   /** Answers with a partition's last writes. */

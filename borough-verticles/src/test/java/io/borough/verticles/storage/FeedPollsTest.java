@@ -23,6 +23,7 @@ import io.borough.impl.message.ChangeReader;
 import io.borough.impl.message.FeedMessages.FeedPage;
 import io.borough.impl.message.FeedMessages.FeedPoll;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.FeedMessages.RecentWrite;
 import io.borough.impl.message.FeedMessages.RecentWritesRequest;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -258,10 +259,26 @@ class FeedPollsTest extends OpenStore {
     assertThat(failureCode(poll(2, 0))).isEqualTo(ErrorCode.COMPACTED);
   }
 
+  private long openSnapshot(FeedScope scope, String afterPartition, Buffer afterKey) {
+    return stores.scans().open(store, new FeedSnapshotOpen(scope, afterPartition, afterKey), new BusId("reader.1"))
+        .scanId();
+  }
+
+  @Test
+  void aSnapshotBeginsAfterAnEntryOfItsFirstPartition() {
+    String lower = nameIn(false);
+    String upper = nameIn(true);
+    apply(0, put(lower, "a", "1"), put(lower, "b", "2"), put(upper, "a", "3"));
+    assertThat(stores.scans().next(new ScanNext(openSnapshot(ALL, lower, bytes("a")), null)).entries())
+        .extracting(ScanEntry::value).containsExactly(bytes(lower), bytes("2"), bytes(upper), bytes("3"));
+    assertThat(stores.scans().next(new ScanNext(openSnapshot(LOWER, upper, bytes("")), null)))
+        .returns(List.of(), ScanPage::entries).returns(true, ScanPage::last);
+  }
+
   @Test
   void aSnapshotThatIsKeptOpenStaysWhereItIs() {
     apply(0, put("p", "k", "v"));
-    long id = stores.scans().open(store, ALL, new BusId("reader.1")).scanId();
+    long id = openSnapshot(ALL, null, null);
     assertThat(stores.scans().next(new ScanNext(id, Buffer.buffer()))).isEqualTo(new ScanPage(id, List.of(), false));
     assertThat(stores.scans().next(new ScanNext(id, null)).entries()).extracting(ScanEntry::value)
         .containsExactly(bytes("p"), bytes("v"));
@@ -282,8 +299,8 @@ class FeedPollsTest extends OpenStore {
     Future<FeedPage> waiting = poll(3, 10_000);
     apply(LogEntry.setArc(FeatureLevel.NEWEST, 100, new Arc(0, Long.MAX_VALUE, 1, List.of(), List.of())));
     assertThat(failureCode(waiting)).isEqualTo(ErrorCode.PARTITION_MOVED);
-    assertThat(stores.scans().next(new ScanNext(stores.scans().open(store, LOWER, new BusId("reader.1")).scanId(),
-        null)).entries()).extracting(ScanEntry::value).containsExactly(bytes(lower), bytes("v"));
+    assertThat(stores.scans().next(new ScanNext(openSnapshot(LOWER, null, null), null)).entries())
+        .extracting(ScanEntry::value).containsExactly(bytes(lower), bytes("v"));
     apply(LogEntry.expire(FeatureLevel.NEWEST, 200, 10));
 
     assertThat(changes(ask(stores.feeds(), new FeedPoll(LOWER, 0, 0, 1 << 16, true, false))))

@@ -165,9 +165,14 @@ public sealed interface FeedMessages extends RecordMessage {
    * Opens a scan of the entries that a feed has in a shard; answered with the first {@link StorageMessages.ScanPage}.
    * That page has one item, whose revision is that of the scan's snapshot. In later pages an item without a key has the
    * name of a partition as its value, and the entries of that partition follow it. The scan cannot seek: a {@link
-   * StorageMessages.ScanNext} with a key gets an empty page, and only keeps the scan open.
+   * StorageMessages.ScanNext} with a key gets an empty page, and only keeps the scan open. A page without entries may
+   * name the partition that the scan has come to.
+   *
+   * @param afterPartition with {@code afterKey} an entry of the scope's first hash, after which the scan begins; or
+   *     null. A node before level 13 ignores both
    */
-  record FeedSnapshotOpen(FeedScope scope) implements FeedMessages, ShardRead {
+  record FeedSnapshotOpen(FeedScope scope, @Added @Nullable String afterPartition, @Added @Nullable Buffer afterKey)
+      implements FeedMessages, ShardRead {
     @Override
     public ShardId shard() {
       return scope.shard();

@@ -3,6 +3,7 @@ package io.borough.impl.view;
 import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.ChangeStream;
+import io.borough.impl.client.feed.SnapshotProgress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -17,25 +18,27 @@ final class ChangeQueue {
 
   private static final int MAX_CHANGES = 2 * MAX_STEP_CHANGES; // the next step is read while one is written
   private static final long MAX_BYTES = 4 << 20;
+  private static final int MIN_ENTRIES = 16;
+  private static final int STEPS_OF_ENTRIES = 3;
 
   private final ChangeStream feed;
   private final ViewScope scope;
   private final Deque<Item> items = new ArrayDeque<>();
   private long bytes;
-  private boolean inSnapshot; // as far as the feed has come
+  private int maxEntries = MIN_ENTRIES; // how many items may wait, if the last is an entry of a snapshot
   private boolean paused;
   private ChangeCursor position;
+  private ChangeCursor newest; // that the feed has had
 
   /** A change that may change rows, or a mark of a snapshot. */
   static final class Item {
     private final Change change;
-    private final boolean ofSnapshot;
-    private ChangeCursor after; // null within a write and within a snapshot
+    private ChangeCursor after; // null within a write
+    private long cursorBytes; // 0 if an earlier item has the same cursor
     private boolean skipped;
 
-    private Item(Change change, boolean ofSnapshot) {
+    private Item(Change change) {
       this.change = change;
-      this.ofSnapshot = ofSnapshot;
     }
 
     Change change() {
@@ -49,11 +52,15 @@ final class ChangeQueue {
 
     /** Returns whether readers may see the rows as they are behind this item. */
     boolean endsWrite() {
-      return after != null || ofSnapshot;
+      return after != null;
     }
 
     boolean isMark() {
       return change.isMark();
+    }
+
+    private boolean isEntry() {
+      return !isMark() && change.time() == null;
     }
 
     boolean isSkipped() {
@@ -65,34 +72,40 @@ final class ChangeQueue {
     }
 
     private long bytes() {
-      return (change.key() == null ? 0 : change.key().length())
+      return cursorBytes + (change.isMark() ? 0 : change.partition().length())
+          + (change.key() == null ? 0 : change.key().length())
           + (change.value() == null ? 0 : change.value().length());
     }
   }
 
-  /** Makes the queue of a feed that begins after a cursor, or with a snapshot if it is null. */
+  /** Makes the queue of a feed that begins after a cursor or a progress, or with a snapshot if it is null. */
   ChangeQueue(ChangeStream feed, ViewScope scope, ChangeCursor position) {
     this.feed = feed;
     this.scope = scope;
     this.position = position;
-    this.inSnapshot = position == null;
   }
 
   /** Takes the event that the feed is delivering. */
   void add(Change change) {
     boolean begins = change.kind() == Change.Kind.SNAPSHOT_BEGIN;
     boolean ends = change.kind() == Change.Kind.SNAPSHOT_END;
-    inSnapshot = begins || inSnapshot && !ends;
     if (begins || ends || scope.includes(change)) {
-      items.add(new Item(change, inSnapshot));
+      items.add(new Item(change));
       bytes += items.getLast().bytes();
     }
-    if (!inSnapshot && change.last()) {
-      if (items.isEmpty()) {
-        position = feed.cursor();
+    if (change.last()) {
+      ChangeCursor cursor = feed.cursor();
+      Item last = items.peekLast();
+      if (last == null) {
+        position = cursor;
       } else {
-        items.getLast().after = feed.cursor();
+        last.after = cursor;
+        if (cursor != newest && last.cursorBytes == 0) { // it has a revision for each shard
+          last.cursorBytes = SnapshotProgress.heldBytes(cursor);
+          bytes += last.cursorBytes;
+        }
       }
+      newest = cursor;
     }
     if (!paused && isFull()) {
       paused = true;
@@ -100,8 +113,12 @@ final class ChangeQueue {
     }
   }
 
+  /**
+   * A build takes entries for a few steps only. Its stored progress is as old as the first item, and the history must
+   * reach back that far after a takeover.
+   */
   private boolean isFull() {
-    return items.size() >= MAX_CHANGES || bytes >= MAX_BYTES;
+    return items.size() >= MAX_CHANGES || bytes >= MAX_BYTES || items.size() >= maxEntries && items.getLast().isEntry();
   }
 
   /**
@@ -126,13 +143,16 @@ final class ChangeQueue {
     return some.subList(0, count);
   }
 
-  /** Returns the position behind the first items; null within a snapshot. */
+  /**
+   * Returns the position behind the first items. Within a write of a build there is none, because the progress before
+   * that write may not have begun its arc.
+   */
   ChangeCursor positionAfter(int count) {
     ChangeCursor after = position;
     Iterator<Item> each = items.iterator();
     for (int i = 0; i < count; i++) {
       Item item = each.next();
-      after = item.endsWrite() ? item.after : after;
+      after = item.endsWrite() ? item.after : after instanceof SnapshotProgress ? null : after;
     }
     return after;
   }
@@ -140,6 +160,7 @@ final class ChangeQueue {
   /** Removes the first items, whose rows are stored. */
   void remove(int count) {
     position = positionAfter(count);
+    maxEntries = Math.max(Math.max(MIN_ENTRIES, STEPS_OF_ENTRIES * count), maxEntries - maxEntries / 8);
     for (int i = 0; i < count; i++) {
       bytes -= items.remove().bytes();
     }

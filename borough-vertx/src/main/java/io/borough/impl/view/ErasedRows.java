@@ -57,7 +57,7 @@ public final class ErasedRows {
     }
     ViewHead next = head.skipping(-skipped, null).without(Stream.of(head.failure(), head.builds().lastSkipped())
         .filter(Objects::nonNull).map(ViewInfo.Failure::partition).filter(partition -> lacksErasure(head, partition))
-        .collect(Collectors.toSet()));
+        .collect(Collectors.toSet())).withProgress(null); // which may name an erased entry
     if (!next.equals(head)) {
       writes.accept(new Mutation.Put(ViewLayout.HEAD, next.encode()));
     }

@@ -14,7 +14,7 @@ import io.borough.impl.async.Deadline;
  */
 final class FollowerWatch {
   private static final long PATIENCE_MS = 2_000;
-  /** A takeover would begin a build again, and a stuck follower pauses between its attempts, so both get longer. */
+  /** A takeover begins a build without progress again, and a stuck follower pauses between its attempts. */
   private static final long LONG_PATIENCE_MS = 6_000;
 
   private enum State {
@@ -47,7 +47,7 @@ final class FollowerWatch {
       lastSignOfLife = signOfLife;
       reset();
     } else if (state() != State.WRITE_DUE && (head.isBuilding() || head.failure() != null)) {
-      expectWriteWithin(LONG_PATIENCE_MS);
+      expectWriteWithin(head.progress() != null && head.failure() == null ? PATIENCE_MS : LONG_PATIENCE_MS);
     } else if (state() == State.ALIVE) {
       feed = probe.watch(head.cursor(), () -> expectWriteWithin(PATIENCE_MS));
     }

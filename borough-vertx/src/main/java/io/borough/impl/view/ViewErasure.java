@@ -117,7 +117,8 @@ final class ViewErasure {
   private Future<Boolean> remove(ViewHead head, List<String> partitions) {
     RowBatch batch = new RowBatch(store, head.written(), host.stepBytes());
     return fill(batch, partitions).compose(all -> {
-      ViewHead next = batch.countedIn(head);
+      // A build begins again: it may have passed the erasure, and the progress may name an erased entry.
+      ViewHead next = batch.countedIn(head).withProgress(null);
       if (!replicasPurged && batch.isEmpty() && next.equals(head)) {
         return waiting("has lost the rows, but is behind, and a replica could still give it the erased changes");
       }

@@ -15,6 +15,8 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.async.Deadline;
+import io.borough.impl.client.feed.SnapshotProgress;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
@@ -103,8 +105,12 @@ final class ViewFollower {
     this.stepBytes = host.stepBytes();
     this.writtenNanos = host.ticker().nanos();
     this.checkedNanos = writtenNanos;
-    ChangeCursor from = fromSnapshot ? null : head.cursor();
-    ChangeOptions options = declared.scope().options().setStartOver(true);
+    ChangeCursor from = fromSnapshot ? null : head.isBuilding() ? head.progress() : head.cursor();
+    if (from != null && head.isBuilding()) {
+      Probes.reached("a view's build continues under another follower");
+      LOG.info("the view " + declared.name() + ", version " + declared.version() + ", continues its build");
+    }
+    ChangeOptions options = declared.scope().options().setInterleaved(true).setStartOver(true);
     this.feed = host.feed(declared.scope(), from == null ? options.setSnapshot(true) : options.setAfter(from));
     this.queue = new ChangeQueue(feed, declared.scope(), from);
     this.busy = true;
@@ -250,8 +256,21 @@ final class ViewFollower {
       return batch.load(rows.stream().filter(Objects::nonNull).map(EntryRows::sourceKey).distinct().toList())
           .compose(loaded -> fill(batch, taken, rows, 0))
           .compose(count -> batch.toBatch().compose(writes -> write(writes,
-              batch.countedIn(head.at(queue.positionAfter(count), host.clock().wallMs())), count)));
+              batch.countedIn(headAt(queue.positionAfter(count))), count)));
     }).andThen(done -> calling = false);
+  }
+
+  /**
+   * Returns the head after a write of rows. A progress names no partition that the view does not follow, because the
+   * erasure of such a partition leaves the view's files alone.
+   */
+  private ViewHead headAt(ChangeCursor position) {
+    if (!head.isBuilding()) {
+      return head.at(position, host.clock().wallMs());
+    }
+    SnapshotProgress progress = position instanceof SnapshotProgress all ? all.naming(head.scope()::includes) : null;
+    return head.stuck(null)
+        .withProgress(progress == null || progress.toString().length() > host.progressBytes() ? null : progress);
   }
 
   /** Calls the function until it fails, or its results are enough for a write. Thread: a worker. */

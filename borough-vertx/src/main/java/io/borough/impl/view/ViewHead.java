@@ -4,6 +4,7 @@ import io.borough.ChangeCursor;
 import io.borough.Entry;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.client.feed.SnapshotProgress;
 import io.borough.info.ViewInfo;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -24,9 +25,10 @@ import java.util.UUID;
  * @param timeMs when the cursor was last stored, or the view was created
  * @param failure null unless the view is stuck
  * @param revision of the stored record; 0 before it is stored
+ * @param progress how far the generation that is being built is; null when a new follower must begin the build again
  */
 record ViewHead(String id, int version, ViewScope scope, String node, Builds builds, ChangeCursor cursor, long timeMs,
-    ViewInfo.Failure failure, long revision) {
+    ViewInfo.Failure failure, long revision, SnapshotProgress progress) {
   /** The generation of rows that do not exist. */
   static final long NONE = 0;
 
@@ -51,6 +53,12 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
     }
   }
 
+  /** Creates a head without progress. */
+  ViewHead(String id, int version, ViewScope scope, String node, Builds builds, ChangeCursor cursor, long timeMs,
+      ViewInfo.Failure failure, long revision) {
+    this(id, version, scope, node, builds, cursor, timeMs, failure, revision, null);
+  }
+
   static ViewHead first(UUID id, ViewDeclaration declared, String node, long nowMs) {
     return new ViewHead(id.toString(), declared.version(), declared.scope(), node,
         new Builds(NONE, 0, NONE), null, nowMs, null, 0);
@@ -58,8 +66,9 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
 
   /** Returns the head with another follower, whose version is at least this one's. */
   ViewHead claimedBy(ViewDeclaration declared, String follower) {
-    return new ViewHead(id, declared.version(), declared.scope(), follower, builds,
-        declared.version() == version ? cursor : null, timeMs, null, revision);
+    boolean continues = declared.version() == version;
+    return new ViewHead(id, declared.version(), declared.scope(), follower, builds, continues ? cursor : null, timeMs,
+        null, revision, continues ? progress : null);
   }
 
   /** Returns the head of a build that begins. Revisions make its generation differ from those of a removed view. */
@@ -76,9 +85,14 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
     return new ViewHead(id, version, scope, node, next, position, nowMs, null, revision);
   }
 
-  /** Returns the head after a write of rows. A build has no position. */
+  /** Returns the head after a write of served rows. */
   ViewHead at(ChangeCursor position, long nowMs) {
-    return new ViewHead(id, version, scope, node, builds, position, position == null ? timeMs : nowMs, null, revision);
+    return new ViewHead(id, version, scope, node, builds, position, nowMs, null, revision);
+  }
+
+  /** Returns the head of a build with another progress, or with none for null. */
+  ViewHead withProgress(SnapshotProgress next) {
+    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, failure, revision, next);
   }
 
   /**
@@ -90,7 +104,7 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
     long skipped = Math.max(0, builds.skipped + difference); // a client of level 10 that follows drops the count
     Builds next = new Builds(builds.served, builds.servedVersion, builds.building, skipped,
         skipped == 0 ? null : last != null ? last : builds.lastSkipped, builds.servedTotals);
-    return new ViewHead(id, version, scope, node, next, cursor, timeMs, failure, revision);
+    return new ViewHead(id, version, scope, node, next, cursor, timeMs, failure, revision, progress);
   }
 
   /** Returns the head without the keys and messages of failures in some partitions. */
@@ -102,11 +116,11 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
   }
 
   ViewHead stuck(ViewInfo.Failure cause) {
-    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, cause, revision);
+    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, cause, revision, progress);
   }
 
   ViewHead stored(long newRevision) {
-    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, failure, newRevision);
+    return new ViewHead(id, version, scope, node, builds, cursor, timeMs, failure, newRevision, progress);
   }
 
   boolean isBuilding() {
@@ -123,6 +137,9 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
         .put("partitions", scope.partitions()).put("start", scope.start()).put("end", scope.end()).put("node", node)
         .put("served", builds.served).put("servedVersion", builds.servedVersion).put("building", builds.building)
         .put("cursor", Objects.toString(cursor, null)).put("timeMs", timeMs);
+    if (progress != null) { // a node before level 13 drops it with each write, and begins the build again
+      json.put("progress", progress.toString());
+    }
     if (failure != null) {
       json.put("failure", jsonOf(failure));
     }
@@ -177,6 +194,7 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
 
   private static ViewHead read(JsonObject json, long revision) {
     String cursor = json.getString("cursor");
+    String progress = json.getString("progress");
     return new ViewHead(json.getString("id"), json.getInteger(TRUE_VERSION_FIELD, json.getInteger("version")),
         new ViewScope(json.getString("partitions"), json.getBuffer("start"), json.getBuffer("end"),
             TotalsShape.fromJson(json.getJsonObject("totals"))),
@@ -185,6 +203,7 @@ record ViewHead(String id, int version, ViewScope scope, String node, Builds bui
             json.getLong("skipped", 0L), failureOf(json.getJsonObject("lastSkipped")),
             TotalsShape.fromJson(json.getJsonObject("servedTotals"))),
         cursor == null ? null : ChangeCursor.parse(cursor), json.getLong("timeMs"),
-        failureOf(json.getJsonObject("failure")), revision);
+        failureOf(json.getJsonObject("failure")), revision,
+        progress == null ? null : SnapshotProgress.parse(progress));
   }
 }

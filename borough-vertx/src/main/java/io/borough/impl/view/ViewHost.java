@@ -29,6 +29,11 @@ public record ViewHost(Function<String, Partition> partitions, BiFunction<String
     return Math.min(MAX_STEP_BYTES, options.getMaxBatchBytes() / 4);
   }
 
+  /** Returns the room in a head for the progress of a build. */
+  long progressBytes() {
+    return Math.min(options.getMaxValueBytes() / 2, options.getMaxBatchBytes() / 8);
+  }
+
   ChangeStream feed(ViewScope scope, ChangeOptions from) {
     return changes.apply(scope.prefix(), from);
   }

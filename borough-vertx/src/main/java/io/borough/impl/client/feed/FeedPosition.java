@@ -1,5 +1,6 @@
 package io.borough.impl.client.feed;
 
+import io.borough.ChangeCursor;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
@@ -12,19 +13,28 @@ import java.util.stream.IntStream;
  */
 final class FeedPosition {
   private final FeedCursor.Origin origin;
+  private final boolean showsProgress;
   private final BitSet rememberedArcs = new BitSet(); // one, and those that were divided from it
   private long[] starts;
   private long[] revisions;
+  private ScanStart[] unread; // null for an arc that is not being read in ranges
   private int[] order; // the arcs by their starts
   private long[] orderedStarts; // shared by the cursors
   private boolean withinSnapshot;
   private boolean known;
-  private FeedCursor cursor; // null when the position has changed since it was made
+  private ChangeCursor cursor; // null when the position has changed since it was made
   private long rememberedRevision;
   private boolean rememberedWithinSnapshot;
 
-  FeedPosition(FeedCursor.Origin origin, long[] starts, boolean withinSnapshot) {
+  /**
+   * Creates a position without revisions.
+   *
+   * @param showsProgress whether the cursor within the snapshot is a {@link SnapshotProgress}
+   */
+  FeedPosition(FeedCursor.Origin origin, long[] starts, boolean withinSnapshot, boolean showsProgress) {
     this.origin = origin;
+    this.showsProgress = showsProgress;
+    this.unread = new ScanStart[starts.length];
     this.starts = starts;
     this.revisions = new long[starts.length];
     this.withinSnapshot = withinSnapshot;
@@ -49,7 +59,9 @@ final class FeedPosition {
     int added = starts.length;
     starts = Arrays.copyOf(starts, added + 1);
     revisions = Arrays.copyOf(revisions, added + 1);
+    unread = Arrays.copyOf(unread, added + 1);
     starts[added] = point;
+    unread[added] = unread[arc];
     revisions[added] = revisions[arc];
     rememberedArcs.set(added, rememberedArcs.get(arc));
     sort();
@@ -65,6 +77,17 @@ final class FeedPosition {
     revisions[arc] = revision;
     cursor = null;
     return true;
+  }
+
+  /** Sets what the reader has of an arc that is read in ranges, as {@link SnapshotProgress.Arc} says. */
+  synchronized void set(int arc, long revision, ScanStart rest) {
+    revisions[arc] = revision;
+    unread[arc] = rest;
+    cursor = null;
+  }
+
+  synchronized SnapshotProgress.Arc of(int arc) {
+    return new SnapshotProgress.Arc(starts[arc], revisions[arc], unread[arc]);
   }
 
   synchronized void endSnapshot() {
@@ -88,10 +111,11 @@ final class FeedPosition {
   }
 
   /** Returns the position, or null while no arc has one. */
-  synchronized FeedCursor cursor() {
+  synchronized ChangeCursor cursor() {
     if (cursor == null && known) {
-      cursor = withinSnapshot ? FeedCursor.withinSnapshot(origin)
-          : new FeedCursor(origin, orderedStarts, ordered(revisions));
+      cursor = !withinSnapshot ? new FeedCursor(origin, orderedStarts, ordered(revisions))
+          : showsProgress ? new SnapshotProgress(origin, Arrays.stream(order).mapToObj(this::of).toList())
+          : FeedCursor.withinSnapshot(origin);
     }
     return cursor;
   }

@@ -42,6 +42,11 @@ public record FeedRequest(String name, boolean byPrefix, ChangeOptions options, 
     return new FeedRequest(name, byPrefix, new ChangeOptions(options), !byPrefix);
   }
 
+  /** Returns whether a view reads the feed: no application's prefix has all shared data and schedules. */
+  boolean isOfView() {
+    return byPrefix && withOwn;
+  }
+
   /**
    * Returns what the feed reads from each of its shards, in the order of their arcs.
    *

@@ -14,9 +14,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -27,7 +29,8 @@ import java.util.function.IntConsumer;
  * one more arc.
  *
  * <p>A shard is asked for its next page only when the last one was delivered. That bounds the memory, and serves the
- * shards in turn. Thread: the feed's context, except where a method says otherwise.
+ * shards in turn. Only during a snapshot does a {@link ReadAhead} read further, and in an interleaved one the changes
+ * go before the entries. Thread: the feed's context, except where a method says otherwise.
  */
 final class FeedRun implements ShardSource.Sink {
   /** Half of the shortest {@code storage.scanIdleMs}. */
@@ -39,14 +42,19 @@ final class FeedRun implements ShardSource.Sink {
   private final ChangeOptions options;
   private final List<FeedScope> scopes; // by arc
   private final FeedCursor after; // null unless the run resumes
+  private final boolean hasSnapshot;
+  private final boolean interleaves;
   private final FeedPosition position;
   private final Runnable onChange;
   private final List<ShardPoller> pollers = new ArrayList<>(); // also those that were replaced, as the next
   private final List<ShardSnapshot> snapshots = new ArrayList<>();
+  private final Map<Integer, RangedSnapshot> ranged = new TreeMap<>(); // by arc
+  private final List<ReadAhead> readAheads = new ArrayList<>();
   private final Set<ShardId> polled = ConcurrentHashMap.newKeySet();
   private final Permits largePages = new Permits(ShardPoller.LARGE_PAGES);
   private final Permits scans = new Permits(ShardSnapshot.OPEN_SCANS);
   private final Queue<Page> pages = new ArrayDeque<>(); // the first one is being delivered
+  private final Queue<Page> ranges = new ArrayDeque<>(); // the entries of an interleaved snapshot; after the pages
   private final BitSet served = new BitSet(); // by arc, as the next
   private final BitSet caughtUp = new BitSet();
   private Phase phase;
@@ -55,44 +63,63 @@ final class FeedRun implements ShardSource.Sink {
   private boolean withinWrite;
   private boolean hasNews; // since the last CAUGHT_UP
   private boolean movedSilently; // since the last item
+  private boolean hasCaughtUp; // at any time
   private boolean stopped;
   private BoroughException failure;
 
   private enum Phase { BEFORE_SNAPSHOT, SNAPSHOT, CHANGES }
 
+  /** How a run begins. */
+  enum Beginning {
+    /** As the options say. */
+    AS_ASKED,
+    /** With a snapshot, whatever the options say. */
+    OVER,
+    /** With an interleaved snapshot, whatever the options say. */
+    OVER_INTERLEAVED
+  }
+
   /**
    * Creates a run that has not begun.
    *
-   * @param startsOver whether to begin with a snapshot, whatever the options say
    * @param onChange called when the run may have another item, has started or has failed
    * @throws BoroughException when the cursor is not valid for this feed, or the node follows too many shards
    */
-  FeedRun(Feeds node, Context context, FeedRequest request, Ring ring, boolean startsOver, Runnable onChange) {
+  FeedRun(Feeds node, Context context, FeedRequest request, Ring ring, Beginning beginning, Runnable onChange) {
     this.node = node;
     this.context = context;
     this.request = request;
     this.options = request.options();
     this.onChange = onChange;
     FeedCursor.Origin origin = FeedCursor.Origin.of(ring.clusterId(), request.name(), request.byPrefix());
-    after = startsOver || options.getAfter() == null ? null : FeedCursor.of(options.getAfter());
+    boolean startsOver = beginning != Beginning.AS_ASKED;
+    SnapshotProgress progress = !startsOver && options.getAfter() instanceof SnapshotProgress given ? given : null;
+    after = startsOver || progress != null || options.getAfter() == null ? null : FeedCursor.of(options.getAfter());
     if (after != null) {
       after.ensureResumes(origin, ring);
+    } else if (progress != null) {
+      progress.ensureResumes(origin);
     }
-    boolean hasSnapshot = after == null ? startsOver || options.isSnapshot() : after.isWithinSnapshot();
+    hasSnapshot = after == null ? startsOver || progress != null || options.isSnapshot() : after.isWithinSnapshot();
+    interleaves = hasSnapshot
+        && (options.isInterleaved() || progress != null || beginning == Beginning.OVER_INTERLEAVED);
     boolean resumes = after != null && !hasSnapshot;
-    phase = hasSnapshot ? Phase.BEFORE_SNAPSHOT : Phase.CHANGES;
-    scopes = request.scopes(ring, resumes ? after.starts() : new long[1]);
+    phase = progress != null ? Phase.SNAPSHOT : hasSnapshot ? Phase.BEFORE_SNAPSHOT : Phase.CHANGES;
+    scopes = request.scopes(ring, resumes ? after.starts() : progress != null ? progress.starts() : new long[1]);
     long[] starts = request.byPrefix() ? scopes.stream().mapToLong(FeedScope::firstPoint).toArray() : new long[1];
-    position = new FeedPosition(origin, starts, hasSnapshot);
+    position = new FeedPosition(origin, starts, hasSnapshot, interleaves && request.isOfView());
     for (int arc = 0; resumes && arc < starts.length; arc++) {
       position.set(arc, after.revisionAt(starts[arc]));
+    }
+    for (int arc = 0; interleaves && arc < starts.length; arc++) {
+      SnapshotProgress.Arc had = progress == null ? null : progress.arcAt(starts[arc]);
+      position.set(arc, had == null ? 0 : had.revision(), had == null ? ScanStart.at(0) : had.unread());
     }
     node.reserve(scopes.size());
   }
 
   void begin() {
     keptOpenNanos = node.messenger().ticker().nanos();
-    boolean hasSnapshot = phase == Phase.BEFORE_SNAPSHOT;
     int arcs = scopes.size(); // an arc that is added meanwhile has begun
     for (int arc = 0; arc < arcs && !stopped; arc++) {
       if (hasSnapshot) {
@@ -107,19 +134,50 @@ final class FeedRun implements ShardSource.Sink {
 
   private void scan(int arc) {
     served.set(arc); // a snapshot needs no history, and has every write that begins from now on
+    if (interleaves) {
+      proceed(arc);
+      return;
+    }
     unscanned++;
-    ShardSnapshot snapshot = new ShardSnapshot(node, context, this, scopes.get(arc), arc, scans, revision -> {
-      unscanned--;
-      if (!stopped) {
-        newPoller(arc).beginAfterRead(revision);
-      }
-    });
+    ShardSnapshot snapshot =
+        new ShardSnapshot(node, context, this, scopes.get(arc), arc, scans, newReadAhead(arc), () -> unscanned--);
     snapshots.add(snapshot);
     snapshot.begin();
   }
 
+  /** Continues an arc during the snapshot at its position: follows its changes, and reads what is unread in ranges. */
+  private void proceed(int arc) {
+    SnapshotProgress.Arc had = position.of(arc);
+    ScanStart unread = had.unread() == null ? null : had.unread().within(scopes.get(arc));
+    position.set(arc, had.revision(), unread);
+    if (unread == null) {
+      newReadAhead(arc).follow(had.revision());
+      return;
+    }
+    unscanned++;
+    RangedSnapshot snapshot =
+        new RangedSnapshot(node, context, this, scopes.get(arc), arc, scans, newReadAhead(arc), (revision, rest) -> {
+          position.set(arc, revision, rest);
+          unscanned -= rest == null ? 1 : 0;
+        });
+    ranged.put(arc, snapshot);
+    snapshot.begin(had.revision(), unread);
+  }
+
+  private ReadAhead newReadAhead(int arc) {
+    // With progress, a replica soon answers the waiting polls that the ranges have abandoned.
+    ChangeOptions own = interleaves ? new ChangeOptions(options).setProgress(true) : options;
+    ReadAhead ahead = new ReadAhead(node, this, arc, sink -> newPoller(arc, sink, own), () -> phase != Phase.CHANGES);
+    readAheads.add(ahead);
+    return ahead;
+  }
+
   private ShardPoller newPoller(int arc) {
-    ShardPoller poller = new ShardPoller(node, context, this, scopes.get(arc), arc, options, largePages);
+    return newPoller(arc, this, options);
+  }
+
+  private ShardPoller newPoller(int arc, ShardSource.Sink sink, ChangeOptions own) {
+    ShardPoller poller = new ShardPoller(node, context, sink, scopes.get(arc), arc, own, largePages);
     pollers.add(poller);
     polled.add(poller.scope.shard());
     return poller;
@@ -127,10 +185,17 @@ final class FeedRun implements ShardSource.Sink {
 
   @Override
   public void pollParts(int arc, OptionalLong after) {
-    divide(arc, part -> {
-      ShardPoller poller = newPoller(part);
-      after.ifPresentOrElse(poller::beginAfter, poller::beginNow);
-    });
+    if (phase == Phase.CHANGES) {
+      divide(arc, part -> {
+        ShardPoller poller = newPoller(part);
+        after.ifPresentOrElse(poller::beginAfter, poller::beginNow);
+      });
+    } else if (position.of(arc).unread() == null) {
+      divide(arc, this::proceed);
+    } else {
+      ranged.remove(arc).abandon();
+      scanParts(arc);
+    }
   }
 
   @Override
@@ -194,7 +259,8 @@ final class FeedRun implements ShardSource.Sink {
 
   /** Returns the next item, or null when there is none now. {@link #delivered} must follow before the next call. */
   Change next() {
-    position.remember(pages.isEmpty() ? 0 : pages.peek().arc());
+    Page page = due().peek();
+    position.remember(page == null ? 0 : page.arc());
     if (!withinWrite) {
       if (stopped) {
         return null;
@@ -204,9 +270,11 @@ final class FeedRun implements ShardSource.Sink {
         return mark(Kind.SNAPSHOT_END);
       }
     }
-    if (!pages.isEmpty()) {
-      return pages.peek().changes().next();
-    } else if (!options.isProgress() || phase != Phase.CHANGES) {
+    if (page != null) {
+      return page.changes().next();
+    }
+    hasCaughtUp = hasCaughtUp || phase == Phase.CHANGES && caughtUp.cardinality() == scopes.size();
+    if (!options.isProgress() || phase != Phase.CHANGES) {
       return null;
     } else if (after == null && !hasStarted()) {
       return null; // a mark asks the reader to save a cursor, which has no revision yet for some shards
@@ -214,6 +282,20 @@ final class FeedRun implements ShardSource.Sink {
       return mark(Kind.CAUGHT_UP);
     }
     return movedSilently ? mark(Kind.PROGRESS) : null;
+  }
+
+  /** Returns the queue whose first page is being delivered. */
+  private Queue<Page> due() {
+    return pages.isEmpty() ? ranges : pages;
+  }
+
+  /**
+   * Returns how the next run begins after this one has lost its history. A snapshot of one moment that the changes have
+   * outrun would be outrun again. If an interleaved one is outrun, the reader is slower than the writers, and only a
+   * snapshot of one moment ever ends.
+   */
+  Beginning afterCompaction() {
+    return hasSnapshot && !hasCaughtUp && !interleaves ? Beginning.OVER_INTERLEAVED : Beginning.OVER;
   }
 
   private static Change mark(Kind kind) {
@@ -234,9 +316,10 @@ final class FeedRun implements ShardSource.Sink {
       if (phase == Phase.SNAPSHOT) {
         keepScansOpen();
       }
-      Page page = pages.element();
+      Queue<Page> due = due();
+      Page page = due.element();
       if (!page.changes().hasNext()) {
-        pages.remove();
+        due.remove();
         position.set(page.arc(), page.revision());
         page.delivered().run();
       } else if (item.last() && !page.ofSnapshot()) {
@@ -259,7 +342,7 @@ final class FeedRun implements ShardSource.Sink {
     Page page = request.withOwn() ? read : new Page(read.arc(), new ApplicationChanges(request.name(), read.changes()),
         read.revision(), read.ofSnapshot(), read.delivered());
     if (page.changes().hasNext()) {
-      pages.add(page);
+      (interleaves && page.ofSnapshot() ? ranges : pages).add(page);
     } else {
       if (position.set(page.arc(), page.revision())) {
         movedSilently = true;
@@ -298,6 +381,8 @@ final class FeedRun implements ShardSource.Sink {
       node.release(scopes.size());
       pollers.forEach(ShardSource::stop);
       snapshots.forEach(ShardSource::stop);
+      ranged.values().forEach(ShardSource::stop);
+      readAheads.forEach(ReadAhead::stop);
     }
   }
 }

@@ -11,6 +11,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Backoff;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.client.feed.FeedRun.Beginning;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
@@ -116,25 +117,25 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
       }
       Contexts.addCloseHook(context, events);
     }
-    begin(false);
+    begin(Beginning.AS_ASKED);
   }
 
-  private void begin(boolean startsOverNow) {
+  private void begin(Beginning beginning) {
     if (isDone()) {
       return;
     }
     Ring ring = node.ring();
     if (ring == null) { // the node has not joined yet
-      ShardSource.after(context, RING_WAIT_MS, () -> begin(startsOverNow));
+      ShardSource.after(context, RING_WAIT_MS, () -> begin(beginning));
       return;
     }
     begunNanos = node.messenger().ticker().nanos();
     try {
       node.ensureOpen();
       Feature.FEEDS.require(ring.featureLevel());
-      run = new FeedRun(node, context, request, ring, startsOverNow, this::changed);
+      run = new FeedRun(node, context, request, ring, beginning, this::changed);
     } catch (BoroughException e) {
-      ended(e);
+      ended(e, Beginning.OVER);
       return;
     }
     showPosition();
@@ -189,16 +190,17 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
   protected final void advance() {
     BoroughException failure = run == null ? null : run.failure();
     if (failure != null) {
+      Beginning next = failure.code() == ErrorCode.COMPACTED ? run.afterCompaction() : Beginning.OVER;
       run = null;
-      ended(failure);
+      ended(failure, next);
     }
   }
 
-  private void ended(BoroughException failure) {
+  private void ended(BoroughException failure, Beginning next) {
     if (failure.code() == ErrorCode.SCAN_EXPIRED
         || failure.code() == ErrorCode.COMPACTED && request.options().isStartOver()) {
       startsOver = node.messenger().ticker().nanos() - begunNanos > 2 * START_OVER.maxNanos() ? 0 : startsOver;
-      ShardSource.after(context, START_OVER.delayMs(startsOver++), () -> begin(true));
+      ShardSource.after(context, START_OVER.delayMs(startsOver++), () -> begin(next));
     } else {
       fail(failure);
     }

@@ -18,6 +18,7 @@ import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The open feeds of a running node, and the parts by which they reach replicas. Bounds the shards that they follow,
@@ -26,6 +27,9 @@ import java.util.concurrent.Semaphore;
  * <p>Thread: any.
  */
 public final class Feeds {
+  /** The changes that all feeds may hold during their snapshots, besides a page for each shard. */
+  private static final long READ_AHEAD_BYTES = 8 << 20;
+
   private final Messenger messenger;
   private final Membership membership;
   private final RequestRouter router;
@@ -33,6 +37,7 @@ public final class Feeds {
   private final int maxShards;
   private final Semaphore shards;
   private final Set<Listener> open;
+  private final AtomicLong readAheadBytes = new AtomicLong();
   private volatile boolean closed;
 
   /** An open feed. Its methods are called on any thread. */
@@ -86,6 +91,15 @@ public final class Feeds {
 
   void release(int count) {
     shards.release(count);
+  }
+
+  /** Counts the bytes by which a feed has read further ahead; negative for those that it has delivered. */
+  void countReadAhead(long bytes) {
+    readAheadBytes.addAndGet(bytes);
+  }
+
+  boolean mayReadAhead() {
+    return readAheadBytes.get() < READ_AHEAD_BYTES;
   }
 
   /** Fails every feed with {@code STOPPED}. */

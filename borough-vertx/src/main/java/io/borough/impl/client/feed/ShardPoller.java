@@ -51,6 +51,8 @@ final class ShardPoller extends ShardSource {
   private boolean tailing; // whether the last page has ended at its replica's last revision
   private boolean caughtUp; // whether that replica was the best one to wait at
   private boolean hasPermit;
+  private boolean hurries; // whether the next poll does not wait
+  private boolean waits; // whether the last poll does
   private int polls;
   private BusId asked; // null while no poll is open
 
@@ -100,6 +102,21 @@ final class ShardPoller extends ShardSource {
     }
   }
 
+  /** Reads up to the shard's last revision now. A poll that waits learns only of the feed's own changes at once. */
+  void hurry() {
+    hurries = true;
+    if (asked != null && waits) {
+      poll();
+    }
+  }
+
+  /** Prepares for a long wait until the last page is delivered. */
+  void suspend() {
+    hurries = true;
+    sink.stalled(arc);
+    releasePermit();
+  }
+
   private void askHead(Runnable again, LongConsumer then) {
     node.<FeedHead>askLeader(scope, new FeedHeadRequest(scope.shard(), scope)).onComplete(answer -> {
       if (isStopped()) {
@@ -139,7 +156,9 @@ final class ShardPoller extends ShardSource {
   private void send(BusId target, int number) {
     boolean large = hasPermit || !needsPermits();
     int smallPageBytes = Math.min(LARGE_PAGE_BYTES, SMALL_PAGES_BYTES / sink.arcs());
-    FeedPoll poll = new FeedPoll(scope, position, caughtUp ? WAIT_MS : 0, large ? LARGE_PAGE_BYTES : smallPageBytes,
+    waits = caughtUp && !hurries;
+    hurries = false;
+    FeedPoll poll = new FeedPoll(scope, position, waits ? WAIT_MS : 0, large ? LARGE_PAGE_BYTES : smallPageBytes,
         large, options.isProgress());
     asked = target;
     node.messenger().<FeedPage>request(target, poll, poll.waitMs() + node.timeoutMs()).onComplete(answer -> {
@@ -200,7 +219,8 @@ final class ShardPoller extends ShardSource {
     tailing = !hasMore;
     position = page.revision();
     sink.served(arc, caughtUp);
-    sink.add(new Page(arc, new ChangeReader(page.changes(), options.getRange()), position, false, () -> next(hasMore)));
+    sink.add(new Page(arc, new ChangeReader(page.changes(), options.getRange()), position, false, () -> next(hasMore),
+        page.changes().length()));
   }
 
   private void next(boolean hasMore) {

@@ -17,11 +17,11 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
 
 /**
  * Reads a feed's entries in one shard from one snapshot, on the node that led the shard when the scan began. Fails the
- * feed with {@code SCAN_EXPIRED} when the snapshot is lost, which a split does not cause.
+ * feed with {@code SCAN_EXPIRED} when the snapshot is lost, which a split does not cause. The shard's changes are read
+ * meanwhile, and follow the last entry.
  *
  * <p>Thread: the feed's context.
  */
@@ -30,14 +30,16 @@ final class ShardSnapshot extends ShardSource {
   static final int OPEN_SCANS = 4;
 
   /** A page may pass over millions of deleted entries, and a time-out would begin the whole snapshot again. */
-  private static final long PAGE_TIMEOUT_MS = 60_000;
+  static final long PAGE_TIMEOUT_MS = 60_000;
 
   private final Permits scans;
-  private final LongConsumer onEnd;
+  private final ReadAhead changes;
+  private final Runnable onEnd;
   private BusId holder; // null unless the scan is open
   private long scanId;
   private long revision;
   private String partition; // of the next entries
+  private boolean readsAhead;
   private boolean awaitsReader; // whether the scan has more pages after one that is not delivered yet
   private Future<?> keptOpen = Future.succeededFuture(); // the last call of keepOpen
 
@@ -45,11 +47,14 @@ final class ShardSnapshot extends ShardSource {
    * Creates a scan that has not begun.
    *
    * @param scans shared by the feed's scans
-   * @param onEnd takes the snapshot's revision when every entry was delivered
+   * @param changes has not begun
+   * @param onEnd called when every entry was delivered
    */
-  ShardSnapshot(Feeds node, Context context, Sink sink, FeedScope scope, int arc, Permits scans, LongConsumer onEnd) {
+  ShardSnapshot(Feeds node, Context context, Sink sink, FeedScope scope, int arc, Permits scans, ReadAhead changes,
+      Runnable onEnd) {
     super(node, context, sink, scope, arc);
     this.scans = scans;
+    this.changes = changes;
     this.onEnd = onEnd;
   }
 
@@ -65,7 +70,7 @@ final class ShardSnapshot extends ShardSource {
       sink.scanParts(arc);
       return;
     }
-    node.<ScanPage>askLeader(scope, new FeedSnapshotOpen(scope)).onComplete(answer -> {
+    node.<ScanPage>askLeader(scope, new FeedSnapshotOpen(scope, null, null)).onComplete(answer -> {
       if (answer.succeeded()) {
         opened(answer.result().busId(), answer.result().reply());
       } else if (!isStopped()) {
@@ -125,9 +130,12 @@ final class ShardSnapshot extends ShardSource {
       if (item.key() == null) {
         partition = item.value().toString();
       } else {
-        entries.add(new Change(Change.Kind.PUT, partition, item.key(), item.value(), null, item.revision(), null,
-            ScanPages.instant(item.expiresMs()), null, true));
+        entries.add(putOf(partition, item));
       }
+    }
+    if (!readsAhead) {
+      readsAhead = true;
+      changes.beginAfterRead(revision);
     }
     awaitsReader = !page.last();
     if (page.last()) {
@@ -136,9 +144,16 @@ final class ShardSnapshot extends ShardSource {
     sink.add(new Page(arc, entries.iterator(), revision, true, page.last() ? this::end : this::next));
   }
 
+  /** Returns the item of a feed for an entry of a scan. */
+  static Change putOf(String partition, ScanEntry entry) {
+    return new Change(Change.Kind.PUT, partition, entry.key(), entry.value(), null, entry.revision(), null,
+        ScanPages.instant(entry.expiresMs()), null, true);
+  }
+
   private void end() {
     scans.release();
-    onEnd.accept(revision);
+    onEnd.run();
+    changes.passAll();
   }
 
   @Override

@@ -38,8 +38,13 @@ abstract class ShardSource {
    * @param revision the shard's position when all are delivered
    * @param ofSnapshot whether the changes are entries of a snapshot, whose revisions are no positions
    * @param delivered called when all are delivered
+   * @param bytes of a poll's changes; 0 for any other page
    */
-  record Page(int arc, Iterator<Change> changes, long revision, boolean ofSnapshot, Runnable delivered) {}
+  record Page(int arc, Iterator<Change> changes, long revision, boolean ofSnapshot, Runnable delivered, int bytes) {
+    Page(int arc, Iterator<Change> changes, long revision, boolean ofSnapshot, Runnable delivered) {
+      this(arc, changes, revision, ofSnapshot, delivered, 0);
+    }
+  }
 
   /** Takes what the sources of a feed have read. */
   interface Sink {

@@ -102,7 +102,7 @@ class FeedCursorTest {
   /** The poller of a page finds the split before the reader's handler gets that page's last change. */
   @Test
   void aChangeWhoseHandlerFailsIsRepeatedInBothHalvesOfAnArcThatHasSplitMeanwhile() {
-    FeedPosition position = new FeedPosition(ORDERS, HALVES, false);
+    FeedPosition position = new FeedPosition(ORDERS, HALVES, false, false);
     position.set(0, 10);
     position.set(1, 20);
     position.remember(0);

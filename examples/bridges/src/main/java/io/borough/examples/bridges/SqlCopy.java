@@ -128,7 +128,7 @@ public final class SqlCopy<K, V> extends VerticleBase {
     private void follow(ChangeCursor after) {
       // Without the marks of progress, writes to other partitions would push an idle copy's cursor out of the history.
       feed = borough.changes(table.partitions(), table.declaration(),
-          new ChangeOptions().setAfter(after).setSnapshot(true).setProgress(true));
+          new ChangeOptions().setAfter(after).setSnapshot(true).setInterleaved(true).setProgress(true));
       end.future().onComplete(any -> feed.close());
       feed.exceptionHandler(end::tryFail).handler(this::take);
     }
