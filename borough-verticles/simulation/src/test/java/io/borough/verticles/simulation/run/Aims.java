@@ -29,6 +29,7 @@ final class Aims {
   private static final List<String> ABANDONS = List.of(MESSAGES, SPLITS, AIMED, "fault ELECTION");
   private static final List<String> GAP = List.of("workload Histories", "a gap in the log");
   private static final List<String> REWINDS = List.of("workload Rewinds", "calm rewinds with sequels");
+  private static final List<String> HELD_BUILD = List.of("workload Views", "a stop of all nodes within a build");
   private static final List<String> FAILING_BACKUPS =
       List.of(BACKUPS, "fault FAILING_TARGET", "fault ELECTION", "limit the attempts at a backup");
 
@@ -76,6 +77,7 @@ final class Aims {
       entry("a turn releases its delayed messages in its own command", List.of(MESSAGES)),
       entry("a turn waits for the release of its delayed messages",
           List.of(MESSAGES, "limit the delayed messages that a turn releases")),
+      entry("a view's build continues under another follower", HELD_BUILD),
       entry("a view's totals are compared between writes after a split",
           List.of("workload Views", "the view has totals", SPLITS, QUIET)),
       entry("a write comes from an evicted session",
@@ -88,6 +90,7 @@ final class Aims {
       entry("an erasure is refused", List.of(ERASURES, "limit the open erasures of a shard")),
       entry("an erasure waits for the purge of a split", List.of(ERASURES, SPLITS, QUIET)),
       entry("an id is refused for its stream alone", List.of("workload Repeats")),
+      entry("an interleaved snapshot continues within an arc", HELD_BUILD),
       entry("one run of a periodic timer makes up for several", List.of("workload Timers", "fault OUTAGE")),
       entry("the backup of the log begins anew", List.of(BACKUPS, "workload Histories", "a gap in the log")));
 

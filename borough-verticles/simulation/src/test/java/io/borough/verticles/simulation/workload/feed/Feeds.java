@@ -92,7 +92,7 @@ public final class Feeds implements Workload {
     boolean snapshot = random.nextBoolean();
     ChangeOptions options = new ChangeOptions().setSnapshot(snapshot).setStartOver(snapshot && random.nextBoolean())
         .setRange(random.nextBoolean() ? KeyRange.all() : writes.range()).setValues(random.nextInt(4) > 0)
-        .setProgress(random.nextBoolean());
+        .setProgress(random.nextBoolean()).setInterleaved(random.nextBoolean());
     int scope = random.nextInt(3);
     return scope == 0 ? reader(users.recent(FeedWrites.PARTITIONS), false, options)
         : reader(scope == 1 ? FeedWrites.PREFIX : FIRST, true, options);
