@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Rows that Borough derives from entries and keeps up to date, such as the orders by their status. {@link
@@ -104,6 +105,26 @@ public interface View {
    */
   default Future<ViewGroups> groups(List<String> parts, ScanOptions options, String cursor) {
     return withoutTotals();
+  }
+
+  /**
+   * Reads a total or a page, and tells whether it is old. A view that is stuck, behind or being rebuilt keeps serving
+   * its rows, and a plain read does not show that.
+   *
+   * <pre>{@code
+   * revenue.dated(view -> view.totals(List.of("open")))
+   *     .map(total -> total.value().count() + (total.isStale() ? ", as of " + total.lag() + " ago" : ""));
+   * }</pre>
+   *
+   * <p>The call takes one read more, and the node measures the view's lag about once a second. It waits at most a
+   * second for that, and does not fail because a followed shard is unavailable.
+   *
+   * @param read reads from this view, which is its argument
+   * @param <T> what it reads
+   * @return that result, with the view's state and lag. Fails as the read does
+   */
+  default <T> Future<ViewReading<T>> dated(Function<View, Future<T>> read) {
+    return info().compose(info -> read.apply(this).map(value -> new ViewReading<>(value, info.state(), info.lag())));
   }
 
   private <T> Future<T> withoutTotals() {

@@ -31,7 +31,7 @@
  *       {@link ChangeStream}, {@link Change}</dd>
  *   <dt>Views</dt>
  *   <dd>{@link View}, {@link ViewFunction}, {@link ViewRow}, {@link ViewPage}, {@link ViewTotals},
- *       {@link ViewGroups}</dd>
+ *       {@link ViewGroups}, {@link ViewReading}</dd>
  *   <dt>Changing an application</dt>
  *   <dd>{@link MethodName}, {@link AddedParameter}, {@link Migration}</dd>
  *   <dt>Identity and interceptors</dt>

@@ -13,11 +13,13 @@ import io.borough.ScanOptions;
 import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewPage;
+import io.borough.ViewReading;
 import io.borough.ViewRow;
 import io.borough.WriteBatch;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.RingSplit;
 import io.borough.impl.topology.ShardId;
+import io.borough.info.ViewInfo.State;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.history.ViewWorkload;
@@ -211,7 +213,9 @@ class SimulatedSnapshotsTest {
 
   private View declare(Borough node) {
     return node.view("v", 1, PREFIX + "*", (ViewFunction) (partition, entry) -> {
-      if (entry.value().getInt(0) == 0) {
+      if (entry.value().length() == 0) {
+        throw new IllegalArgumentException("empty on purpose");
+      } else if (entry.value().getInt(0) == 0) {
         calls++;
         called.add(entry.key());
       }
@@ -226,6 +230,43 @@ class SimulatedSnapshotsTest {
         (key, entry) -> expected.add(new ViewPage.Row(key, entry.value().getBuffer(0, 5_000), partition, key))));
     assertThat(scenario.await(ViewWorkload.list(view, new ScanOptions())))
         .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  private ViewReading<Integer> rowsOf(View view) {
+    return scenario.await(view.dated(same -> same.list(new ScanOptions().setLimit(3)).map(page -> page.rows().size())));
+  }
+
+  @Test
+  void aReadingIsStaleWhileItsViewIsBehindStuckOrRebuilt() {
+    start(1, 1, 5_000);
+    SimulatedNode keeper = cluster.addClient();
+    declare(scenario.borough(keeper));
+    View view = borough.view("v");
+    scenario.until(() -> calls > 0);
+    assertThat(rowsOf(view)).as("after a wait for the first build")
+        .isEqualTo(new ViewReading<>(3, State.CURRENT, Duration.ZERO));
+    cluster.runFor(Duration.ofSeconds(10));
+    assertThat(rowsOf(view).isStale()).as("an idle view").isFalse();
+
+    keeper.crash();
+    scenario.await(partitionOf(0).put(keyOf(0), Buffer.buffer()));
+    cluster.runFor(Duration.ofSeconds(5));
+    assertThat(rowsOf(view)).returns(State.BEHIND, ViewReading::state).returns(3, ViewReading::value)
+        .satisfies(read -> assertThat(read.lag()).isBetween(Duration.ofSeconds(4), Duration.ofSeconds(7)));
+
+    declare(borough);
+    cluster.runFor(Duration.ofSeconds(5));
+    assertThat(rowsOf(view)).returns(State.STUCK, ViewReading::state).returns(true, ViewReading::isStale);
+
+    calls = 0;
+    borough.view("v", 2, PREFIX + "*", (partition, entry) -> {
+      calls++;
+      return List.of(new ViewRow(entry.key(), entry.value()));
+    });
+    scenario.until(() -> calls > 20);
+    assertThat(rowsOf(view)).returns(State.BUILDING, ViewReading::state).returns(3, ViewReading::value);
+    scenario.await(view.awaitCurrent(LIMIT));
+    assertThat(rowsOf(view).isStale()).isFalse();
   }
 
   private boolean isBuilt(View view) {

@@ -4,6 +4,7 @@ import io.borough.ScanOptions;
 import io.borough.View;
 import io.borough.ViewGroups;
 import io.borough.ViewPage;
+import io.borough.ViewReading;
 import io.borough.ViewTotals;
 import io.borough.error.RejectedException;
 import io.borough.impl.async.Deadline;
@@ -14,6 +15,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Reads a view from its partition, on any node. Thread: any; each call runs on its caller's context. */
@@ -167,15 +169,42 @@ final class ViewClient implements View {
   @Override
   public Future<ViewInfo> info() {
     return views.call(context -> store.head().compose(head -> head == null
-        ? Future.failedFuture(ViewWait.absent(name)) : lagOf(head, context).map(lag -> info(head, lag))));
+        ? Future.failedFuture(ViewWait.absent(name))
+        : lagOf(head, context, requestDeadline()).map(lag -> info(head, lag))));
   }
 
-  private Future<Duration> lagOf(ViewHead head, Context context) {
+  @Override
+  public <T> Future<ViewReading<T>> dated(Function<View, Future<T>> read) {
+    return views.call(context -> {
+      if (read == null) {
+        throw ViewDeclaration.invalid("the function that reads the view is null");
+      }
+      // The state comes first, so that the value is at least as new. A read that waits for the first build is newer.
+      Future<ViewHead> before = store.head().timeout(Math.max(1, timeoutMs / 4), TimeUnit.MILLISECONDS);
+      return before.otherwiseEmpty().compose(head -> head != null && head.builds().served() != ViewHead.NONE
+          ? recentInfo(head, context).compose(info -> read.apply(this).map(value -> readingOf(value, info)))
+          : read.apply(this).compose(value -> store.head().compose(built -> built == null
+              ? Future.failedFuture(ViewWait.absent(name))
+              : recentInfo(built, context).map(info -> readingOf(value, info)))));
+    });
+  }
+
+  private static <T> ViewReading<T> readingOf(T value, ViewInfo info) {
+    return new ViewReading<>(value, info.state(), info.lag());
+  }
+
+  private Future<ViewInfo> recentInfo(ViewHead head, Context context) {
+    RecentLags lags = views.lags();
+    Future<Duration> measured = head.isBuilding() || lags == null ? Future.succeededFuture()
+        : lags.of(head, context, timeoutMs / 4, own -> lagOf(head, own, host.requestDeadline()));
+    return measured.map(lag -> info(head, lag != null ? lag : since(head.timeMs())));
+  }
+
+  private Future<Duration> lagOf(ViewHead head, Context context, Deadline deadline) {
     if (head.isBuilding()) {
       return Future.succeededFuture(since(head.timeMs()));
     }
     ViewProbe probe = new ViewProbe(host, head.scope(), context);
-    Deadline deadline = requestDeadline();
     return probe.present(deadline).compose(present -> probe.between(head.cursor(), present, any -> true, deadline))
         .map(lacking -> lacking.stream().map(change -> since(change.time().toEpochMilli())).max(Duration::compareTo)
             .orElse(Duration.ZERO))

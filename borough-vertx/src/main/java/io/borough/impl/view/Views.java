@@ -50,7 +50,7 @@ public final class Views {
   }
 
   /** The keepers of one start of the node. Only the context changes them. */
-  private record Run(Context context, Map<String, ViewKeeper> keepers) {}
+  private record Run(Context context, Map<String, ViewKeeper> keepers, RecentLags lags) {}
 
   /** The sums over the views that a node follows, for its metrics. */
   public record Totals(long following, long building, long stuck, long maxLagMs, long skipped) {}
@@ -166,7 +166,8 @@ public final class Views {
 
   /** Begins to keep the declared views. The node can send calls. */
   public synchronized void open(Vertx vertx) {
-    run = new Run(CallerContext.ofNode(vertx), new ConcurrentHashMap<>());
+    Context context = CallerContext.ofNode(vertx);
+    run = new Run(context, new ConcurrentHashMap<>(), new RecentLags(host, context));
     declared.replaceAll((name, each) -> each.renewed());
     declared.values().forEach(each -> keep(run, each));
   }
@@ -237,6 +238,12 @@ public final class Views {
     }
     readers.put(name, reader);
     return reader;
+  }
+
+  /** Returns the lags that this node has measured, or null while it does not run. */
+  RecentLags lags() {
+    Run now = run;
+    return now == null ? null : now.lags();
   }
 
   /** Runs a call on its caller's context, and returns what it throws as a failure. */

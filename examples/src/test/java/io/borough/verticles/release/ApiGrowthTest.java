@@ -22,6 +22,7 @@ class ApiGrowthTest {
       "Channel",
       "ExposedAddress", "PartitionSender", "options.BusOptions",
       "info.BlobInfo",
+      "ViewReading",
       "ItemStream");
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */

@@ -4,9 +4,11 @@ import io.borough.ScanOptions;
 import io.borough.View;
 import io.borough.ViewGroups;
 import io.borough.ViewPage;
+import io.borough.ViewReading;
 import io.borough.error.ErrorCode;
 import io.borough.impl.view.KeyParts;
 import io.borough.impl.view.Views;
+import io.borough.info.ViewInfo;
 import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
@@ -81,8 +83,8 @@ public final class ViewRoutes {
 
   void totals(HttpExchange exchange, PartitionRoutes.Target target) {
     List<String> group = Objects.requireNonNullElse(target.parameters().group(), List.of());
-    afterWait(exchange, target,
-        () -> answer(exchange, viewOf(exchange, target).totals(group).map(totals -> ViewJson.of(totals).toBuffer())));
+    afterWait(exchange, target, () -> viewOf(exchange, target).totals(group),
+        read -> answer(exchange, read.get().map(totals -> ViewJson.of(totals, ViewJson::of).toBuffer())));
   }
 
   void groups(HttpExchange exchange, PartitionRoutes.Target target) {
@@ -90,8 +92,8 @@ public final class ViewRoutes {
     List<String> group = Objects.requireNonNullElse(parameters.group(), List.of());
     ScanOptions options = pageOf(parameters);
     String cursor = parameters.text("cursor");
-    afterWait(exchange, target, () -> inRoom(exchange, () -> groups(exchange, target, group, options, cursor),
-        page -> responses.send(exchange, HttpResponses.JSON, ViewJson.of(page).toBuffer())));
+    afterWait(exchange, target, () -> groups(exchange, target, group, options, cursor), read -> inRoom(exchange, read,
+        page -> responses.send(exchange, HttpResponses.JSON, ViewJson.of(page, ViewJson::of).toBuffer())));
   }
 
   /** A whole key has an empty page, because a client learns only from a page how many parts the key has. */
@@ -111,8 +113,8 @@ public final class ViewRoutes {
     if (group != null && !group.isEmpty() && options.getPrefix() != null) {
       throw ErrorCode.INVALID_ARGUMENT.failure("give either group or prefix");
     }
-    afterWait(exchange, target, () -> inRoom(exchange, () -> rows(exchange, target, group, options, cursor),
-        rows -> send(exchange, rows, encoding)));
+    afterWait(exchange, target, () -> rows(exchange, target, group, options, cursor),
+        read -> inRoom(exchange, read, rows -> send(exchange, rows, encoding)));
   }
 
   /** Reads a page, with the parts of its keys unless the group is null. */
@@ -135,8 +137,13 @@ public final class ViewRoutes {
     return new ScanOptions().setReverse(parameters.reverse()).setLimit(parameters.limit(View.MAX_PAGE_ROWS));
   }
 
-  /** Takes the last parameters, which say what writes the view is to have, and reads when it has them. */
-  private void afterWait(HttpExchange exchange, PartitionRoutes.Target target, Runnable read) {
+  /**
+   * Takes the last parameters, which say what writes the view is to have, and answers when it has them.
+   *
+   * @param answer takes the read, which also tells the age of its result
+   */
+  private <T> void afterWait(HttpExchange exchange, PartitionRoutes.Target target, Supplier<Future<T>> read,
+      Consumer<Supplier<Future<ViewReading<T>>>> answer) {
     QueryParameters parameters = target.parameters();
     boolean waits = parameters.waits();
     String partition = parameters.text("partition");
@@ -151,9 +158,14 @@ public final class ViewRoutes {
         : partition != null ? view.awaitWrite(partition, revision, timeout) : Future.succeededFuture();
     awaited.onFailure(exchange::fail).onSuccess(current -> {
       if (exchange.isOpen()) {
-        read.run();
+        answer.accept(() -> waits ? read.get().map(ViewRoutes::current)
+            : viewOf(exchange, target).dated(same -> read.get()));
       }
     });
+  }
+
+  private static <T> ViewReading<T> current(T value) {
+    return new ViewReading<>(value, ViewInfo.State.CURRENT, Duration.ZERO);
   }
 
   private <T> void inRoom(HttpExchange exchange, Supplier<Future<T>> read, Consumer<T> send) {
@@ -165,9 +177,10 @@ public final class ViewRoutes {
     }));
   }
 
-  private void send(HttpExchange exchange, Rows rows, ByteEncoding encoding) {
+  private void send(HttpExchange exchange, ViewReading<Rows> read, ByteEncoding encoding) {
+    Rows rows = read.value();
     long bytes = rows.page.rows().stream().mapToLong(
         row -> row.key().length() + row.value().length() + row.partition().length() + row.sourceKey().length()).sum();
-    responses.send(exchange, HttpResponses.JSON, bytes, ViewJson.pieces(rows.page, rows.keys, encoding));
+    responses.send(exchange, HttpResponses.JSON, bytes, ViewJson.pieces(rows.page, rows.keys, read, encoding));
   }
 }

@@ -2,6 +2,7 @@ package io.borough.verticles.gateway.syntax;
 
 import io.borough.ViewGroups;
 import io.borough.ViewPage;
+import io.borough.ViewReading;
 import io.borough.ViewTotals;
 import io.borough.impl.view.KeyParts;
 import io.borough.info.ViewInfo;
@@ -11,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** The JSON of views, and of their rows and totals. */
@@ -59,13 +61,24 @@ public final class ViewJson {
         "more", page.more(), "cursor", page.cursor());
   }
 
+  /** Returns the JSON of a total or a page, with the field {@code stale} if it is old. */
+  public static <T> JsonObject of(ViewReading<T> reading, Function<T, JsonObject> ofValue) {
+    JsonObject json = ofValue.apply(reading.value());
+    return reading.isStale() ? json.put("stale", ageOf(reading)) : json;
+  }
+
+  private static JsonObject ageOf(ViewReading<?> reading) {
+    return JsonObject.of("state", reading.state().name(), "lagMs", reading.lag().toMillis());
+  }
+
   /** Returns a page as pieces of one object, each of which is encoded when it is taken. */
-  public static Iterator<Buffer> pieces(ViewPage page, KeyParts keys, ByteEncoding encoding) {
+  public static Iterator<Buffer> pieces(ViewPage page, KeyParts keys, ViewReading<?> age, ByteEncoding encoding) {
     List<ViewPage.Row> rows = page.rows();
     return IntStream.rangeClosed(0, rows.size()).mapToObj(i -> {
       Buffer json = Buffer.buffer(i == 0 ? "{\"rows\":[" : i < rows.size() ? "," : "");
       return i < rows.size() ? append(json, rows.get(i), keys, encoding)
-          : json.appendString("],\"more\":" + page.more() + ",\"cursor\":" + Json.encode(page.cursor()) + "}");
+          : json.appendString("],\"more\":" + page.more() + ",\"cursor\":" + Json.encode(page.cursor())
+              + (age.isStale() ? ",\"stale\":" + ageOf(age).encode() : "") + "}");
     }).iterator();
   }
 

@@ -47,6 +47,8 @@ public final class ViewCommand extends ClientCommand {
   })
   private TextEncoding encoding = TextEncoding.UTF8;
 
+  private JsonObject stale; // what the first old answer says of its age; or null
+
   @Override
   protected int run(GatewayClient gateway) throws IOException, CommandException {
     if (limit < 1) {
@@ -57,6 +59,10 @@ public final class ViewCommand extends ClientCommand {
     Pages found = rows ? printRows(gateway) : printTotals(gateway);
     if (found.more()) {
       warnCut("view", "there are more " + (rows ? "rows" : "groups") + " than --limit " + limit);
+    }
+    if (stale != null) {
+      console().warn("borough view", "this is old: the view is " + stale.getString("state") + ", and lags by "
+          + stale.getLong("lagMs", 0L) / 1_000 + " s");
     }
     return ExitCodes.DONE;
   }
@@ -107,6 +113,8 @@ public final class ViewCommand extends ClientCommand {
   }
 
   private JsonObject get(GatewayClient gateway, RequestUri uri) throws IOException, CommandException {
-    return send(gateway, GatewayRequest.get(uri)).orFail().object();
+    JsonObject answer = send(gateway, GatewayRequest.get(uri)).orFail().object();
+    stale = stale != null ? stale : answer.getJsonObject("stale");
+    return answer;
   }
 }

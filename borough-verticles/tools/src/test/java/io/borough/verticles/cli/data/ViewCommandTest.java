@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.WriteBatch;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,7 +92,7 @@ class ViewCommandTest {
   /** JavaScript would round a number of JSON above 2^53. */
   @Test
   void theGatewaySendsSumsAsText() {
-    assertThat(get("revenue/totals?group=still/2026-12-30").body())
+    assertThat(get("revenue/totals?wait&group=still/2026-12-30").body())
         .isEqualTo("{\"parts\":[\"still\",\"2026-12-30\"],\"count\":2,\"sums\":{\"cents\":\"9223372036854775809\"}}");
     JsonObject last = new JsonObject(get("revenue/groups?group=still&limit=1&reverse").body());
     assertThat(last.getJsonArray("partNames")).containsExactly("restaurant", "day");
@@ -120,6 +122,28 @@ class ViewCommandTest {
 
   private static String firstPart(JsonObject item) {
     return item.getJsonArray("parts").getString(0);
+  }
+
+  @Test
+  void whatAStuckViewServesSaysThatItIsOld() {
+    ViewFunction numbered = (partition, entry) -> List.of(ViewRow.of(new Numbered(entry.value().getInt(0)), ""));
+    View view = node.view("stuck", 1, "stuck/*", numbered.withTotals(Numbered.class));
+    await(node.partition("stuck/1").put(Buffer.buffer("k"), Buffer.buffer().appendInt(7)));
+    await(view.awaitCurrent(Duration.ofMinutes(1)));
+    await(node.partition("stuck/2").put(Buffer.buffer("k"), Buffer.buffer()));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> await(view.info()).failure() != null);
+
+    for (String route : List.of("totals?group=7", "groups?limit=1", "rows?limit=1")) {
+      JsonObject stale = new JsonObject(get("stuck/" + route).body()).getJsonObject("stale");
+      assertThat(stale.getString("state")).as(route).isEqualTo("STUCK");
+      assertThat(stale.getLong("lagMs")).as(route).isNotNegative();
+    }
+    assertThat(run("stuck").err()).contains("warning: this is old: the view is STUCK");
+    assertThat(run("stuck", "--rows").err()).contains("the view is STUCK");
+    assertThat(new JsonObject(run("stuck", "-o", "json").out()).getJsonObject("stale")).isNotNull();
+
+    await(node.partition("stuck/2").drop());
+    assertThat(run("stuck", "--rows", "--wait")).returns("", Run::err).returns(ExitCodes.DONE, Run::exitCode);
   }
 
   @Test

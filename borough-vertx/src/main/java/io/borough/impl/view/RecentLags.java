@@ -1,0 +1,79 @@
+package io.borough.impl.view;
+
+import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Shares the measured lags of views among a node's readers, because a measurement asks every shard and a total takes
+ * one read. A lag below a second proves a view current for a further second. Thread: any.
+ */
+final class RecentLags {
+  private static final long VALID_MS = 1_000;
+  private static final int MAX_VIEWS = 1_024;
+
+  private final ViewHost host;
+  private final Context own;
+  private final Map<String, Measurement> last = new HashMap<>(); // by the view's id; guarded by this
+
+  /**
+   * One measurement of a lag.
+   *
+   * @param revision of the head that is measured
+   */
+  private record Measurement(long revision, long begunNanos, Future<Duration> lag) {}
+
+  /** Creates the lags of one start of a node, which measures on its own context, since a reader's may close. */
+  RecentLags(ViewHost host, Context own) {
+    this.host = host;
+    this.own = own;
+  }
+
+  /**
+   * Returns the lag of a view that is not being built, or null when it is not known in time. Never fails. A measurement
+   * is awaited only in its first second, so an unavailable shard delays few readers.
+   *
+   * @param caller the context on which the future completes
+   */
+  Future<Duration> of(ViewHead head, Context caller, long timeoutMs, Function<Context, Future<Duration>> measure) {
+    Measurement shared = recent(head, measure);
+    if (shared.lag().isComplete()) {
+      return Future.succeededFuture(shared.lag().result());
+    }
+    long waitMs = Math.min(timeoutMs, VALID_MS - host.msSince(shared.begunNanos()));
+    if (waitMs <= 0) {
+      return Future.succeededFuture();
+    }
+    Promise<Duration> lag = Contexts.promise(caller);
+    long timer = Contexts.setTimer(caller, waitMs, late -> lag.tryComplete());
+    shared.lag().onComplete(measured -> lag.tryComplete(measured.result()));
+    return lag.future().andThen(known -> caller.owner().cancelTimer(timer));
+  }
+
+  private synchronized Measurement recent(ViewHead head, Function<Context, Future<Duration>> measure) {
+    Measurement former = last.get(head.id());
+    if (former != null && (!former.lag().isComplete() || holdsFor(former, head))) {
+      return former;
+    } else if (last.size() >= MAX_VIEWS) {
+      last.clear();
+    }
+    Promise<Duration> lag = Promise.promise();
+    Measurement begun = new Measurement(head.revision(), host.ticker().nanos(), lag.future());
+    last.put(head.id(), begun);
+    CallerContext.runLater(own, () -> Future.succeededFuture(own).compose(measure).onComplete(lag));
+    return begun;
+  }
+
+  /** A view that was behind may have caught up with its next write. */
+  private boolean holdsFor(Measurement done, ViewHead head) {
+    Duration lag = done.lag().result();
+    return host.msSince(done.begunNanos()) < VALID_MS
+        && (lag != null && lag.toMillis() < VALID_MS || done.revision() == head.revision());
+  }
+}
