@@ -105,13 +105,17 @@ class SimulatedBacklogsTest {
     start(new ActorOptions());
     Instant due = scenario.now().plusSeconds(5);
     callAll(1_200, i -> borough.partition("job/" + i).setTimer("slow", due, null));
+    scenario.await(borough.deployActor("quick/*", Job::new, new ActorOptions()));
+    scenario.await(borough.partition("quick/0").setTimer("just behind", due.plusMillis(1), null));
+    scenario.until(LIMIT, () -> done.contains("just behind"));
+    assertThat(scenario.now()).isBefore(due.plusSeconds(1));
     cluster.runFor(Duration.between(scenario.now(), due.plusSeconds(4)));
 
     scenario.await(borough.partition("job/other").setTimer("old", due.minusSeconds(60), null));
     scenario.await(borough.partition("job/other").setTimer("new", scenario.now().plusMillis(200), null));
     assertThat(timeOf(() -> scenario.until(LIMIT, () -> done.contains("new")))).isLessThan(Duration.ofMillis(700));
     assertThat(done).containsSubsequence("old", "new").hasSizeLessThan(1_000);
-    scenario.until(LIMIT, () -> done.size() == 1_202);
+    scenario.until(LIMIT, () -> done.size() == 1_203);
   }
 
   @Test
