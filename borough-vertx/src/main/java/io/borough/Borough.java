@@ -383,8 +383,9 @@ public interface Borough {
    * <p>An instance that blocks its thread delays its own requests. On a Vert.x that the node makes itself it delays
    * nothing else; on a Vert.x of the application, whatever shares its event loop.
    *
-   * <p>One instance has at most {@code maxRequestsInFlight} requests open; when every instance has that many, callers
-   * get {@code OVERLOADED}. A request is open until the handler has answered, or until one second after its deadline.
+   * <p>Callers get {@code OVERLOADED} for requests that would wait too long for their deadline. If {@code
+   * maxRequestsInFlight} is set, they get it also when every instance has that many requests open. A request is open
+   * until the handler has answered, or until one second after its deadline.
    *
    * @param handler makes an instance, as many times as {@code options} have instances
    * @param options Vert.x's deployment options: threading model, instances, worker pool

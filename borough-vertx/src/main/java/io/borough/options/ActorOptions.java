@@ -17,7 +17,7 @@ public final class ActorOptions extends DeploymentOptions {
   /** 100,000 actors. */
   public static final int DEFAULT_MAX_ACTIVE = 100_000;
 
-  /** 1,000 requests. */
+  /** 1,000 requests. More may wait, unless the option is set. */
   public static final int DEFAULT_MAX_QUEUED = 1_000;
 
   /** Half a minute. */

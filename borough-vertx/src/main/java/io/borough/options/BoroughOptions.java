@@ -80,7 +80,7 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   /** 5,000 ms: two elections fit in it, so that an operation outlasts the failure of a leader. */
   public static final long DEFAULT_REQUEST_TIMEOUT_MS = RequestOptions.DEFAULT_TIMEOUT_MS;
 
-  /** 1,024: at 5 ms a request that is 200,000 requests a second. */
+  /** 1,024: at 5 ms a request that is 200,000 requests a second. Further requests wait, unless the option is set. */
   public static final int DEFAULT_MAX_REQUESTS_IN_FLIGHT = 1_024;
 
   /**

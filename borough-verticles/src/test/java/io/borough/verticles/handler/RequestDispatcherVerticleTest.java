@@ -86,7 +86,8 @@ class RequestDispatcherVerticleTest {
     client.routes().setRing(Ring.founded("borough", "c1", self, UUID.randomUUID(), 1, UUID::randomUUID));
     client.routes().setLeader(new LeaderHint(ShardId.of(1), nodeId("n1"), 7));
     front = new RequestDispatcherVerticle(client.handlerHost(), client.membership(), client.routes(), shard -> null,
-        nodeId("n1"), handlers, new DeploymentRegistry(ticker), RequestLimit.fixed(MAX_OPEN), vertx::getOrCreateContext);
+        nodeId("n1"), handlers, new DeploymentRegistry(ticker), RequestLimit.fixed(MAX_OPEN),
+        vertx::getOrCreateContext);
     vertx.deployVerticle(front)
         .onSuccess(id -> handlers.setFunction(this::serve))
         .onComplete(test.succeedingThenComplete());

@@ -103,6 +103,7 @@ class NodeSettingsTest {
 
     assertThat(run()).isEmpty();
     assertThat(options.toJson()).isEqualTo(new BoroughOptions(expected).toJson());
+    assertThat(options.hasMaxRequestsInFlight()).isTrue();
   }
 
   private void changeEveryOption(String prefix, JsonObject json) {
