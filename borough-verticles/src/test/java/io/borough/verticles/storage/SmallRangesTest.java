@@ -13,6 +13,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
+import io.borough.verticles.entry.CommandBatch;
 import io.borough.verticles.entry.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,17 @@ class SmallRangesTest extends OpenStore {
         clear("p", "", "b"), put("p", "b", "v"));
     assertThat(keysOf("p")).containsExactly("b", "c", "y");
     assertThat(tombstones()).isZero();
+  }
+
+  /** The purge may have begun, and would not remove a key that is written once more as a tombstone. */
+  @Test
+  void aDropAfterAnErasureDoesNotWriteTheErasedKeysAgain() {
+    fill("erased", 3, "v");
+    byte[] erase = Command.of("erased", new Mutation.Erase()).toBytes();
+    apply(new CommandBatch(0, List.of(new CommandBatch.Item(null, erase))).toBytes(FeatureLevel.NEWEST));
+    assertThat(keysOf("erased")).isEmpty();
+    apply(0, drop("absent"));
+    assertThat(recordsOf(drop("erased"))).isEqualTo(recordsOf(drop("absent")));
   }
 
   @Test

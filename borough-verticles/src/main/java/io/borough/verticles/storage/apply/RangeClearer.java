@@ -60,7 +60,12 @@ final class RangeClearer {
     if (stored == null) {
       batch.deleteRange(first, end);
     } else {
-      stored.stream().filter(key -> !own.contains(key) && !deleted.contains(key)).forEach(this::delete);
+      for (byte[] key : stored) {
+        // A key that a range tombstone hides may be an erased one, which must not reach a file again.
+        if (!own.contains(key) && !deleted.contains(key) && db.get(key, NO_BYTES) != RocksDB.NOT_FOUND) {
+          delete(key);
+        }
+      }
       own.forEach(this::delete);
     }
     own.clear();
