@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Lists the partitions of a store that have an entry, a timer or a task, with a look-up for each. Any thread. */
+/** Lists the partitions of a store that have an entry, a timer or a task, by reading every name. Any thread. */
 final class PartitionQueries {
   private static final int MAX_LOOKED_AT = 10_000; // for one page: some hundredths of a second when they are in memory
   private static final long MAX_NANOS = 100_000_000; // for one page from a slow disk: its caller waits 1.5 s at most
