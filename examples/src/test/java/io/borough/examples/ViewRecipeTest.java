@@ -86,5 +86,10 @@ class ViewRecipeTest {
     // end
     assertThat(await(cents)).isEqualTo(450);
     assertThat(await(customers).groups()).map(ViewTotals::parts).containsExactly(List.of("open", "ada"));
+    // snippet: view-dated
+    Future<String> shown = revenue.dated(view -> view.totals(List.of("open")))
+        .map(total -> total.value().count() + (total.isStale() ? " as of " + total.lag() + " ago" : ""));
+    // end
+    assertThat(await(shown)).startsWith(String.valueOf(await(revenue.totals(List.of("open"))).count()));
   }
 }

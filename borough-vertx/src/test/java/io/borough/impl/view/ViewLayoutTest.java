@@ -7,10 +7,12 @@ import io.borough.Entry;
 import io.borough.ViewRow;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.client.feed.SnapshotProgress;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.UnitTest;
 import io.vertx.core.buffer.Buffer;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,28 @@ class ViewLayoutTest {
 
     assertThat(head.encode()).isEqualTo(stored);
     assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, stored, 11))).isEqualTo(head);
+  }
+
+  @Test
+  void theProgressOfABuildIsTheseBytesAndOneOfALaterFormatIsNone() {
+    String arcs = "00000002" + "0000000000000000" + "0000000000000007" + "00"
+        + "8000000000000000" + "0000000000000009" + "01" + "9000000000000000";
+    String feed = "0000000000000001" + "0000000000000002" + "00000001";
+    String text = base64("01" + feed + arcs + "0000000170" + "000000016b");
+    SnapshotProgress progress = SnapshotProgress.parse(text);
+    ViewHead head = new ViewHead("i", 1, new ViewScope("p*", KEY, null, null), "n", new ViewHead.Builds(0, 0, 9), null,
+        1_000, null, 11, progress);
+
+    assertThat(head.encode().toString()).endsWith("\"timeMs\":1000,\"progress\":\"" + text + "\"}");
+    assertThat(ViewHead.decode(new Entry(ViewLayout.HEAD, head.encode(), 11))).isEqualTo(head);
+    assertThat(progress.naming("p"::equals)).isEqualTo(progress);
+    assertThat(progress.naming("q"::equals)).hasToString(base64("01" + feed + arcs + "ffffffff" + "ffffffff"));
+    assertThat(head.building().progress()).as("that of a new build").isNull();
+    assertThat(SnapshotProgress.parse(base64("02" + feed + arcs))).isNull();
+  }
+
+  private static String base64(String hex) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(HexFormat.of().parseHex(hex));
   }
 
   @Test

@@ -138,6 +138,32 @@ class FeedCallsTest {
     });
   }
 
+  /** Such a node begins each scan at the partition's first entry. Its pages have one entry here. */
+  @Test
+  void anInterleavedSnapshotGetsEachEntryOnceFromANodeBeforeLevel13() {
+    setRing(1, 12);
+    AtomicInteger sent = new AtomicInteger(); // entries of the open scan
+    node.serve(Service.RAFT, open -> {
+      sent.set(0);
+      open.reply(new ScanPage(7, List.of(new ScanEntry(null, null, 1)), false));
+    });
+    node.serve(Service.STORAGE, inbound -> {
+      if (inbound.message() instanceof ScanNext) {
+        ScanEntry entry = new ScanEntry(Buffer.buffer("k" + sent.incrementAndGet()), KEY, 1);
+        inbound.reply(new ScanPage(7, sent.get() > 1 ? List.of(entry)
+            : List.of(new ScanEntry(null, Buffer.buffer("p"), 0), entry), sent.get() == 3));
+      } else {
+        unanswered.add(inbound);
+      }
+    });
+    List<Change> read = new CopyOnWriteArrayList<>();
+    changes(new ChangeOptions().setSnapshot(true).setInterleaved(true)).handler(read::add);
+    until(() -> read.stream().anyMatch(item -> item.kind() == Change.Kind.SNAPSHOT_END));
+    assertThat(read).filteredOn(item -> !item.isMark()).map(item -> item.partition() + " " + item.key())
+        .containsExactly("p k1", "p k2", "p k3");
+    assertThat(unanswered(ScanClose.class)).as("the scans that were left").hasSize(2);
+  }
+
   /** A node without capacity refuses only the polls that would wait. */
   @Test
   void aFeedBacksOffFromANodeThatLetsNoPollWait() {
