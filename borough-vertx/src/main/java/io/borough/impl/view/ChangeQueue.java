@@ -3,7 +3,7 @@ package io.borough.impl.view;
 import io.borough.Change;
 import io.borough.ChangeCursor;
 import io.borough.ChangeStream;
-import io.borough.impl.client.feed.SnapshotProgress;
+import io.borough.impl.message.SnapshotProgress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -25,6 +25,7 @@ final class ChangeQueue {
   private final ViewScope scope;
   private final Deque<Item> items = new ArrayDeque<>();
   private long bytes;
+  private long cursorBytes; // in the heap, about; a cursor grows with the shards, so each step measures one
   private int maxEntries = MIN_ENTRIES; // how many items may wait, if the last is an entry of a snapshot
   private boolean paused;
   private ChangeCursor position;
@@ -100,9 +101,10 @@ final class ChangeQueue {
         position = cursor;
       } else {
         last.after = cursor;
-        if (cursor != newest && last.cursorBytes == 0) { // it has a revision for each shard
-          last.cursorBytes = SnapshotProgress.heldBytes(cursor);
-          bytes += last.cursorBytes;
+        if (cursor != newest && last.cursorBytes == 0) {
+          cursorBytes = cursorBytes > 0 ? cursorBytes : 2L * cursor.toString().length();
+          last.cursorBytes = cursorBytes;
+          bytes += cursorBytes;
         }
       }
       newest = cursor;
@@ -160,6 +162,7 @@ final class ChangeQueue {
   /** Removes the first items, whose rows are stored. */
   void remove(int count) {
     position = positionAfter(count);
+    cursorBytes = 0;
     maxEntries = Math.max(Math.max(MIN_ENTRIES, STEPS_OF_ENTRIES * count), maxEntries - maxEntries / 8);
     for (int i = 0; i < count; i++) {
       bytes -= items.remove().bytes();

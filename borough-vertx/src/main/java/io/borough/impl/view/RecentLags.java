@@ -43,17 +43,18 @@ final class RecentLags {
    */
   Future<Duration> of(ViewHead head, Context caller, long timeoutMs, Function<Context, Future<Duration>> measure) {
     Measurement shared = recent(head, measure);
-    if (shared.lag().isComplete()) {
-      return Future.succeededFuture(shared.lag().result());
+    return orNull(shared.lag(), caller, Math.min(timeoutMs, VALID_MS - host.msSince(shared.begunNanos())));
+  }
+
+  /** Returns a future's result on the caller's context, or null when the future fails or takes too long. */
+  static <T> Future<T> orNull(Future<T> future, Context caller, long waitMs) {
+    if (future.isComplete() || waitMs <= 0) {
+      return Future.succeededFuture(future.result());
     }
-    long waitMs = Math.min(timeoutMs, VALID_MS - host.msSince(shared.begunNanos()));
-    if (waitMs <= 0) {
-      return Future.succeededFuture();
-    }
-    Promise<Duration> lag = Contexts.promise(caller);
-    long timer = Contexts.setTimer(caller, waitMs, late -> lag.tryComplete());
-    shared.lag().onComplete(measured -> lag.tryComplete(measured.result()));
-    return lag.future().andThen(known -> caller.owner().cancelTimer(timer));
+    Promise<T> result = Contexts.promise(caller);
+    long timer = Contexts.setTimer(caller, waitMs, late -> result.tryComplete());
+    future.onComplete(done -> result.tryComplete(done.result()));
+    return result.future().andThen(known -> caller.owner().cancelTimer(timer));
   }
 
   private synchronized Measurement recent(ViewHead head, Function<Context, Future<Duration>> measure) {

@@ -15,7 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Reads a view from its partition, on any node. Thread: any; each call runs on its caller's context. */
@@ -180,8 +179,8 @@ final class ViewClient implements View {
         throw ViewDeclaration.invalid("the function that reads the view is null");
       }
       // The state comes first, so that the value is at least as new. A read that waits for the first build is newer.
-      Future<ViewHead> before = store.head().timeout(Math.max(1, timeoutMs / 4), TimeUnit.MILLISECONDS);
-      return before.otherwiseEmpty().compose(head -> head != null && head.builds().served() != ViewHead.NONE
+      Future<ViewHead> before = RecentLags.orNull(store.head(), context, timeoutMs / 4);
+      return before.compose(head -> head != null && head.builds().served() != ViewHead.NONE
           ? recentInfo(head, context).compose(info -> read.apply(this).map(value -> readingOf(value, info)))
           : read.apply(this).compose(value -> store.head().compose(built -> built == null
               ? Future.failedFuture(ViewWait.absent(name))

@@ -4,6 +4,7 @@ import io.borough.ChangeCursor;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.message.SnapshotProgress;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.wire.WireFormatException;
@@ -43,6 +44,10 @@ public final class FeedCursor implements ChangeCursor {
   record Origin(long cluster, long name, int nameLength, boolean byPrefix) {
     static Origin of(String clusterId, String name, boolean byPrefix) {
       return new Origin(PartitionHash.of(clusterId), PartitionHash.of(name), name.length(), byPrefix);
+    }
+
+    SnapshotProgress.Feed ofProgress() {
+      return new SnapshotProgress.Feed(cluster, name, nameLength);
     }
 
     private boolean hasNameOf(Origin other) {

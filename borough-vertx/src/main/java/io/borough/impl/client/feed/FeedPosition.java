@@ -1,6 +1,8 @@
 package io.borough.impl.client.feed;
 
 import io.borough.ChangeCursor;
+import io.borough.impl.message.ScanStart;
+import io.borough.impl.message.SnapshotProgress;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
@@ -114,7 +116,8 @@ final class FeedPosition {
   synchronized ChangeCursor cursor() {
     if (cursor == null && known) {
       cursor = !withinSnapshot ? new FeedCursor(origin, orderedStarts, ordered(revisions))
-          : showsProgress ? new SnapshotProgress(origin, Arrays.stream(order).mapToObj(this::of).toList())
+          : showsProgress ? new SnapshotProgress(origin.ofProgress(),
+              Arrays.stream(order).mapToObj(this::of).toList())
           : FeedCursor.withinSnapshot(origin);
     }
     return cursor;

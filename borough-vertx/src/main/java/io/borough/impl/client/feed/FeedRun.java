@@ -7,6 +7,8 @@ import io.borough.error.BoroughException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.feed.ShardSource.Page;
 import io.borough.impl.message.FeedMessages.FeedScope;
+import io.borough.impl.message.ScanStart;
+import io.borough.impl.message.SnapshotProgress;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
 import io.vertx.core.Context;
@@ -98,7 +100,7 @@ final class FeedRun implements ShardSource.Sink {
     if (after != null) {
       after.ensureResumes(origin, ring);
     } else if (progress != null) {
-      progress.ensureResumes(origin);
+      progress.ensureResumes(origin.ofProgress());
     }
     hasSnapshot = after == null ? startsOver || progress != null || options.isSnapshot() : after.isWithinSnapshot();
     interleaves = hasSnapshot

@@ -1,4 +1,4 @@
-package io.borough.impl.client.feed;
+package io.borough.impl.message;
 
 import io.borough.ChangeCursor;
 import io.borough.error.ErrorCode;
@@ -23,10 +23,17 @@ import java.util.function.Predicate;
  */
 public final class SnapshotProgress implements ChangeCursor {
   private static final int VERSION = 1;
-  private static final int ARC_BYTES = 40; // in the heap
 
-  private final FeedCursor.Origin origin;
+  private final Feed origin;
   private final List<Arc> arcs; // by their starts
+
+  /**
+   * The feed that a progress belongs to.
+   *
+   * @param cluster the hash of the cluster's id
+   * @param name the hash of the prefix
+   */
+  public record Feed(long cluster, long name, int nameLength) {}
 
   /**
    * What a reader has of one arc.
@@ -34,9 +41,10 @@ public final class SnapshotProgress implements ChangeCursor {
    * @param revision up to which it has the changes; 0 while it has nothing
    * @param unread null when it has all entries
    */
-  record Arc(long start, long revision, ScanStart unread) {}
+  public record Arc(long start, long revision, ScanStart unread) {}
 
-  SnapshotProgress(FeedCursor.Origin origin, List<Arc> arcs) {
+  /** Creates a progress that keeps the list, whose arcs are in the order of their starts. */
+  public SnapshotProgress(Feed origin, List<Arc> arcs) {
     this.origin = origin;
     this.arcs = arcs;
   }
@@ -47,7 +55,7 @@ public final class SnapshotProgress implements ChangeCursor {
       WireReader wire = new WireReader(Base64.getUrlDecoder().decode(text));
       wire.version(VERSION);
       SnapshotProgress read = new SnapshotProgress(
-          new FeedCursor.Origin(wire.int64(), wire.int64(), wire.int32(), true), wire.list(SnapshotProgress::readArc));
+          new Feed(wire.int64(), wire.int64(), wire.int32()), wire.list(SnapshotProgress::readArc));
       wire.end();
       if (read.arcs.isEmpty() || read.arcs.get(0).start() != 0) {
         throw new WireFormatException("the arcs do not begin at the first hash");
@@ -78,25 +86,20 @@ public final class SnapshotProgress implements ChangeCursor {
             : new Arc(arc.start(), arc.revision(), ScanStart.at(arc.unread().point()))).toList());
   }
 
-  /** Returns about how much of the heap a progress or a cursor takes. */
-  public static long heldBytes(ChangeCursor cursor) {
-    return cursor instanceof SnapshotProgress progress ? (long) ARC_BYTES * progress.arcs.size()
-        : cursor instanceof FeedCursor plain ? (long) Long.BYTES * plain.starts().length : 0;
-  }
-
   /** Throws {@code COMPACTED} unless a feed can resume here. */
-  void ensureResumes(FeedCursor.Origin feed) {
+  public void ensureResumes(Feed feed) {
     if (!origin.equals(feed)) {
       throw ErrorCode.COMPACTED.failure("the snapshot is from before the restore of this cluster, or of another feed");
     }
   }
 
-  long[] starts() {
+  /** Returns the points at which the arcs begin. */
+  public long[] starts() {
     return arcs.stream().mapToLong(Arc::start).toArray();
   }
 
   /** Returns the arc with a point. */
-  Arc arcAt(long point) {
+  public Arc arcAt(long point) {
     int arc = arcs.size() - 1;
     while (Long.compareUnsigned(arcs.get(arc).start(), point) > 0) {
       arc--;

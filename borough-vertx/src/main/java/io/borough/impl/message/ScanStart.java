@@ -1,4 +1,4 @@
-package io.borough.impl.client.feed;
+package io.borough.impl.message;
 
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
@@ -14,25 +14,25 @@ import java.util.Arrays;
  * @param point the first hash that has unread entries
  * @param partition with {@code key} the last entry that was read; both are null when nothing of that hash was read
  */
-record ScanStart(long point, String partition, Buffer key) {
+public record ScanStart(long point, String partition, Buffer key) {
   /** Returns the start before all entries of a hash. */
-  static ScanStart at(long point) {
+  public static ScanStart at(long point) {
     return new ScanStart(point, null, null);
   }
 
   /** Returns the start right after an entry. */
-  static ScanStart after(String partition, Buffer key) {
+  public static ScanStart after(String partition, Buffer key) {
     return new ScanStart(PartitionHash.of(partition), partition, key);
   }
 
   /** Returns this start, or the beginning of a partition's hash if that is later. */
-  ScanStart reaching(String other) {
+  public ScanStart reaching(String other) {
     long otherPoint = PartitionHash.of(other);
     return Long.compareUnsigned(otherPoint, point) > 0 ? at(otherPoint) : this;
   }
 
   /** Returns where the unread entries of a part of the arc begin, or null when that part has none. */
-  ScanStart within(FeedScope part) {
+  public ScanStart within(FeedScope part) {
     if (Long.compareUnsigned(point, part.lastPoint()) > 0) {
       return null;
     }
@@ -40,7 +40,7 @@ record ScanStart(long point, String partition, Buffer key) {
   }
 
   /** Returns whether an entry of this hash or a later one is unread. */
-  boolean precedes(String otherPartition, Buffer otherKey) {
+  public boolean precedes(String otherPartition, Buffer otherKey) {
     if (partition == null || PartitionHash.of(otherPartition) != point) {
       return true;
     }
@@ -51,7 +51,7 @@ record ScanStart(long point, String partition, Buffer key) {
   }
 
   /** Returns the request for the unread entries of a scope. */
-  FeedSnapshotOpen request(FeedScope scope) {
+  public FeedSnapshotOpen request(FeedScope scope) {
     return new FeedSnapshotOpen(new FeedScope(scope.shard(), point, scope.lastPoint(), scope.name(), scope.byPrefix(),
         scope.from(), scope.to(), scope.values(), scope.followsSplits()), partition, key);
   }
