@@ -33,6 +33,12 @@ class MutationTest {
   }
 
   @Test
+  void withoutTheOpenQueuesAFloorLosesMessages() throws Exception {
+    replace("storage/FloorQueries.java", "request.receivers().hasPoint(receiver)", "false");
+    assertThat(failure("Transfers")).contains("the effects of Payment");
+  }
+
+  @Test
   void withoutTheTermsFenceAWriteCountsInALaterTerm() throws Exception {
     replace("storage/apply/CommandApplier.java", "command.term() != 0 && command.term() != term", "false");
     assertThat(failure("LateWrites")).contains("the leaders that wrote within one term");
