@@ -4,8 +4,8 @@ import io.borough.impl.client.request.TaskSettings.Setting;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.message.StatusMessages.LagFigures;
-import io.borough.impl.message.StatusMessages.LaggingView;
 import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
@@ -67,7 +67,7 @@ public final class Attention {
     }
     status.unkeptViews().forEach(attention::judgeUnkept);
     status.laggingViews().forEach(view ->
-        attention.judgeView(view.node(), new LaggingView(view.name(), 0, 0, view.lag().toMillis())));
+        attention.judgeView(view.node(), new KeeperLag(view.name(), 0, 0, view.lag().toMillis())));
     attention.judgeBackups(status.backup());
     if (status.backup().log() != null) {
       attention.judgeLog(status.backup().log(), status.backup().running());
@@ -244,7 +244,7 @@ public final class Attention {
     }
   }
 
-  private void judgeView(String nodeId, LaggingView view) {
+  private void judgeView(String nodeId, KeeperLag view) {
     String rest;
     if (view.builds() > 0) {
       rest = "was built " + view.builds() + " times in a row, because the changes that it lacks leave the history. "

@@ -6,8 +6,8 @@ import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.StatusMessages.Affected;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
+import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.message.StatusMessages.LagFigures;
-import io.borough.impl.message.StatusMessages.LaggingView;
 import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.Latencies;
 import io.borough.impl.message.StatusMessages.LoadFigures;
@@ -134,7 +134,7 @@ class AttentionTest {
   @Test
   void eachKindOfFallingBehindNamesItsNodeItsSizeAndARemedy() {
     lags = new LagFigures(new LateWork(61_000, 62_000, 63_000, 64_000, "mail", 65_000, 66_000),
-        List.of(new LaggingView("v", 3, 0, 0), new LaggingView("w", 0, 600_000, 0), new LaggingView("x", 0, 0, 67_000)),
+        List.of(new KeeperLag("v", 3, 0, 0), new KeeperLag("w", 0, 600_000, 0), new KeeperLag("x", 0, 0, 67_000)),
         500, -20_000);
 
     assertThat(concerns()).allMatch(each -> each.nodeId().equals("a") && !each.critical())

@@ -46,7 +46,7 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param refusals for overload, in the last minute
    * @param clockAheadMs how far the node's wall clock is ahead of the other voters'; negative when it is behind
    */
-  record LagFigures(LateWork work, List<LaggingView> views, long refusals, long clockAheadMs) {}
+  record LagFigures(LateWork work, List<KeeperLag> views, long refusals, long clockAheadMs) {}
 
   /**
    * For how long the oldest work of each kind has been due, in the shards that a node leads.
@@ -68,7 +68,7 @@ public sealed interface StatusMessages extends RecordMessage {
    * @param buildingMs for how long the view has been building, if that is too long
    * @param lagMs the age of the oldest change that the view lacks, if that is too old
    */
-  record LaggingView(String name, int builds, long buildingMs, long lagMs) {}
+  record KeeperLag(String name, int builds, long buildingMs, long lagMs) {}
 
   /** What a node knows of the calls of the application's methods and tasks. */
   record CallFigures(List<MethodFigures> methods, List<FailedCall> failures) {}

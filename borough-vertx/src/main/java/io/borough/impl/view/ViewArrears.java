@@ -1,7 +1,7 @@
 package io.borough.impl.view;
 
 import io.borough.impl.async.LastingLag;
-import io.borough.impl.message.StatusMessages.LaggingView;
+import io.borough.impl.message.StatusMessages.KeeperLag;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,14 +27,14 @@ final class ViewArrears {
   private long followedNanos; // the last time that a follower ran
   private long builtNanos; // the last time that the view was not building
   private long behindNanos; // the last time that the view was building or late
-  private volatile LaggingView verdict;
+  private volatile KeeperLag verdict;
 
   ViewArrears(String name) {
     this.name = name;
   }
 
   /** Returns how the view lags, or null. */
-  LaggingView verdict() {
+  KeeperLag verdict() {
     return verdict;
   }
 
@@ -60,7 +60,7 @@ final class ViewArrears {
     lag.note(status.building() || status.stuck() ? 0 : status.lagMs(), nowNanos);
     long buildingMs = msBetween(builtNanos, nowNanos);
     boolean lags = builds >= TOO_MANY_BUILDS || buildingMs >= LONG_BUILD_MS || lag.lastingMs() > 0;
-    verdict = !lags || status.stuck() ? null : new LaggingView(name, builds >= TOO_MANY_BUILDS ? builds : 0,
+    verdict = !lags || status.stuck() ? null : new KeeperLag(name, builds >= TOO_MANY_BUILDS ? builds : 0,
         buildingMs >= LONG_BUILD_MS ? buildingMs : 0, lag.lastingMs());
   }
 

@@ -6,7 +6,7 @@ import io.borough.error.Failures;
 import io.borough.error.UnavailableException;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.message.StatusMessages.LaggingView;
+import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.Feature;
@@ -98,7 +98,7 @@ final class ViewKeeper {
   }
 
   /** Returns how the view lags while this node follows it, or null. Any thread. */
-  LaggingView lagging() {
+  KeeperLag lagging() {
     return arrears.verdict();
   }
 

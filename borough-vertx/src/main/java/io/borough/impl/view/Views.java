@@ -5,7 +5,7 @@ import io.borough.ViewFunction;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.message.StatusMessages.LaggingView;
+import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.spi.RowTypes;
 import io.borough.info.ViewInfo;
 import io.vertx.core.Context;
@@ -209,7 +209,7 @@ public final class Views {
   }
 
   /** Returns the views that this node follows and does not bring up to date, by their names. */
-  public List<LaggingView> lagging() {
+  public List<KeeperLag> lagging() {
     Run now = run;
     return now == null ? List.of()
         : new TreeMap<>(now.keepers()).values().stream().map(ViewKeeper::lagging).filter(Objects::nonNull).toList();

@@ -2,7 +2,7 @@ package io.borough.impl.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.borough.impl.message.StatusMessages.LaggingView;
+import io.borough.impl.message.StatusMessages.KeeperLag;
 import io.borough.impl.view.LocalFollower.Status;
 import io.borough.testing.UnitTest;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +23,7 @@ class ViewArrearsTest {
     return new Status(true, false, false, lagMs, 0, generation);
   }
 
-  private LaggingView after(int seconds, Status status) {
+  private KeeperLag after(int seconds, Status status) {
     for (int i = 0; i < seconds; i++) {
       arrears.note(status, TimeUnit.SECONDS.toNanos(++second));
     }
@@ -34,7 +34,7 @@ class ViewArrearsTest {
   void aViewLagsWhileItStaysAMinuteBehindUnlessItIsStuck() {
     assertThat(after(600, following(1, 59_000))).isNull();
     assertThat(after(30, following(1, 70_000))).isNull();
-    assertThat(after(1, following(1, 65_000))).isEqualTo(new LaggingView("v", 0, 0, 65_000));
+    assertThat(after(1, following(1, 65_000))).isEqualTo(new KeeperLag("v", 0, 0, 65_000));
     assertThat(after(1, following(1, 0))).isNull();
     assertThat(after(3_600, new Status(true, false, true, DAY_MS, 0, 1))).isNull();
   }
@@ -43,7 +43,7 @@ class ViewArrearsTest {
   void oneBuildIsNoLagForTenMinutesHoweverOldItsRowsAre() {
     assertThat(after(1, building(ViewHead.NONE))).isNull();
     assertThat(after(599, building(1))).isNull();
-    assertThat(after(1, building(1))).isEqualTo(new LaggingView("v", 0, 600_000, 0));
+    assertThat(after(1, building(1))).isEqualTo(new KeeperLag("v", 0, 600_000, 0));
     assertThat(after(1, following(1, 0))).isNull();
   }
 
@@ -53,7 +53,7 @@ class ViewArrearsTest {
     after(20, building(2));
     after(2, Status.NOT_FOLLOWING);
     assertThat(after(59, following(3, 0))).as("a build between two ticks").isNull();
-    assertThat(after(1, building(4))).isEqualTo(new LaggingView("v", 3, 0, 0));
+    assertThat(after(1, building(4))).isEqualTo(new KeeperLag("v", 3, 0, 0));
     assertThat(after(59, following(4, 0))).isNotNull();
     assertThat(after(1, following(4, 0))).isNull();
     assertThat(after(1, building(5))).isNull();
