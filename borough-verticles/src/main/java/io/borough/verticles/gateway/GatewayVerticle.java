@@ -58,14 +58,11 @@ import java.util.stream.Stream;
  * <p>Thread: one event loop owns all state of the gateway and never blocks. Deploy one instance.
  */
 public final class GatewayVerticle extends VerticleBase {
-  /**
-   * 4,096 to 6,144, by the heap. This bounds memory and leaves connections for operators; actors and handlers refuse
-   * what would be late.
-   */
-  private static final int MAX_REQUESTS = (int) Math.max(4_096, Math.min(6_144, MemoryPlan.ofJvm().waitingRequests()));
+  /** The open requests that every gateway takes. */
+  private static final int LEAST_REQUESTS = 4_096;
 
   /** At most half of the open requests: feeds last, and must leave capacity for other requests. */
-  private static final int MAX_FEEDS = 2_048;
+  private static final int MAX_FEEDS = LEAST_REQUESTS / 2;
   /** 8,192, or a quarter of the files that this process may open. */
   private static final int MAX_CONNECTIONS = 8_192;
 
@@ -125,6 +122,15 @@ public final class GatewayVerticle extends VerticleBase {
    * @return completes when the gateway serves requests; fails with {@code ADDRESS_IN_USE} or {@code INVALID_OPTION},
    *     which name the option
    */
+  /**
+   * Returns the most open requests. The number bounds memory, and leaves a quarter of the connections to operators.
+   * Actors and handlers refuse what would be late.
+   */
+  static int maxRequests() {
+    int byConnections = ConnectionTracker.maxConnections(MAX_CONNECTIONS) / 4 * 3;
+    return (int) Math.max(LEAST_REQUESTS, Math.min(byConnections, MemoryPlan.ofJvm().waitingRequests()));
+  }
+
   @Override
   public Future<?> start() {
     return vertx.executeBlocking(() -> {
@@ -226,7 +232,7 @@ public final class GatewayVerticle extends VerticleBase {
     CrossSiteGuard guard = new CrossSiteGuard(
         List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
     return new GatewayHandler(
-        exchanges, connections, guard, partitions, operators, console, MAX_REQUESTS, access, audit);
+        exchanges, connections, guard, partitions, operators, console, maxRequests(), access, audit);
   }
 
   private BoroughException notBound(Throwable cause) {

@@ -132,6 +132,7 @@ public final class HandlerPool {
     private final BooleanSupplier takesRequests;
     private final RequestLimit.Count open;
     private final AtomicInteger waiting = new AtomicInteger(); // those of the open requests that were not begun
+    private int posted; // calls that have begun and wait for their task; belongs to the handler's context
 
     private Instance(String name, Context context, Function<Request, Future<Payload>> handler, RequestLimit limit,
         BooleanSupplier takesRequests, Ticker ticker) {
@@ -147,6 +148,21 @@ public final class HandlerPool {
     /** Returns the scheduler, which belongs to the handler's context. */
     CallScheduler scheduler() {
       return scheduler;
+    }
+
+    /** Runs a call in a later task of its own context, or returns false. Thread: the handler's. */
+    boolean post(Context own, Runnable call) {
+      boolean taken = CallerContext.runLater(own, () -> {
+        posted--;
+        call.run();
+      });
+      posted += taken ? 1 : 0;
+      return taken;
+    }
+
+    /** Returns whether a call that is run at once would pass one of {@link #post}. Thread: the handler's. */
+    boolean hasPosted() {
+      return posted > 0;
     }
 
     /** Runs a task on the handler's context, unless that has ended. */

@@ -9,7 +9,6 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
-import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.Callers;
 import io.borough.impl.client.ClusterClient;
 import io.borough.impl.client.request.PayloadStreams;
@@ -165,6 +164,8 @@ final class HandlerRunner {
         end(request, refusal);
       } else if (!passesLine && !scheduler.mayBegin(this)) {
         scheduler.join(this);
+      } else if (request.instance().hasPosted()) {
+        beginLater(); // behind the requests that have left the line
       } else if (begin()) {
         handle(request, leader);
       }
@@ -173,7 +174,11 @@ final class HandlerRunner {
     /** The handler gets a task of its own: on a virtual thread it may wait, and the line must move meanwhile. */
     @Override
     public void leftLine() {
-      if (begin() && !CallerContext.runLater(own, () -> handle(request, leader))) {
+      beginLater();
+    }
+
+    private void beginLater() {
+      if (begin() && !request.instance().post(own, () -> handle(request, leader))) {
         end(request, ErrorCode.UNAVAILABLE.failure("the handler has just been undeployed"));
       }
     }

@@ -47,6 +47,8 @@ abstract class OverloadContract {
 
   abstract Duration loadTime();
 
+  void prepareLoad() {}
+
   /** Does what the body of a request or a message says. */
   private final class Actor extends PartitionActor {
     @Override
@@ -115,6 +117,7 @@ abstract class OverloadContract {
   }
 
   final OpenLoad load(double timesCapacity, IntFunction<Future<?>> request) {
+    prepareLoad();
     return OpenLoad.run(vertx(), waits(), loadTime(), timesCapacity * 1_000 / turnMs(), request);
   }
 

@@ -30,6 +30,16 @@ class OverloadTest extends OverloadContract {
     deploy(new ActorOptions());
   }
 
+  /** Lets Java compile the code first, because the capacity is that of a thread which only runs the calls. */
+  @Override
+  void prepareLoad() {
+    for (int round = 0; round < 20; round++) {
+      int first = 500 * round;
+      assertThatAllAreAnswered(500, number -> send("actor/warm" + (first + number), "cheap"));
+    }
+    effects.set(0);
+  }
+
   @AfterEach
   void stop() {
     cluster.close();

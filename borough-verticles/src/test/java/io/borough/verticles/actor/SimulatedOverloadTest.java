@@ -3,15 +3,20 @@ package io.borough.verticles.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Payload;
 import io.borough.options.ActorOptions;
 import io.borough.options.BusOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.Waits;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -78,6 +83,27 @@ class SimulatedOverloadTest extends OverloadContract {
   @Test
   void turnsThatCallOtherActorsDoNotKeepThemFromBeginning() {
     assertThatAllAreAnswered(1_500, number -> send(spread(number), "ask actor/inner" + number));
+  }
+
+  /** Requests that have left the line get tasks of their own, which a request that arrives then must not pass. */
+  @Test
+  void aHandlerGetsTheRequestsThatHaveWaitedInTheirOrder() {
+    List<Integer> handled = new ArrayList<>();
+    AtomicInteger sent = new AtomicInteger();
+    Runnable send = () -> node.call(caller -> caller.request("handled", Payload.of(sent.incrementAndGet())));
+    borough.requestHandler(request -> {
+      handled.add(request.payload().body());
+      if (handled.size() % 100 == 1 && handled.size() < 1_000) {
+        block(Duration.ofMillis(100).toNanos()); // the next round begins a millisecond later, amid these requests
+        for (int i = 0; i < 100; i++) {
+          scenario.cluster().world().after(i * 15_000, send);
+        }
+      }
+      return Future.succeededFuture();
+    });
+    send.run();
+    scenario.until(() -> handled.size() == 1_001);
+    assertThat(handled).isSorted();
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @UnitTest
 class BoundsHttpTest {
-  private static final int MAX_REQUESTS = 6_144; // with the heap of the tests
+  private static final int MAX_REQUESTS = GatewayVerticle.maxRequests();
 
   @RegisterExtension
   final GatewayExtension gateway = new GatewayExtension();
