@@ -70,6 +70,16 @@ public final class HttpApi {
         "content-type", "application/json");
   }
 
+  /** Returns the sum of a metric's series. The name may end with its first labels, without the closing brace. */
+  public double metric(String name) {
+    List<String> series = send("GET", "/metrics", null).body().lines()
+        .filter(line -> line.startsWith(name) && "{ ,}".indexOf(line.charAt(name.length())) >= 0).toList();
+    if (series.isEmpty()) {
+      throw new IllegalStateException(url + " has not reported the metric " + name);
+    }
+    return series.stream().mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+  }
+
   /** Returns the ring as the node knows it. */
   public RingInfo ring() {
     JsonObject ring = new JsonObject(send("GET", "/ring", null).body());

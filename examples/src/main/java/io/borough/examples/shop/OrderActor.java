@@ -32,6 +32,11 @@ public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> imp
   private final Value<String> buyer = declareValue("buyer", String.class, "");
   private final Value<Summary> summary = declareValue(SUMMARY);
 
+  /** Creates an actor that keeps an ended order for another time than a week. */
+  public OrderActor(Duration keepFor) {
+    super(ORDER.keepFor(keepFor));
+  }
+
   @Override
   public Future<Void> buy(Choice choice) {
     if (!turn().partition().matches("order/\\P{Cc}{1,40}")) {

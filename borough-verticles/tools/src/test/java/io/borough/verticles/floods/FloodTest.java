@@ -101,15 +101,7 @@ class FloodTest {
   }
 
   static long heapOf(ForkedNode node) {
-    try {
-      new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-          Long.toString(node.pid()), "GC.run").redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor();
-    } catch (IOException | InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
-    return (long) node.api().send("GET", "/metrics", null).body().lines()
-        .filter(line -> line.startsWith("jvm_memory_used_bytes{area=\"heap\""))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum() / Flood.MIB;
+    return node.heapAfterCollection() / Flood.MIB;
   }
 
   /** Three values in four are still with the nodes when the client hangs, and go nowhere. */

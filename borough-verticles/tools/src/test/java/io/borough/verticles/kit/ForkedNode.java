@@ -205,6 +205,17 @@ public final class ForkedNode implements AutoCloseable {
     assertThat(BlockedThreads.blocked(log)).as("blocked threads in%n%s", log).isEmpty();
   }
 
+  /** Returns the bytes of its heap after a full collection, with those that it has allocated since. */
+  public long heapAfterCollection() {
+    try {
+      new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid()),
+          "GC.run").redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor();
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+    return (long) api.metric("jvm_memory_used_bytes{area=\"heap\"");
+  }
+
   public String nodeId() {
     return nodeId;
   }

@@ -1,0 +1,253 @@
+package io.borough.examples.soak;
+
+import static io.borough.testing.Futures.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.borough.Borough;
+import io.borough.ScanOptions;
+import io.borough.View;
+import io.borough.examples.shop.PaymentProvider;
+import io.borough.examples.shop.Stock;
+import io.borough.examples.soak.SoakNode.Counts;
+import io.borough.examples.soak.SoakNode.Till;
+import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
+import io.borough.testing.LongTest;
+import io.borough.testing.ProcessTest;
+import io.borough.testing.Seeds;
+import io.borough.verticles.kit.DiskUse;
+import io.borough.verticles.kit.ForkedCluster;
+import io.borough.verticles.kit.ForkedNode;
+import io.borough.verticles.storage.format.KeySpace;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The shop on three nodes of 256 MiB with the default options, under steady {@link Customers}. Each round kills a node,
+ * has a burst, and takes a sample once the burst's data has gone. The first node is never killed, so its process ages.
+ *
+ * <p>The properties {@code borough.soakMinutes}, {@code borough.soakRate} and {@code borough.soakBurst} set the length,
+ * the customers of a second, and those of a burst. The logs need about ten minutes to reach their full size.
+ */
+@ProcessTest
+@LongTest
+class SoakTest {
+  private static final long MINUTES = Long.getLong("borough.soakMinutes", 60);
+  private static final int RATE = Integer.getInteger("borough.soakRate", 10);
+  private static final int BURST = Integer.getInteger("borough.soakBurst", 1_000);
+  private static final int STOCK = 10_000_000;
+  private static final int MIB = 1 << 20;
+  private static final Duration MEASURED = Duration.ofSeconds(30);
+  private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
+
+  private final long seed = Seeds.forTest();
+  private final Random random = new Random(seed);
+  private final Vertx vertx = Vertx.vertx();
+  private final PaymentProvider bank =
+      new PaymentProvider(card -> Future.succeededFuture(card.equals(Customers.GOOD_CARD)));
+  private ForkedCluster cluster;
+  private ForkedNode survivor;
+  private Borough client;
+  private Customers customers;
+  private long beganNanos;
+
+  /** The survivor's heap, disk and files, the cluster's records and backup, and the cost of one customer. */
+  private record Sample(long seconds, long heapMib, long diskMib, long files, long threads, long records,
+      long backupMib, Cost cost) {}
+
+  /** The processor time of all nodes, and the commands that the survivor has applied. */
+  private record Cost(double cpuMs, double commands) {
+    @Override
+    public String toString() {
+      return "%.1f ms and %.1f commands".formatted(cpuMs, commands);
+    }
+  }
+
+  @BeforeEach
+  void start(@TempDir Path folder) {
+    System.out.println("-Dborough.seed=" + seed);
+    URI provider = await(bank.listen(vertx));
+    cluster = new ForkedCluster(folder, "--backup-to", folder.resolve("backups").toString()).onSockets().measured();
+    cluster.start(Stream.generate(() -> cluster.make().withMain(SoakNode.class)
+        .given(Map.of(SoakNode.PROVIDER, provider.toString()))).limit(3).toList());
+    survivor = cluster.node(0);
+    client = cluster.client(new BoroughOptions());
+    Customers.PRODUCTS.forEach(product -> await(stock(product).add(STOCK)));
+    customers = new Customers(vertx, client, seed);
+  }
+
+  @AfterEach
+  void stop() {
+    await(vertx.close());
+    cluster.close();
+  }
+
+  @Test
+  @Timeout(value = 25, unit = TimeUnit.HOURS)
+  void theShopCostsAsMuchAtItsEndAsAfterItsFirstThird() {
+    List<Sample> samples = new ArrayList<>();
+    beganNanos = System.nanoTime();
+    customers.arrive(RATE);
+    while (seconds() < MINUTES * 60 || samples.size() < 3) {
+      killAndBurst();
+      samples.add(sample());
+      System.out.println(samples.get(samples.size() - 1) + ", failed calls " + customers.failures());
+      assertThat(cluster.nodes()).as("the nodes that have not ended by themselves").allMatch(ForkedNode::isAlive);
+    }
+    customers.stopArriving();
+    assertThatTheBooksAgree();
+    assertThatNothingIsLeft();
+    assertThat(customers.unexpected()).isEmpty();
+    SoftAssertions.assertSoftly(flat -> {
+      assertFlat(flat, "heap", samples, Sample::heapMib, 1.1, 8);
+      assertFlat(flat, "disk", samples, Sample::diskMib, 1.2, 32);
+      assertFlat(flat, "open files", samples, Sample::files, 1.1, 16);
+      assertFlat(flat, "threads", samples, Sample::threads, 1.1, 8);
+      assertFlat(flat, "records", samples, Sample::records, 1.1, 1_000);
+      assertFlat(flat, "backup", samples, Sample::backupMib, 1.2, 32);
+      assertFlat(flat, "commands", samples, sample -> sample.cost().commands(), 1.1, 1);
+      assertFlat(flat, "processor time", samples, sample -> sample.cost().cpuMs(), 1.3, 0);
+    });
+  }
+
+  /** The burst meets two nodes in about half of the rounds, and otherwise a node that has just started. */
+  private void killAndBurst() {
+    ForkedNode victim = cluster.node(1 + random.nextInt(2));
+    boolean whileDown = random.nextBoolean();
+    victim.kill();
+    if (whileDown) {
+      await(customers.burst(BURST));
+    }
+    cluster.restore();
+    if (!whileDown) {
+      await(customers.burst(BURST));
+    }
+    awaitCaughtUp();
+    last(SoakNode.KEEP_FOR.plusSeconds(10));
+    awaitCaughtUp();
+  }
+
+  /** Waits until the messages, tasks and timers are those of a few seconds. */
+  private void awaitCaughtUp() {
+    patiently().until(() -> sum("borough_messages_queued") + sum("borough_tasks_waiting") + sum("borough_timers_due")
+        < 5 * RATE);
+  }
+
+  private Sample sample() {
+    long customersBefore = customers.begun();
+    Cost before = costSoFar();
+    last(MEASURED);
+    Cost after = costSoFar();
+    long served = customers.begun() - customersBefore;
+    Cost cost = new Cost((after.cpuMs() - before.cpuMs()) / served, (after.commands() - before.commands()) / served);
+    long backupBytes = backUp();
+    Map<KeySpace, Long> records = StoredRecords.of(cluster.nodes());
+    System.out.println(records);
+    Path process = Path.of("/proc", Long.toString(survivor.pid()));
+    return new Sample(seconds(), survivor.heapAfterCollection() / MIB, DiskUse.bytes(survivor.data()) / MIB,
+        process.resolve("fd").toFile().list().length, process.resolve("task").toFile().list().length,
+        records.values().stream().mapToLong(Long::longValue).sum(), backupBytes / MIB, cost);
+  }
+
+  private Cost costSoFar() {
+    return new Cost(cluster.nodes().stream().mapToLong(node -> ProcessHandle.of(node.pid()).orElseThrow().info()
+        .totalCpuDuration().orElseThrow().toMillis()).sum(), survivor.api().metric("borough_storage_commands_total"));
+  }
+
+  /** Returns the bytes of a new backup. An election may fail an attempt. */
+  private long backUp() {
+    return patiently().ignoreExceptions().until(() -> await(client.admin().backup()).bytes(), bytes -> true);
+  }
+
+  /** Every message, timer and payment has taken effect once. */
+  private void assertThatTheBooksAgree() {
+    patiently().until(customers::areServed);
+    last(SoakNode.KEEP_FOR); // by then every cart's timer is due
+    patiently().until(() -> isEmpty("order/") && isEmpty("cart/")
+        && sum("borough_messages_queued") + sum("borough_messages_delayed") == 0);
+    Counts counts = await(client.call(Till.class, SoakNode.TILL, PATIENT, Till::counts));
+    assertThat(counts.opened()).isBetween(customers.carts.least(), customers.carts.most());
+    assertThat(counts).isEqualTo(new Counts(counts.opened(), counts.opened(), counts.opened()));
+    long sold = Customers.PRODUCTS.stream().mapToLong(product -> STOCK - await(stock(product).left())).sum();
+    assertThat(sold).isBetween(customers.payingOrders.least(), customers.payingOrders.most());
+    assertThat(bank.taken(Customers.GOOD_CARD)).isEqualTo(sold * Customers.CENTS);
+    System.out.printf("%,d customers, %,d carts, %,d paid orders; failed calls %s%n", customers.begun(),
+        counts.opened(), sold, customers.failures());
+    assertThat(sold).as("the paid orders").isGreaterThan(customers.begun() / 2);
+  }
+
+  /** The stocks, the till, the views' heads, the schemas and the shards' own records are a few dozen. */
+  private void assertThatNothingIsLeft() {
+    for (String name : List.of("orders-by-status", "sales")) {
+      View view = client.view(name);
+      await(view.awaitCurrent(Duration.ofMinutes(1)));
+      assertThat(await(view.list(new ScanOptions())).rows()).as(name).isEmpty();
+    }
+    assertThat(await(client.view("sales").totals(Buffer.buffer())).count()).isZero();
+    patiently().pollInterval(Duration.ofSeconds(10)).untilAsserted(() -> {
+      backUp();
+      Map<KeySpace, Long> records = StoredRecords.of(cluster.nodes());
+      System.out.println("left after " + seconds() + " s: " + records);
+      assertThat(records).doesNotContainKey(KeySpace.MARK);
+      assertThat(records.values().stream().mapToLong(Long::longValue).sum()).as("%s", records).isLessThan(200);
+    });
+  }
+
+  /** Compares the medians of the second and the last third, since the disk rises and falls with the snapshots. */
+  private static void assertFlat(SoftAssertions flat, String what, List<Sample> samples, ToDoubleFunction<Sample> value,
+      double factor, double slack) {
+    int third = samples.size() / 3;
+    double earlier = median(samples.subList(third, 2 * third), value);
+    double later = median(samples.subList(samples.size() - third, samples.size()), value);
+    System.out.printf("%s: %.1f in the second third, %.1f in the last%n", what, earlier, later);
+    flat.assertThat(later).as(what).isLessThanOrEqualTo(earlier * factor + slack);
+  }
+
+  private static double median(List<Sample> samples, ToDoubleFunction<Sample> value) {
+    return samples.stream().mapToDouble(value).sorted().toArray()[samples.size() / 2];
+  }
+
+  private boolean isEmpty(String prefix) {
+    return await(client.partitions(prefix).collect(Collectors.counting())) == 0;
+  }
+
+  private Stock stock(String product) {
+    return client.service(Stock.class, "stock/" + product, PATIENT);
+  }
+
+  private double sum(String metric) {
+    return cluster.nodes().stream().mapToDouble(node -> node.api().metric(metric)).sum();
+  }
+
+  private long seconds() {
+    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
+  }
+
+  private void last(Duration time) {
+    await(vertx.timer(time.toMillis()));
+  }
+
+  private static ConditionFactory patiently() {
+    return Awaitility.await().pollInSameThread().pollInterval(Duration.ofSeconds(1)).atMost(Duration.ofMinutes(6));
+  }
+}
