@@ -213,7 +213,7 @@ public final class TaskCaller {
     } catch (Throwable thrown) { // user code, such as the getters of a body
       problem = Failures.messageOf(thrown);
     }
-    long omitted = unusableLines.tryAcquire();
+    long omitted = unusableLines.tryAcquire(ticker.nanos());
     if (omitted != LogLimiter.NO_LINE) {
       LOG.warn("the result of task {} of partition {} is unusable: {}{}", task.key(), task.partition(), problem,
           omitted == 0 ? "" : " (" + omitted + " such lines were omitted)");

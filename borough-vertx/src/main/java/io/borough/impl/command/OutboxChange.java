@@ -127,7 +127,10 @@ public sealed interface OutboxChange extends Command.Mutation {
     }
   }
 
-  /** Moves a delayed message to the end of its queue, with a new number; absent is no error. Written by the leader. */
+  /**
+   * Moves a delayed message to the end of its queue, with a new number; absent is no error. Written by the leader, or
+   * by a turn before its own messages.
+   */
   record Release(String receiver, long number, long dueMs) implements OutboxChange {
     @Override
     public void writeTo(WireWriter wire) {
