@@ -15,6 +15,7 @@ import io.borough.verticles.shard.time.TimerStats;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * How far the shards that this node leads are behind with each kind of work, and how far its clock is from the other
@@ -46,15 +47,15 @@ final class LagMetrics implements MetricSource {
     this.outboxes = outboxes;
     this.taskDriver = taskDriver;
     this.voters = voters;
-    show("messages", messages);
-    show("delayed", delayed);
-    show("tasks", tasks);
-    show("results", results);
-    show("expiry", expiry);
+    show("messages", () -> outboxes.ages().oldestAgeMs());
+    show("delayed", delayed::lastMs);
+    show("tasks", tasks::lastMs);
+    show("results", results::lastMs);
+    show("expiry", expiry::lastMs);
   }
 
-  private void show(String work, LastingLag lag) {
-    backlog.add(List.of("work", work), () -> TimeUnit.MILLISECONDS.toSeconds(lag.lastMs()));
+  private void show(String work, LongSupplier lagMs) {
+    backlog.add(List.of("work", work), () -> TimeUnit.MILLISECONDS.toSeconds(lagMs.getAsLong()));
   }
 
   /**
@@ -74,7 +75,7 @@ final class LagMetrics implements MetricSource {
     TaskBacklog ofTasks = taskDriver.backlog();
     long nowNanos = ticker.nanos();
     timers.note(timerStats.lateMs(), nowNanos);
-    messages.note(outboxes.oldestAgeMs(), nowNanos);
+    messages.note(outboxes.ages().unstuckAgeMs(), nowNanos); // the status has an item of its own for stuck queues
     delayed.note(Math.min(longestWaitMs, delayedMs), nowNanos);
     tasks.note(ofTasks.attemptsMs(), nowNanos);
     results.note(ofTasks.resultsMs(), nowNanos);

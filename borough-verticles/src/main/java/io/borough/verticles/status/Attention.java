@@ -63,7 +63,7 @@ public final class Attention {
       attention.judgeCertificate(node.nodeId(), node.figures().certificate(), node.figures().timeMs());
       attention.judgeTroubles(node.nodeId(), node.figures().troubles());
       attention.judgeTurns(node.nodeId(), node.figures().openTurns());
-      attention.judgeLags(node.nodeId(), node.figures().lags(), node.figures().troubles());
+      attention.judgeLags(node.nodeId(), node.figures().lags());
     }
     status.unkeptViews().forEach(attention::judgeUnkept);
     status.laggingViews().forEach(view ->
@@ -203,11 +203,11 @@ public final class Attention {
     }
   }
 
-  private void judgeLags(String nodeId, LagFigures lags, Troubles troubles) {
+  private void judgeLags(String nodeId, LagFigures lags) {
     if (lags == null) { // a node of an earlier version
       return;
     }
-    judgeWork(nodeId, lags.work(), troubles.stuckQueues().count() > 0);
+    judgeWork(nodeId, lags.work());
     lags.views().forEach(view -> judgeView(nodeId, view));
     if (lags.refusals() > 0) {
       ofNode(Kind.OVERLOAD, false, nodeId, "Node " + nodeId + " is overloaded, and has refused " + lags.refusals()
@@ -221,12 +221,11 @@ public final class Attention {
     }
   }
 
-  /** The oldest message of a node with a stuck queue is in that queue, which has its own concern. */
-  private void judgeWork(String nodeId, LateWork late, boolean hasStuckQueues) {
+  private void judgeWork(String nodeId, LateWork late) {
     ofDelay(Kind.LATE_TIMER, nodeId, late.timersMs(), "timer", "Make the timers' turns faster, spread their times or "
         + "add nodes; \"borough hot\" shows the busiest partitions.");
-    ofDelay(Kind.BACKLOG, nodeId, hasStuckQueues ? 0 : late.messagesMs(), "message", "Its receiver fails, or is slower "
-        + "than its senders; \"borough outbox --all\" lists the senders.");
+    ofDelay(Kind.BACKLOG, nodeId, late.messagesMs(), "message", "Its receiver fails, or is slower than its "
+        + "senders; \"borough outbox --all\" lists the senders.");
     ofDelay(Kind.BACKLOG, nodeId, late.delayedMs(), "delayed message", "More become due than the shard can queue. "
         + "Spread their times, or add nodes.");
     ofDelay(Kind.BACKLOG, nodeId, late.tasksMs(), "task " + late.task(), "Raise its maxRunning or its limits, make "

@@ -44,6 +44,7 @@ final class OutboxSummaries {
     private final Set<String> withStuck = new LinkedHashSet<>(); // the first few senders
     private int stuck;
     private long oldestMs;
+    private long unstuckMs;
 
     Ages(long nowMs, long longestWaitMs) {
       this.nowMs = nowMs;
@@ -65,6 +66,8 @@ final class OutboxSummaries {
             if (withStuck.size() < Affected.MAX_NAMED) {
               withStuck.add(OutboxLayout.queueName(key).sender());
             }
+          } else {
+            unstuckMs = Math.max(unstuckMs, ageMs);
           }
         }
       }
@@ -86,13 +89,13 @@ final class OutboxSummaries {
         for (int read = 1; queues.isValid() && !KeyLayout.isBehind(arc, queues.key()); read++, queues.next()) {
           ages.add(db, queues.key(), Queue.of(queues.value()));
           if (read >= request.limit()) {
-            return new QueueAges(ages.stuck, ages.oldestMs, OutboxLayout.queueName(queues.key()),
+            return new QueueAges(ages.stuck, ages.oldestMs, ages.unstuckMs, OutboxLayout.queueName(queues.key()),
                 List.copyOf(ages.withStuck), withLetters);
           }
         }
         queues.status();
       }
-      return new QueueAges(ages.stuck, ages.oldestMs, null, List.copyOf(ages.withStuck), withLetters);
+      return new QueueAges(ages.stuck, ages.oldestMs, ages.unstuckMs, null, List.copyOf(ages.withStuck), withLetters);
     }));
   }
 

@@ -148,12 +148,12 @@ class AttentionTest {
   }
 
   @Test
-  void theMessagesOfAStuckQueueAreNoSecondItem() {
-    lags = new LagFigures(new LateWork(0, HOUR_MS, 0, 0, "", 0, 0), List.of(), 0, 0);
+  void aStuckQueueHidesNoBacklogOfOtherQueues() {
+    lags = new LagFigures(new LateWork(0, 61_000, 0, 0, "", 0, 0), List.of(), 0, 0);
     troubles = new Troubles(Affected.NONE, Affected.NONE, new Affected(1, List.of("p")), Affected.NONE, 0, 0, 0, 0,
         null, null);
 
-    assertThat(kinds()).isEqualTo("STUCK_MESSAGE");
+    assertThat(concerns()).map(each -> each.kind().name()).containsExactly("STUCK_MESSAGE", "BACKLOG");
   }
 
   @Test

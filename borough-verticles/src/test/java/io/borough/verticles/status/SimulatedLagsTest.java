@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.OutboxMessage;
 import io.borough.Payload;
 import io.borough.Turn;
 import io.borough.impl.client.request.TaskSettings;
@@ -146,6 +147,26 @@ class SimulatedLagsTest {
     cluster.nodes().forEach(SimulatedNode::resume);
     staysQuiet(35);
     assertThat(done).hasSize(4);
+  }
+
+  @Test
+  void aStuckQueueIsNoBacklogAndHidesNoneOfAnotherQueue() {
+    cluster = scenario.cluster().options(options -> options.setShards(1)).onStart(node ->
+        Future.succeededFuture(node.borough().turns("p/*", turn -> {
+          if (turn.partition().equals("p/receiver")) {
+            return Future.failedFuture("the receiver is broken");
+          }
+          turn.send("p/receiver", BODY);
+          return Future.succeededFuture();
+        }))).start(1);
+    planWork();
+    cluster.runFor(OutboxMessage.STUCK_AGE.plusSeconds(10));
+    assertThat(cluster.node(0).shards().stuckQueues().count()).isOne();
+    assertThat(concerns()).isEmpty();
+
+    cluster.await(cluster.node(0).call(node -> node.request("p/other", BODY)));
+    cluster.runFor(Duration.ofSeconds(110));
+    assertThat(concerns()).map(Concern::message).singleElement().asString().startsWith("The oldest message on ");
   }
 
   @Test

@@ -139,6 +139,7 @@ class OutboxStoreTest extends OpenStore {
     assertThat(pages.get(1).last()).isNull();
     assertThat(pages.get(0).stuck() + pages.get(1).stuck()).isEqualTo(2);
     assertThat(pages).map(QueueAges::oldestAgeMs).contains(600_000L);
+    assertThat(pages.get(0).plus(pages.get(1)).unstuckAgeMs()).isEqualTo(101_000);
   }
 
   /** Until a split has ended, a store has the records of the other half too. */
@@ -157,7 +158,7 @@ class OutboxStoreTest extends OpenStore {
     OutboxesRequest request = new OutboxesRequest(SHARD, point, null, "", true, 0, 9, null);
     assertThat(OutboxSummaries.list(store, request, new ManualTicker())
         .outboxes()).map(ListedOutbox::partition).containsExactly(held);
-    assertThat(ages(null)).isEqualTo(new QueueAges(1, 600_000, null, List.of(held), List.of(held)));
+    assertThat(ages(null)).isEqualTo(new QueueAges(1, 600_000, 0, null, List.of(held), List.of(held)));
     assertThat(PendingQuery.page(store, new PendingRequest(SHARD, point, null, "*", List.of()), new ManualTicker())
         .counts()).map(PendingCount::count).containsExactly(1L, 1L);
   }

@@ -111,18 +111,20 @@ public sealed interface OutboxListMessages extends RecordMessage {
   /**
    * What the first messages of some queues have in sum.
    *
+   * @param unstuckAgeMs the age of the oldest message of the queues that are not stuck
    * @param last the queue behind which there may be more, or null
    * @param withStuck a few of the partitions that have the stuck queues
    * @param withDeadLetters a few of the shard's partitions that have dead letters; only in the first page
    */
-  record QueueAges(long stuck, long oldestAgeMs, @Nullable QueueName last, List<String> withStuck,
+  record QueueAges(long stuck, long oldestAgeMs, long unstuckAgeMs, @Nullable QueueName last, List<String> withStuck,
       List<String> withDeadLetters) implements OutboxListMessages {
     /** The ages of no queues. */
-    public static final QueueAges NONE = new QueueAges(0, 0, null, List.of(), List.of());
+    public static final QueueAges NONE = new QueueAges(0, 0, 0, null, List.of(), List.of());
 
     /** Returns the sum of these queues and those of the next page. */
     public QueueAges plus(QueueAges next) {
-      return new QueueAges(stuck + next.stuck, Math.max(oldestAgeMs, next.oldestAgeMs), next.last,
+      return new QueueAges(stuck + next.stuck, Math.max(oldestAgeMs, next.oldestAgeMs),
+          Math.max(unstuckAgeMs, next.unstuckAgeMs), next.last,
           Affected.named(Stream.concat(withStuck.stream(), next.withStuck.stream())),
           Affected.named(Stream.concat(withDeadLetters.stream(), next.withDeadLetters.stream())));
     }

@@ -51,6 +51,7 @@ public sealed interface StatusMessages extends RecordMessage {
   /**
    * For how long the oldest work of each kind has been due, in the shards that a node leads.
    *
+   * @param messagesMs of the queues that are not stuck
    * @param delayedMs of the delayed messages that are due and not queued yet
    * @param task the stored name of the oldest task, or empty
    * @param resultsMs of the results of tasks that wait for their turns

@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Scheduler;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxMessages.DueReleased;
 import io.borough.impl.message.OutboxMessages.ReleaseDue;
 import io.borough.impl.message.StatusMessages.Affected;
@@ -76,9 +77,9 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
     metrics.setAges(allWork().stream().map(ShardOutbox::ages).toList());
   }
 
-  /** Returns the age of the oldest queued message. Any thread. */
-  public long oldestAgeMs() {
-    return metrics.oldestAgeMs();
+  /** Returns the ages of the queued messages. Any thread. */
+  public QueueAges ages() {
+    return metrics.ages();
   }
 
   /** Returns the queues whose first message is stuck. Any thread. */

@@ -35,8 +35,8 @@ final class OutboxMetrics implements MetricSource {
     ages = ofShards.stream().filter(each -> !each.equals(QueueAges.NONE)).reduce(QueueAges.NONE, QueueAges::plus);
   }
 
-  long oldestAgeMs() {
-    return ages.oldestAgeMs();
+  QueueAges ages() {
+    return ages;
   }
 
   Affected stuckQueues() {

@@ -59,7 +59,7 @@ final class QueueSurvey {
       beginRound(hasDeadLetters);
     }
     // The totals are newer than the figures. If no message is queued, no queue is stuck, whatever the round found.
-    return totals.queued() > 0 ? figures : new QueueAges(0, 0, null, List.of(), figures.withDeadLetters());
+    return totals.queued() > 0 ? figures : new QueueAges(0, 0, 0, null, List.of(), figures.withDeadLetters());
   }
 
   private boolean isRoundDue(boolean hasDeadLetters) {
