@@ -6,6 +6,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.LinkedHashSet;
@@ -124,10 +125,10 @@ public final class ActiveMemory implements MetricSource {
   }
 
   public ActiveMemory(MemoryPlan plan) {
-    this.maxBytes = plan.activeActorBytes();
+    this.maxBytes = Probes.limit("the bytes of actors with requests", plan.activeActorBytes(), 2_048);
     this.maxStreamingBytes = plan.streamingActorBytes();
     this.maxPayloadBytes = plan.triggerPayloadBytes();
-    this.countedBytes = ByteBudget.COUNTED_BYTES;
+    this.countedBytes = Probes.limit("the least state of an actor that counts", ByteBudget.COUNTED_BYTES, 1);
   }
 
   /** Returns the failure of a call whose actor finds no memory; the call had no effect. */

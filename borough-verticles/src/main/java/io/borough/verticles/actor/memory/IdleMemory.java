@@ -4,6 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.async.Environment;
 import io.borough.impl.memory.MemoryPlan;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import java.util.List;
@@ -46,7 +47,8 @@ public final class IdleMemory implements MetricSource {
 
   public IdleMemory(Environment environment) {
     this.environment = environment;
-    this.limitBytes = new MemoryPlan(environment.heapBytes()).idleActorBytes();
+    this.limitBytes = Probes.limit("the bytes of idle actors",
+        new MemoryPlan(environment.heapBytes()).idleActorBytes(), 4 * ActorWeight.BASE_BYTES);
     this.limit = new IdleLimit(limitBytes, environment.heapBytes());
   }
 

@@ -116,7 +116,7 @@ class HeavyActorsTest {
     int carts = Integer.getInteger("borough.timers", 36_000);
     start(3, 128);
     Buffer value = Buffer.buffer(new byte[CART_BYTES]);
-    forEach(carts, 50, i -> client.partition("cart" + i).put(Buffer.buffer(":value0"), value));
+    forEach(carts, 200, i -> client.partition("cart" + i).put(Buffer.buffer(":value0"), value));
     ringAtOnce(carts, CART_BYTES);
   }
 
@@ -147,11 +147,14 @@ class HeavyActorsTest {
   private void ringAtOnce(int carts, int valueBytes) {
     Instant due = Instant.now().plusMillis(2_000 + carts / 2);
     forEach(carts, 200, i -> client.partition("cart" + i).setTimer("ring", due, Payload.of(null)));
-    forEach(carts, 1, i -> {
-      Awaitility.await().pollDelay(0, TimeUnit.SECONDS).atMost(5, TimeUnit.MINUTES).pollInSameThread().until(() ->
-          Buffer.buffer("" + valueBytes).equals(await(client.partition("cart" + i).get(Buffer.buffer("rang")))));
-      return Future.succeededFuture();
-    });
+    heapAfter(carts + " timers were set");
+    Buffer rang = Buffer.buffer("" + valueBytes);
+    for (int checked = 0; checked < carts; checked += 500) {
+      List<Integer> next = IntStream.range(checked, Math.min(carts, checked + 500)).boxed().toList();
+      Awaitility.await().pollInterval(1, TimeUnit.SECONDS).pollDelay(0, TimeUnit.SECONDS).atMost(5, TimeUnit.MINUTES)
+          .until(() -> next.stream().map(i -> client.partition("cart" + i).get(Buffer.buffer("rang"))).toList()
+              .stream().allMatch(read -> rang.equals(await(read))));
+    }
     heapAfter(carts + " timers have run");
   }
 

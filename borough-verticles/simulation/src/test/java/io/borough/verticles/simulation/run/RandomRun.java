@@ -43,6 +43,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     Map<String, Integer> reached = new TreeMap<>();
     String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
       try (RunProbes probes = new RunProbes(cluster.world())) {
+        probes.keepUsual("the bytes of idle actors", "the bytes of actors with requests"); // drills count evictions
         Drills.run(cluster);
         reached.putAll(probes.counts());
       }

@@ -23,6 +23,11 @@ final class RunProbes implements Probes.Observer, AutoCloseable {
     Probes.observe(this);
   }
 
+  /** Leaves limits at their usual values, before a node asks for them. */
+  void keepUsual(String... names) {
+    List.of(names).forEach(name -> factors.put(name, 0));
+  }
+
   @Override
   public void reached(String event) {
     if (counts.merge(event, 1, Integer::sum) == 1) {

@@ -61,7 +61,7 @@ public final class Sleepers implements Workload {
     void watch() {
       sleepers.add(this);
       actor.whenEnded(why -> {
-        if (isRunning()) {
+        if (isRunning() && !(why == Deactivation.IDLE && WatchedActors.lackMemory())) {
           actor.require(why == Deactivation.LEADERSHIP_LOST, "ends as " + why);
           actor.require(leader == null || !leader.equals(leaderNow()), "ends although its node leads on");
           ended++;

@@ -13,6 +13,7 @@ import io.borough.ScanOptions;
 import io.borough.Subscribers;
 import io.borough.Timer;
 import io.borough.Turn;
+import io.borough.impl.probe.Probes;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
@@ -102,6 +103,11 @@ final class WatchedActors {
 
   String prefix() {
     return prefix;
+  }
+
+  /** Returns whether the run's nodes keep so few idle actors that any may be evicted at any time. */
+  static boolean lackMemory() {
+    return Probes.limit("the bytes of idle actors", Long.MAX_VALUE, 1) < Long.MAX_VALUE;
   }
 
   /** Sets how activations end that have loaded their value. */
@@ -274,7 +280,7 @@ final class WatchedActors {
     @Override
     public void deactivate(Deactivation why) {
       require(end == null, "is deactivated twice");
-      require(why != IDLE || !hasTurned || users.nowMs() - calledMs >= options.getIdleMs()
+      require(why != IDLE || !hasTurned || lackMemory() || users.nowMs() - calledMs >= options.getIdleMs()
           || deployment.live.size() > options.getMaxActive(), "is evicted as idle too early");
       end = why;
       deployment.live.remove(this);
