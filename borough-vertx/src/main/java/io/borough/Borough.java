@@ -261,8 +261,8 @@ public interface Borough {
    * Returns the names of the partitions that have an entry, a timer or a task.
    *
    * <p>The names come in the order of their hashes, which is the same at every call, each once. A partition that is
-   * first written or dropped while the stream flows may be missing or not. The shards read the name of each partition of
-   * the cluster, also of those without the prefix. The timeout applies to each short page, and not to the whole list.
+   * first written or dropped while the stream flows may be missing or not. The shards read the name of each partition
+   * of the cluster, also of those without the prefix. The timeout applies to each short page, not to the whole list.
    *
    * <p>The stream calls its exception handler once when a shard does not answer in time, and with {@code UNSUPPORTED}
    * while a node of an earlier version is in the cluster. Its handlers run on the caller's context.
