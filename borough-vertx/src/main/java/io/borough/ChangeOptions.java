@@ -94,8 +94,8 @@ public final class ChangeOptions {
 
   /**
    * Makes a feed start over with a snapshot where it would fail with {@code COMPACTED}. A feed over a prefix starts
-   * over for all partitions, also when only one shard has lost the history. If the feed has lost it between a snapshot
-   * and catching up, the next snapshot is {@linkplain #setInterleaved interleaved}.
+   * over for all partitions, also when only one shard has lost the history. If such a feed has lost it between a
+   * snapshot and catching up, the next snapshot is {@linkplain #setInterleaved interleaved}.
    *
    * @param startOver false by default
    * @return this

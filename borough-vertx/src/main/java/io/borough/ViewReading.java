@@ -8,8 +8,8 @@ import java.time.Duration;
  *
  * @param value the total or the page
  * @param state the view's, just before the read
- * @param lag as {@link ViewInfo#lag()}, measured at most a second earlier. If it cannot be measured, as while a
- *     shard is unavailable, it is the time since the rows were last brought up to date
+ * @param lag as {@link ViewInfo#lag()}, measured at most a second earlier. If it cannot be measured in time, as
+ *     while a shard is unavailable, it is the time since the rows were last written, or an earlier lag if that is more
  * @param <T> the value's type
  */
 public record ViewReading<T>(T value, ViewInfo.State state, Duration lag) {

@@ -897,7 +897,8 @@ class ViewsTest {
     assertThat(get("/views/web/rows?prefix=c2l4&partition=web%2F6&revision=" + put("web/6", "k", "six"))
         .getJsonArray("rows")).containsExactly(
             JsonObject.of("key", "c2l4", "value", "c2l4", "partition", "web/6", "sourceKey", "aw=="));
-    assertThat(get("/views/web/rows?prefix=eg").encode()).isEqualTo("{\"rows\":[],\"more\":false,\"cursor\":null}");
+    assertThat(get("/views/web/rows?wait&prefix=eg").encode())
+        .isEqualTo("{\"rows\":[],\"more\":false,\"cursor\":null}");
     assertThat(new JsonArray(http.send("GET", "/views", null).body())).containsExactly(JsonObject.of("name", "web",
         "version", 1, "servedVersion", 1, "partitions", "web/*", "state", "CURRENT", "lagMs", 0,
         "node", node.nodeId()));

@@ -196,6 +196,22 @@ class SimulatedSnapshotsTest {
     assertBecomesACopy(reader);
   }
 
+  /** Its reader may collect the puts until the snapshot's end, and would miss a deletion among them. */
+  @Test
+  void aFeedOfOnePartitionThatIsOutrunStartsOverWithEntriesAlone() {
+    start(1, 1, 100);
+    FeedRecorder reader = paused(partitionOf(0).changes(snapshot().setStartOver(true)));
+    repeatUntil(() -> reader.kinds().lastIndexOf(Kind.SNAPSHOT_BEGIN) > 0
+        && reader.kinds().size() > reader.kinds().lastIndexOf(Kind.SNAPSHOT_BEGIN) + 100, () -> {
+          change(40_000);
+          reader.feed().fetch(4);
+          cluster.runFor(Duration.ofMillis(10));
+        });
+    assertThat(reader.changes().subList(reader.kinds().lastIndexOf(Kind.SNAPSHOT_BEGIN), reader.kinds().size()))
+        .allMatch(entry -> entry.time() == null);
+    assertBecomesACopy(reader);
+  }
+
   /** A program that wants the entries alone gets them all, whatever is written. */
   @Test
   void aSnapshotOfOneMomentEndsBeforeItsFeedFails() {

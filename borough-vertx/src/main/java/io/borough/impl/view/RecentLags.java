@@ -26,8 +26,9 @@ final class RecentLags {
    * One measurement of a lag.
    *
    * @param revision of the head that is measured
+   * @param previous the result of the measurement before it; null when there is none
    */
-  private record Measurement(long revision, long begunNanos, Future<Duration> lag) {}
+  private record Measurement(long revision, long begunNanos, Future<Duration> lag, Duration previous) {}
 
   /** Creates the lags of one start of a node, which measures on its own context, since a reader's may close. */
   RecentLags(ViewHost host, Context own) {
@@ -36,14 +37,19 @@ final class RecentLags {
   }
 
   /**
-   * Returns the lag of a view that is not being built, or null when it is not known in time. Never fails. A measurement
-   * is awaited only in its first second, so an unavailable shard delays few readers.
+   * Returns the lag of a view that is not being built. Never fails. A measurement is awaited only in its first second,
+   * so an unavailable shard delays few readers. After that the previous one counts, because under overload every
+   * measurement may be late, while the view is written all the time and is far behind.
    *
+   * @param unwritten the time since the view was last written, which is the least lag without a measurement
    * @param caller the context on which the future completes
    */
-  Future<Duration> of(ViewHead head, Context caller, long timeoutMs, Function<Context, Future<Duration>> measure) {
+  Future<Duration> of(ViewHead head, Duration unwritten, Context caller, long timeoutMs,
+      Function<Context, Future<Duration>> measure) {
     Measurement shared = recent(head, measure);
-    return orNull(shared.lag(), caller, Math.min(timeoutMs, VALID_MS - host.msSince(shared.begunNanos())));
+    Duration previous = shared.previous();
+    return orNull(shared.lag(), caller, Math.min(timeoutMs, VALID_MS - host.msSince(shared.begunNanos())))
+        .map(lag -> lag != null ? lag : previous != null && previous.compareTo(unwritten) > 0 ? previous : unwritten);
   }
 
   /** Returns a future's result on the caller's context, or null when the future fails or takes too long. */
@@ -65,7 +71,8 @@ final class RecentLags {
       last.clear();
     }
     Promise<Duration> lag = Promise.promise();
-    Measurement begun = new Measurement(head.revision(), host.ticker().nanos(), lag.future());
+    Measurement begun = new Measurement(head.revision(), host.ticker().nanos(), lag.future(),
+        former == null ? null : former.lag().result());
     last.put(head.id(), begun);
     CallerContext.runLater(own, () -> Future.succeededFuture(own).compose(measure).onComplete(lag));
     return begun;

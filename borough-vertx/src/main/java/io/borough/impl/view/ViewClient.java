@@ -194,9 +194,10 @@ final class ViewClient implements View {
 
   private Future<ViewInfo> recentInfo(ViewHead head, Context context) {
     RecentLags lags = views.lags();
-    Future<Duration> measured = head.isBuilding() || lags == null ? Future.succeededFuture()
-        : lags.of(head, context, timeoutMs / 4, own -> lagOf(head, own, host.requestDeadline()));
-    return measured.map(lag -> info(head, lag != null ? lag : since(head.timeMs())));
+    Duration unwritten = since(head.timeMs());
+    Future<Duration> measured = head.isBuilding() || lags == null ? Future.succeededFuture(unwritten)
+        : lags.of(head, unwritten, context, timeoutMs / 4, own -> lagOf(head, own, host.requestDeadline()));
+    return measured.map(lag -> info(head, lag));
   }
 
   private Future<Duration> lagOf(ViewHead head, Context context, Deadline deadline) {

@@ -135,7 +135,8 @@ public final class QueryParameters {
   public ChangeOptions changes(ByteEncoding encoding, String keyPrefix) {
     String after = text("after");
     return new ChangeOptions().setAfter(after == null ? null : ChangeCursor.parse(after))
-        .setSnapshot(flag("snapshot", false)).setStartOver(flag("startOver", false))
+        .setSnapshot(flag("snapshot", false)).setInterleaved(flag("interleaved", false))
+        .setStartOver(flag("startOver", false))
         .setRange(range(encoding, keyPrefix)).setValues(flag("values", true)).setProgress(flag("progress", false));
   }
 

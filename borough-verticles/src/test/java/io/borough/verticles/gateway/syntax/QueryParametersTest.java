@@ -46,6 +46,14 @@ class QueryParametersTest {
   }
 
   @Test
+  void aSnapshotIsInterleavedOnlyOnRequest() {
+    QueryParameters asked = QueryParameters.parse("snapshot&interleaved");
+    assertThat(asked.changes(asked.encoding(), "prefix").isInterleaved()).isTrue();
+    QueryParameters plain = QueryParameters.parse("snapshot");
+    assertThat(plain.changes(plain.encoding(), "prefix").isInterleaved()).isFalse();
+  }
+
+  @Test
   void everyParameterIsRead() {
     ScanOptions options = scan("gt=YQ%3D%3D&gte=Yg&lt=_w&lte=%2Fw%3D%3D&prefix=YQ&reverse&limit=7&keys=false"
         + "&values=true&encoding=base64&timeoutMs=1");

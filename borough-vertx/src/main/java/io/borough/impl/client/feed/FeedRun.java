@@ -294,10 +294,11 @@ final class FeedRun implements ShardSource.Sink {
   /**
    * Returns how the next run begins after this one has lost its history. A snapshot of one moment that the changes have
    * outrun would be outrun again. If an interleaved one is outrun, the reader is slower than the writers, and only a
-   * snapshot of one moment ever ends.
+   * snapshot of one moment ever ends. Only the reader of a prefix expects changes within a snapshot without asking.
    */
   Beginning afterCompaction() {
-    return hasSnapshot && !hasCaughtUp && !interleaves ? Beginning.OVER_INTERLEAVED : Beginning.OVER;
+    boolean isOutrun = hasSnapshot && !hasCaughtUp && !interleaves;
+    return isOutrun && request.byPrefix() ? Beginning.OVER_INTERLEAVED : Beginning.OVER;
   }
 
   private static Change mark(Kind kind) {
