@@ -117,12 +117,6 @@ public final class GatewayVerticle extends VerticleBase {
   }
 
   /**
-   * Binds the port.
-   *
-   * @return completes when the gateway serves requests; fails with {@code ADDRESS_IN_USE} or {@code INVALID_OPTION},
-   *     which name the option
-   */
-  /**
    * Returns the most open requests. The number bounds memory, and leaves a quarter of the connections to operators.
    * Actors and handlers refuse what would be late.
    */
@@ -131,6 +125,12 @@ public final class GatewayVerticle extends VerticleBase {
     return (int) Math.max(LEAST_REQUESTS, Math.min(byConnections, MemoryPlan.ofJvm().waitingRequests()));
   }
 
+  /**
+   * Binds the port.
+   *
+   * @return completes when the gateway serves requests; fails with {@code ADDRESS_IN_USE} or {@code INVALID_OPTION},
+   *     which name the option
+   */
   @Override
   public Future<?> start() {
     return vertx.executeBlocking(() -> {

@@ -3,9 +3,13 @@ package io.borough.verticles.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.PartitionActor;
 import io.borough.Payload;
+import io.borough.ReadTurn;
+import io.borough.Turn;
 import io.borough.options.ActorOptions;
 import io.borough.options.BusOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.Waits;
 import io.borough.verticles.simulation.Scenario;
@@ -131,6 +135,33 @@ class SimulatedOverloadTest extends OverloadContract {
       vertx().eventBus().send("actors", "block", new DeliveryOptions().addHeader("partition", spread(i)));
     }
     scenario.until(Duration.ofSeconds(70), () -> effects.get() == 2_000);
+  }
+
+  @Test
+  void sendsWhoseTurnsAreSlowWithoutAnOverloadKeepTheirWindow() {
+    scenario.await(borough.expose("actors", "actor/*", new BusOptions().setTimeoutMs(8_000)));
+    for (int i = 0; i < 1_200; i++) {
+      vertx().eventBus().send("actors", "long", new DeliveryOptions().addHeader("partition", spread(i)));
+    }
+    scenario.until(Duration.ofSeconds(10), () -> effects.get() == 1_200);
+  }
+
+  @Test
+  void anActivationThatTakesMostOfItsRequestsTimeIsNoOverload() {
+    scenario.await(borough.deployActor("cold/*", () -> new PartitionActor() {
+      @Override
+      public Future<Void> activate(ReadTurn state) {
+        return vertx().timer(600);
+      }
+
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return Future.succeededFuture();
+      }
+    }, new ActorOptions()));
+    for (int i = 0; i < 10; i++) {
+      scenario.await(borough.request("cold/" + i, Payload.of(null), new RequestOptions().setTimeoutMs(1_000)));
+    }
   }
 
   @Test

@@ -28,6 +28,7 @@ public final class CallScheduler {
   private final Set<Waiter> line = new LinkedHashSet<>();
   private final QueuePace pace = new QueuePace();
   private final RecentMean calls; // from the beginning of a call to its end
+  private final RecentMean preparedCalls; // the same without the preparation
   private Waiter next; // which has just left the line; null for none
   private int begunByNext;
   private long entries; // into the application's code
@@ -55,6 +56,7 @@ public final class CallScheduler {
     this.ticker = ticker;
     this.budget = new ThreadBudget(maxOpen);
     this.calls = new RecentMean(ticker.nanos());
+    this.preparedCalls = new RecentMean(ticker.nanos());
   }
 
   /** Returns how long a waiter that joins the line now will wait; 0 when that is not known. */
@@ -194,6 +196,7 @@ public final class CallScheduler {
     private final long begunNanos;
     private long entry; // the number of its last entry into the application's code
     private long enteredNanos;
+    private long preparedNanos;
     private long costNanos;
     private boolean prepared;
     private boolean answered;
@@ -206,7 +209,7 @@ public final class CallScheduler {
 
     /** Returns why the call does not go on to the application's code, or null. Its preparation may have taken long. */
     public BoroughException refusal(long arrivedNanos, long remainingNanos) {
-      return CallScheduler.this.refusal(calls.nanos(), arrivedNanos, remainingNanos);
+      return CallScheduler.this.refusal(preparedCalls.nanos(), arrivedNanos, remainingNanos);
     }
 
     /**
@@ -215,13 +218,14 @@ public final class CallScheduler {
      * @param answers false for code that only prepares the call, such as an activation
      */
     public void enter(boolean answers) {
+      enteredNanos = ticker.nanos();
       if (answers && !prepared && !ended) {
         prepared = true;
+        preparedNanos = enteredNanos;
         budget.prepared(generation);
         moveLater(); // on a virtual thread the code may wait, and others run meanwhile
       }
       entry = ++entries;
-      enteredNanos = ticker.nanos();
     }
 
     /** Notes that the code has returned. If other code was entered meanwhile, this one has not held the thread. */
@@ -253,6 +257,7 @@ public final class CallScheduler {
       if (prepared) {
         long nowNanos = ticker.nanos();
         calls.add(nowNanos - begunNanos, nowNanos);
+        preparedCalls.add(nowNanos - preparedNanos, nowNanos);
       } else {
         budget.prepared(generation);
       }

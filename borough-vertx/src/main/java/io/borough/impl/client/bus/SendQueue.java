@@ -29,7 +29,9 @@ import java.util.Set;
  *
  * <p>Each partition has a window of open sends. Sends that the router retries may pass each other, so the window begins
  * at one where a retry is likely, and grows with each quick outcome. All partitions together have a window too, which
- * shrinks while sends take a third of their time: a leader refuses those that would be late. Thread: the endpoint's.
+ * shrinks while leaders refuse sends and the others take a third of their time. Slow sends alone are no overload.
+ *
+ * <p>Thread: the endpoint's.
  */
 final class SendQueue {
   /** Fills an entry of the log, and leaves most of an actor's queue to other callers. */
@@ -52,6 +54,7 @@ final class SendQueue {
   private int openCount;
   private int pausedCount; // of lines; each keeps a place, or refusals would begin the deadlines of all sends
   private int totalWindow;
+  private long refusals; // so far
 
   /**
    * A message, with the context that has its trace. Its deadline is null before the first attempt, and ends its
@@ -170,17 +173,19 @@ final class SendQueue {
           : next.until(Deadline.after(host.ticker(), next.request().options().getTimeoutMs()));
       Deadline slow = Deadline.after(host.ticker(), SLOW_MS);
       Deadline early = Deadline.after(host.ticker(), item.request().options().getTimeoutMs() / 3);
+      long refusalsBefore = refusals;
       count(item, 1);
       send(item).onComplete(done -> {
         count(item, -1);
-        if (done.failed() && Failures.of(done.cause()).code() == ErrorCode.OVERLOADED && lines.get(partition) == this
-            && item.deadline().remainingMs() > BACKOFF.maxMs()) {
+        boolean refused = done.failed() && Failures.of(done.cause()).code() == ErrorCode.OVERLOADED;
+        refusals += refused ? 1 : 0;
+        if (refused && lines.get(partition) == this && item.deadline().remainingMs() > BACKOFF.maxMs()) {
           waiting.add(item);
           pause();
         } else {
           overloadCount = 0;
           window = hasTurns && slow.hasPassed() ? Math.max(1, window / 2) : Math.min(maxWindow, window + 1);
-          int change = early.hasPassed() ? -1 : 1;
+          int change = !early.hasPassed() ? 1 : refusals > refusalsBefore ? -1 : 0;
           totalWindow = Math.min(maxTotalWindow(), Math.max(LEAST_TOTAL_WINDOW, totalWindow + change));
           item.outcome().handle(done);
         }
