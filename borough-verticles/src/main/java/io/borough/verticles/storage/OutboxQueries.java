@@ -109,12 +109,10 @@ final class OutboxQueries {
         for (int passed = 0; due.size() < request.limit() && bytes < DUE_BYTES && pointers.isValid(); pointers.next()) {
           byte[] pointer = pointers.key();
           byte[] key = Expiring.MESSAGES.pointedTo(pointer);
-          DueMessage message = dueMessage(key, Expiring.MESSAGES.pointerMs(pointer));
-          if (request.sender() == null) {
-            due.add(message);
-            bytes += Math.max(0, db.get(key, new byte[0])); // the length of the whole value
-          } else if (request.sender().equals(message.queue().sender())) {
-            due.add(message);
+          if (request.sender() == null || request.sender().equals(OutboxLayout.queueName(key).sender())) {
+            int length = Math.max(0, db.get(key, new byte[0])); // of the whole value
+            due.add(dueMessage(key, Expiring.MESSAGES.pointerMs(pointer), length));
+            bytes += request.sender() == null ? length : 0;
           } else if (++passed == MAX_POINTERS) {
             return dueOfSender(db, request);
           }
@@ -132,9 +130,10 @@ final class OutboxQueries {
     try (RangeIterator range = new RangeIterator(db, prefix, KeyLayout.afterAll(prefix), null)) {
       RocksIterator delayed = range.first();
       for (; delayed.isValid(); delayed.next()) {
-        long dueMs = KeyLayout.expiresMs(delayed.value());
+        byte[] value = delayed.value();
+        long dueMs = KeyLayout.expiresMs(value);
         if (dueMs <= request.upToMs()) {
-          oldest.add(dueMessage(delayed.key(), dueMs));
+          oldest.add(dueMessage(delayed.key(), dueMs, value.length));
         }
         if (oldest.size() > request.limit()) {
           oldest.pollLast();
@@ -145,8 +144,8 @@ final class OutboxQueries {
     return new DueMessages(List.copyOf(oldest));
   }
 
-  private static DueMessage dueMessage(byte[] key, long dueMs) {
-    return new DueMessage(OutboxLayout.queueName(key), OutboxLayout.number(key), dueMs);
+  private static DueMessage dueMessage(byte[] key, long dueMs, int bytes) {
+    return new DueMessage(OutboxLayout.queueName(key), OutboxLayout.number(key), dueMs, bytes);
   }
 
   /** Reads one receiver's batch. It needs no snapshot: a queue grows at its end, and loses only what has arrived. */

@@ -17,7 +17,9 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,14 @@ class SimulatedBacklogsTest {
         }
         case "many" -> IntStream.range(0, 1_000)
             .forEach(i -> turn.sendAfter(Duration.ofSeconds(1), RECEIVER, Payload.of("note " + i)));
+        case "large" -> IntStream.range(0, 12).forEach(i -> turn.sendAfter(
+            Duration.between(turn.now(), Instant.parse(words[1])), RECEIVER, Payload.of("skip " + "x".repeat(60_000))));
+        case "at" -> {
+          turn.send(RECEIVER, Payload.of("note behind"));
+          long waitMs = Duration.between(turn.now(), Instant.parse(words[1])).toMillis();
+          return Vertx.currentContext().owner().timer(waitMs).mapEmpty();
+        }
+        case "skip" -> turn.onCommit(revision -> done.add("skipped"));
         default -> {
           if (words[0].equals("fail") && broken) {
             failures++;
@@ -176,15 +186,36 @@ class SimulatedBacklogsTest {
   void aThousandDelayedMessagesOfOneTimeAreReleasedByOneWriteInTheirOrder() {
     start(new ActorOptions());
     scenario.await(request("job/0", "many times"));
+    assertThat(delayedUntilNone()).containsExactly(1_000L, 0L);
+    scenario.until(LIMIT, () -> done.size() == 1_000);
+    assertThat(done).isEqualTo(IntStream.range(0, 1_000).mapToObj(Integer::toString).toList());
+  }
+
+  /** Every replica holds the messages that an entry releases in its heap. A round of the leader has 140 of these. */
+  @Test
+  void oneEntryReleasesFewLargeMessagesHoweverManyOfTheirSendersSendAtOnce() {
+    start(new ActorOptions());
+    Instant due = scenario.now().plusSeconds(3);
+    IntStream.range(0, 40).forEach(i -> scenario.await(request("job/" + i, "large " + due)));
+    cluster.logs().slowApply(cluster.node(0).nodeId(), Duration.ofMillis(100));
+    Future<?> turns =
+        Future.all(IntStream.range(0, 40).mapToObj(i -> request("job/" + i, "at " + due.plusMillis(50))).toList());
+    List<Long> delayed = delayedUntilNone();
+    assertThat(IntStream.range(1, delayed.size()).mapToObj(i -> delayed.get(i - 1) - delayed.get(i)))
+        .allMatch(released -> released < 200);
+    scenario.await(turns);
+    scenario.until(LIMIT, () -> done.size() == 40 * 13);
+  }
+
+  /** Runs until the shard has no delayed message, and returns the numbers that it has had. */
+  private List<Long> delayedUntilNone() {
     ShardStore store = cluster.node(0).shards().replicas().all().stream()
         .filter(each -> each.shard().equals(cluster.shardOf("job/0"))).findFirst().orElseThrow().store();
-    List<Long> delayed = new ArrayList<>();
+    Set<Long> delayed = new LinkedHashSet<>();
     cluster.runUntil("all are released", () -> {
       delayed.add(store.outboxTotals().delayed());
       return delayed.contains(0L);
     });
-    assertThat(delayed).containsOnly(1_000L, 0L);
-    scenario.until(LIMIT, () -> done.size() == 1_000);
-    assertThat(done).isEqualTo(IntStream.range(0, 1_000).mapToObj(Integer::toString).toList());
+    return List.copyOf(delayed);
   }
 }

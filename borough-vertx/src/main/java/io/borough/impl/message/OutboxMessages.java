@@ -193,7 +193,8 @@ public sealed interface OutboxMessages extends RecordMessage {
    * Asks this node, as the leader, for a sender's next delayed messages, which the sender's turns then release
    * themselves; answered with {@link DueReleased}.
    *
-   * @param room how many due messages the reply may have. If more are due, the leader releases them first
+   * @param room how many due messages the reply may have. If more are due, or large ones, the leader releases them
+   *     first
    * @param ahead how many messages the reply may have that are not due yet
    */
   record ReleaseDue(ShardId shard, String sender, int room, int ahead) implements OutboxMessages {}
@@ -207,8 +208,12 @@ public sealed interface OutboxMessages extends RecordMessage {
    */
   record DueReleased(List<DueMessage> next, long untilMs, long nowMs, long nanos) implements OutboxMessages {}
 
-  /** A delayed message that is due. */
-  record DueMessage(QueueName queue, long number, long dueMs) {}
+  /**
+   * A delayed message that is due.
+   *
+   * @param bytes of its stored value
+   */
+  record DueMessage(QueueName queue, long number, long dueMs, int bytes) {}
 
   /** A page of delayed messages. */
   record DueMessages(List<DueMessage> messages) implements OutboxMessages {}

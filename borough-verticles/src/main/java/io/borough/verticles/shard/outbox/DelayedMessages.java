@@ -27,11 +27,12 @@ import java.util.Map;
  * Moves the delayed messages of a shard into their queues when they are due, the oldest first. Their time is that of
  * timers. No actor is called for this, so a busy sender delays none of them.
  *
- * <p>Thread: the event loop. Bounds: one round of writes.
+ * <p>Thread: the event loop. Bounds: one round of writes, and a {@link ReleaseWindow} of those for senders.
  */
 final class DelayedMessages {
   private static final int ROUND = OutboxChange.MAX_MESSAGES; // the store ends a page of large messages sooner
-  private static final int SENDER_ROUND = 128; // of any size, and the replicas copy each message
+  private static final int SENDER_ROUND = 128;
+  private static final int TURN_BYTES = 16 << 10; // that a sender releases itself before it asks again
   private static final int WRITE_BYTES = 48 << 10; // fits into the smallest entry that the options allow
   private static final int RELEASE_BYTES = 24; // of a mutation, besides the receiver's name
   private static final long LOOK_AHEAD_MS = 1_000; // for a sender's next messages
@@ -77,7 +78,7 @@ final class DelayedMessages {
    *
    * @param nanos the node's monotonic clock at the time {@code nowMs}
    */
-  Future<DueReleased> nextOf(ReleaseDue request, long nowMs, long nanos) {
+  Future<DueReleased> nextOf(ReleaseDue request, ReleaseWindow window, long nowMs, long nanos) {
     long endMs = nowMs + LOOK_AHEAD_MS;
     if (led.store().nextMessageMs() >= endMs) {
       return Future.succeededFuture(new DueReleased(List.of(), endMs, nowMs, nanos));
@@ -86,16 +87,33 @@ final class DelayedMessages {
     return led.<DueMessages>ask(new DueMessagesRequest(led.shard(), endMs - 1, limit, request.sender()))
         .map(DueMessages::messages).compose(next -> {
           List<DueMessage> due = next.stream().takeWhile(each -> each.dueMs() <= nowMs).toList();
-          if (due.size() > request.room() || due.size() == limit) {
+          int fitting = countWithin(next, TURN_BYTES);
+          if (due.size() > Math.min(request.room(), fitting) || due.size() == limit) {
             Probes.reached("a turn waits for the release of its delayed messages");
-            return Future.all(release(due.subList(0, Math.min(SENDER_ROUND, due.size())), nowMs))
-                .compose(released -> nextOf(request, nowMs, nanos));
+            List<DueMessage> first =
+                due.subList(0, Math.max(1, Math.min(SENDER_ROUND, countWithin(due, ReleaseWindow.MAX_BYTES))));
+            return window.run(first.stream().mapToLong(DueMessage::bytes).sum(), () -> releaseRest(first, nowMs))
+                .compose(released -> nextOf(request, window, nowMs, nanos));
           }
-          int end = Math.min(limit - 1, due.size() + request.ahead()); // the first message that is left out
+          int end = Math.min(Math.min(limit - 1, fitting), due.size() + request.ahead()); // the first that is left out
           long untilMs = end < next.size() ? next.get(end).dueMs() : endMs;
           return Future.succeededFuture(new DueReleased(
               next.stream().takeWhile(each -> each.dueMs() < untilMs).toList(), untilMs, nowMs, nanos));
         });
+  }
+
+  /** Releases messages, unless the rounds have released all that are due meanwhile. */
+  private Future<?> releaseRest(List<DueMessage> due, long nowMs) {
+    return led.store().nextMessageMs() > nowMs ? Future.succeededFuture() : Future.all(release(due, nowMs));
+  }
+
+  /** Returns how many of the first messages have at most so many bytes together. */
+  private static int countWithin(List<DueMessage> messages, long maxBytes) {
+    int count = 0;
+    for (long bytes = 0; count < messages.size() && (bytes += messages.get(count).bytes()) <= maxBytes;) {
+      count++;
+    }
+    return count;
   }
 
   /** A sender's messages share one write: a later one must not pass one whose own write was refused. */

@@ -66,7 +66,9 @@ public final class OutboxDriver extends TermDriver<ShardOutbox> implements Metri
       return;
     }
     LedTerm led = ledTerm(replica, term, LateResults.DELIVERED);
-    new DelayedMessages(led).nextOf(request.message(), led.timersMs(), clock.nanos())
+    ShardOutbox outbox = workOf(replica); // null until the term's first poll
+    ReleaseWindow window = outbox != null ? outbox.releaseWindow() : new ReleaseWindow();
+    new DelayedMessages(led).nextOf(request.message(), window, led.timersMs(), clock.nanos())
         .onComplete(request::reply, cause -> request.fail(Failures.of(cause)));
   }
 

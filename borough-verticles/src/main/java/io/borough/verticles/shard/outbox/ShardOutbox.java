@@ -47,6 +47,7 @@ final class ShardOutbox implements TermDriver.Work {
   private final QueueSweep sweep;
   private final OutcomeWriter outcomes;
   private final DelayedMessages delayed;
+  private final ReleaseWindow releaseWindow = new ReleaseWindow();
   private final QueueSurvey survey;
   private final long maxBytes =
       Probes.limit("the bytes of open deliveries", MemoryPlan.ofJvm().deliveryBytes(), 4_000);
@@ -70,6 +71,10 @@ final class ShardOutbox implements TermDriver.Work {
   @Override
   public LedTerm led() {
     return led;
+  }
+
+  ReleaseWindow releaseWindow() {
+    return releaseWindow;
   }
 
   /** Returns how long the queues have waited, as of some seconds ago. */
