@@ -70,14 +70,16 @@ public final class HttpApi {
         "content-type", "application/json");
   }
 
-  /** Returns the sum of a metric's series. The name may end with its first labels, without the closing brace. */
-  public double metric(String name) {
-    List<String> series = send("GET", "/metrics", null).body().lines()
-        .filter(line -> line.startsWith(name) && "{ ,}".indexOf(line.charAt(name.length())) >= 0).toList();
-    if (series.isEmpty()) {
-      throw new IllegalStateException(url + " has not reported the metric " + name);
+  /** Returns the sum of all series of some metrics. A name may end with a brace and its first labels. */
+  public double metric(String... names) {
+    List<String> lines = send("GET", "/metrics", null).body().lines().toList();
+    double sum = 0;
+    for (String name : names) {
+      sum += lines.stream().filter(line -> line.startsWith(name) && "{ ,}".indexOf(line.charAt(name.length())) >= 0)
+          .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1))).reduce(Double::sum)
+          .orElseThrow(() -> new IllegalStateException(url + " has not reported the metric " + name));
     }
-    return series.stream().mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+    return sum;
   }
 
   /** Returns the ring as the node knows it. */

@@ -10,7 +10,6 @@ import io.borough.examples.soak.SoakNode.Cart;
 import io.borough.testing.ListStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -73,9 +71,9 @@ final class Customers {
     this.random = new Random(seed);
   }
 
-  /** Lets customers arrive at a fixed rate, whether or not the earlier ones were served. */
+  /** Lets so many customers arrive together each second, whether or not the earlier ones were served. */
   void arrive(int perSecond) {
-    context.runOnContext(now -> timer = vertx.setPeriodic(1_000 / perSecond, tick -> customer()));
+    timer = vertx.setPeriodic(1_000, tick -> burst(perSecond));
   }
 
   void stopArriving() {
@@ -84,7 +82,9 @@ final class Customers {
 
   /** Lets so many customers arrive at once. Completes when all their calls have ended. */
   Future<Void> burst(int count) {
-    return onContext(() -> Future.join(IntStream.range(0, count).mapToObj(i -> customer()).toList()));
+    return Future.future(done -> context.runOnContext(now ->
+        Future.join(IntStream.range(0, count).mapToObj(i -> customer()).toList())
+            .onComplete(ended -> done.complete())));
   }
 
   long begun() {
@@ -102,12 +102,6 @@ final class Customers {
   /** Returns failures that neither overload nor a kill explains. */
   List<Throwable> unexpected() {
     return List.copyOf(unexpected.values());
-  }
-
-  private Future<Void> onContext(Supplier<Future<?>> work) {
-    Promise<Void> done = Promise.promise();
-    context.runOnContext(now -> work.get().onComplete(ended -> done.complete()));
-    return done.future();
   }
 
   private Future<?> customer() {

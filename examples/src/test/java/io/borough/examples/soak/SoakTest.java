@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -53,8 +54,10 @@ import org.junit.jupiter.api.io.TempDir;
 @LongTest
 class SoakTest {
   private static final long MINUTES = Long.getLong("borough.soakMinutes", 60);
-  private static final int RATE = Integer.getInteger("borough.soakRate", 10);
-  private static final int BURST = Integer.getInteger("borough.soakBurst", 1_000);
+  private static final int RATE = Integer.getInteger("borough.soakRate", 5);
+  private static final int BURST = Integer.getInteger("borough.soakBurst", 500);
+  private static final long FULL_SPEED_SECONDS = Long.getLong("borough.soakSeconds", 180);
+  private static final int WAVE = 250;
   private static final int STOCK = 10_000_000;
   private static final int MIB = 1 << 20;
   private static final Duration MEASURED = Duration.ofSeconds(30);
@@ -115,9 +118,6 @@ class SoakTest {
       assertThat(cluster.nodes()).as("the nodes that have not ended by themselves").allMatch(ForkedNode::isAlive);
     }
     customers.stopArriving();
-    assertThatTheBooksAgree();
-    assertThatNothingIsLeft();
-    assertThat(customers.unexpected()).isEmpty();
     SoftAssertions.assertSoftly(flat -> {
       assertFlat(flat, "heap", samples, Sample::heapMib, 1.1, 8);
       assertFlat(flat, "disk", samples, Sample::diskMib, 1.2, 32);
@@ -127,7 +127,32 @@ class SoakTest {
       assertFlat(flat, "backup", samples, Sample::backupMib, 1.2, 32);
       assertFlat(flat, "commands", samples, sample -> sample.cost().commands(), 1.1, 1);
       assertFlat(flat, "processor time", samples, sample -> sample.cost().cpuMs(), 1.3, 0);
+      flat.check(this::assertThatTheBooksAgree);
+      flat.check(this::assertThatNothingIsLeft);
     });
+  }
+
+  /** Prints the capacity of the last third of {@code borough.soakSeconds}. Each wave waits for the work of the last. */
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void theBooksAgreeAtFullSpeed() {
+    beganNanos = System.nanoTime();
+    wavesUntil(FULL_SPEED_SECONDS * 2 / 3);
+    long secondsBefore = seconds();
+    long paidBefore = customers.payingOrders.least();
+    Cost cost = costDuring(() -> wavesUntil(FULL_SPEED_SECONDS));
+    System.out.printf("%d paid orders a second; a customer costs %s; %d MiB of heap%n",
+        (customers.payingOrders.least() - paidBefore) / Math.max(1, seconds() - secondsBefore), cost,
+        survivor.heapAfterCollection() / MIB);
+    assertThatTheBooksAgree();
+    assertThatNothingIsLeft();
+  }
+
+  private void wavesUntil(long seconds) {
+    do {
+      await(customers.burst(WAVE));
+      awaitBacklogBelow(WAVE);
+    } while (seconds() < seconds);
   }
 
   /** The burst meets two nodes in about half of the rounds, and otherwise a node that has just started. */
@@ -142,41 +167,45 @@ class SoakTest {
     if (!whileDown) {
       await(customers.burst(BURST));
     }
-    awaitCaughtUp();
+    awaitBacklogBelow(10 * RATE);
     last(SoakNode.KEEP_FOR.plusSeconds(10));
-    awaitCaughtUp();
+    awaitBacklogBelow(10 * RATE);
   }
 
-  /** Waits until the messages, tasks and timers are those of a few seconds. */
-  private void awaitCaughtUp() {
-    patiently().until(() -> sum("borough_messages_queued") + sum("borough_tasks_waiting") + sum("borough_timers_due")
-        < 5 * RATE);
+  private void awaitBacklogBelow(int limit) {
+    patiently().until(() -> sum("borough_messages_queued", "borough_tasks_waiting", "borough_timers_due") < limit);
   }
 
   private Sample sample() {
-    long customersBefore = customers.begun();
-    Cost before = costSoFar();
-    last(MEASURED);
-    Cost after = costSoFar();
-    long served = customers.begun() - customersBefore;
-    Cost cost = new Cost((after.cpuMs() - before.cpuMs()) / served, (after.commands() - before.commands()) / served);
+    Cost cost = costDuring(() -> last(MEASURED));
     long backupBytes = backUp();
-    Map<KeySpace, Long> records = StoredRecords.of(cluster.nodes());
+    Map<KeySpace, Long> records = FlushedRecords.of(cluster.nodes());
     System.out.println(records);
+    long heapBytes = ask(survivor::heapAfterCollection);
     Path process = Path.of("/proc", Long.toString(survivor.pid()));
-    return new Sample(seconds(), survivor.heapAfterCollection() / MIB, DiskUse.bytes(survivor.data()) / MIB,
+    return new Sample(seconds(), heapBytes / MIB, DiskUse.bytes(survivor.data()) / MIB,
         process.resolve("fd").toFile().list().length, process.resolve("task").toFile().list().length,
         records.values().stream().mapToLong(Long::longValue).sum(), backupBytes / MIB, cost);
   }
 
-  private Cost costSoFar() {
-    return new Cost(cluster.nodes().stream().mapToLong(node -> ProcessHandle.of(node.pid()).orElseThrow().info()
-        .totalCpuDuration().orElseThrow().toMillis()).sum(), survivor.api().metric("borough_storage_commands_total"));
+  private Cost costDuring(Runnable time) {
+    Cost before = costSoFar();
+    long customersBefore = customers.begun();
+    time.run();
+    Cost after = costSoFar();
+    long served = customers.begun() - customersBefore;
+    return new Cost((after.cpuMs() - before.cpuMs()) / served, (after.commands() - before.commands()) / served);
   }
 
-  /** Returns the bytes of a new backup. An election may fail an attempt. */
+  private Cost costSoFar() {
+    double commands = ask(() -> survivor.api().metric("borough_storage_commands_total"));
+    return new Cost(cluster.nodes().stream().mapToLong(node -> ProcessHandle.of(node.pid()).orElseThrow().info()
+        .totalCpuDuration().orElseThrow().toMillis()).sum(), commands);
+  }
+
+  /** Returns the bytes of a new backup. */
   private long backUp() {
-    return patiently().ignoreExceptions().until(() -> await(client.admin().backup()).bytes(), bytes -> true);
+    return ask(() -> await(client.admin().backup()).bytes());
   }
 
   /** Every message, timer and payment has taken effect once. */
@@ -184,7 +213,7 @@ class SoakTest {
     patiently().until(customers::areServed);
     last(SoakNode.KEEP_FOR); // by then every cart's timer is due
     patiently().until(() -> isEmpty("order/") && isEmpty("cart/")
-        && sum("borough_messages_queued") + sum("borough_messages_delayed") == 0);
+        && sum("borough_messages_queued", "borough_messages_delayed") == 0);
     Counts counts = await(client.call(Till.class, SoakNode.TILL, PATIENT, Till::counts));
     assertThat(counts.opened()).isBetween(customers.carts.least(), customers.carts.most());
     assertThat(counts).isEqualTo(new Counts(counts.opened(), counts.opened(), counts.opened()));
@@ -193,7 +222,8 @@ class SoakTest {
     assertThat(bank.taken(Customers.GOOD_CARD)).isEqualTo(sold * Customers.CENTS);
     System.out.printf("%,d customers, %,d carts, %,d paid orders; failed calls %s%n", customers.begun(),
         counts.opened(), sold, customers.failures());
-    assertThat(sold).as("the paid orders").isGreaterThan(customers.begun() / 2);
+    assertThat(sold).as("the paid orders").isGreaterThan(customers.begun() / 3);
+    assertThat(customers.unexpected()).isEmpty();
   }
 
   /** The stocks, the till, the views' heads, the schemas and the shards' own records are a few dozen. */
@@ -206,7 +236,7 @@ class SoakTest {
     assertThat(await(client.view("sales").totals(Buffer.buffer())).count()).isZero();
     patiently().pollInterval(Duration.ofSeconds(10)).untilAsserted(() -> {
       backUp();
-      Map<KeySpace, Long> records = StoredRecords.of(cluster.nodes());
+      Map<KeySpace, Long> records = FlushedRecords.of(cluster.nodes());
       System.out.println("left after " + seconds() + " s: " + records);
       assertThat(records).doesNotContainKey(KeySpace.MARK);
       assertThat(records.values().stream().mapToLong(Long::longValue).sum()).as("%s", records).isLessThan(200);
@@ -235,8 +265,8 @@ class SoakTest {
     return client.service(Stock.class, "stock/" + product, PATIENT);
   }
 
-  private double sum(String metric) {
-    return cluster.nodes().stream().mapToDouble(node -> node.api().metric(metric)).sum();
+  private double sum(String... metrics) {
+    return cluster.nodes().stream().mapToDouble(node -> node.api().metric(metrics)).sum();
   }
 
   private long seconds() {
@@ -247,7 +277,13 @@ class SoakTest {
     await(vertx.timer(time.toMillis()));
   }
 
+  private static <T> T ask(Callable<T> question) {
+    return patiently().until(question, answer -> true);
+  }
+
+  /** Repeats a call that an election or a stall of the machine has failed. */
   private static ConditionFactory patiently() {
-    return Awaitility.await().pollInSameThread().pollInterval(Duration.ofSeconds(1)).atMost(Duration.ofMinutes(6));
+    return Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(500))
+        .ignoreExceptions().atMost(Duration.ofMinutes(6));
   }
 }

@@ -22,8 +22,8 @@ import org.rocksdb.RocksDBException;
  * Counts the records of a running cluster in its table files. Those lack what is still in a write buffer, so call this
  * after a backup, which flushes one replica of each shard. Thread: any; blocks on the disk.
  */
-final class StoredRecords {
-  private StoredRecords() {}
+final class FlushedRecords {
+  private FlushedRecords() {}
 
   private record Replica(long appliedIndex, Map<KeySpace, Long> records) {}
 
