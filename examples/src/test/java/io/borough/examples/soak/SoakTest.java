@@ -11,7 +11,6 @@ import io.borough.examples.shop.Stock;
 import io.borough.examples.soak.SoakNode.Counts;
 import io.borough.examples.soak.SoakNode.Till;
 import io.borough.options.BoroughOptions;
-import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
@@ -61,7 +60,6 @@ class SoakTest {
   private static final int STOCK = 10_000_000;
   private static final int MIB = 1 << 20;
   private static final Duration MEASURED = Duration.ofSeconds(30);
-  private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
 
   private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
@@ -70,7 +68,7 @@ class SoakTest {
       new PaymentProvider(card -> Future.succeededFuture(card.equals(Customers.GOOD_CARD)));
   private ForkedCluster cluster;
   private ForkedNode survivor;
-  private Borough client;
+  private Borough client; // its calls have a minute
   private Customers customers;
   private long beganNanos;
 
@@ -94,9 +92,8 @@ class SoakTest {
     cluster.start(Stream.generate(() -> cluster.make().withMain(SoakNode.class)
         .given(Map.of(SoakNode.PROVIDER, provider.toString()))).limit(3).toList());
     survivor = cluster.node(0);
-    client = cluster.client(new BoroughOptions());
+    client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
     Customers.PRODUCTS.forEach(product -> await(stock(product).add(STOCK)));
-    customers = new Customers(vertx, client, seed);
   }
 
   @AfterEach
@@ -108,6 +105,7 @@ class SoakTest {
   @Test
   @Timeout(value = 25, unit = TimeUnit.HOURS)
   void theShopCostsAsMuchAtItsEndAsAfterItsFirstThird() {
+    customers = new Customers(vertx, cluster.client(new BoroughOptions()), seed);
     List<Sample> samples = new ArrayList<>();
     beganNanos = System.nanoTime();
     customers.arrive(RATE);
@@ -136,6 +134,7 @@ class SoakTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void theBooksAgreeAtFullSpeed() {
+    customers = new Customers(vertx, client, seed);
     beganNanos = System.nanoTime();
     wavesUntil(FULL_SPEED_SECONDS * 2 / 3);
     long secondsBefore = seconds();
@@ -214,7 +213,7 @@ class SoakTest {
     last(SoakNode.KEEP_FOR); // by then every cart's timer is due
     patiently().until(() -> isEmpty("order/") && isEmpty("cart/")
         && sum("borough_messages_queued", "borough_messages_delayed") == 0);
-    Counts counts = await(client.call(Till.class, SoakNode.TILL, PATIENT, Till::counts));
+    Counts counts = await(client.call(Till.class, SoakNode.TILL, Till::counts));
     assertThat(counts.opened()).isBetween(customers.carts.least(), customers.carts.most());
     assertThat(counts).isEqualTo(new Counts(counts.opened(), counts.opened(), counts.opened()));
     long sold = Customers.PRODUCTS.stream().mapToLong(product -> STOCK - await(stock(product).left())).sum();
@@ -262,7 +261,7 @@ class SoakTest {
   }
 
   private Stock stock(String product) {
-    return client.service(Stock.class, "stock/" + product, PATIENT);
+    return client.service(Stock.class, "stock/" + product);
   }
 
   private double sum(String... metrics) {
