@@ -147,7 +147,8 @@ public final class ClusterCommands {
     "Shows whether the node is ready, how many nodes are up and how many shards have a leader.",
     "Where actors have versions, it shows which nodes run each.",
     "It also says what a split of a shard waits for, and why one was abandoned.",
-    "It warns on stderr of all that needs an operator, such as missing copies.",
+    "It warns on stderr of all that needs an operator, such as missing copies or late timers,",
+    "and names a view that lags.",
     "Exit code 0 when the node is ready and every shard has a leader, else 2."
   })
   public static final class Status extends ClientCommand {
