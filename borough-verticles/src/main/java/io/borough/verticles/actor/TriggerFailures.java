@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -25,16 +26,17 @@ import org.slf4j.Logger;
  * only other code can heal is also kept for the status, until the trigger has failed often enough to count as stuck.
  *
  * <p>A trigger that is cancelled, or whose shard gets another leader, is forgotten when its next attempt is overdue.
- * Thread: any. Bound: about {@link #MAX_KEPT} triggers.
+ * Thread: any. Bound: about {@link #MAX_KEPT_BYTES}.
  */
 public final class TriggerFailures {
   private static final Logger LOG = EscapingLogger.of(TriggerFailures.class);
-  private static final int MAX_KEPT = 10_000;
+  private static final int MAX_KEPT_BYTES = 2 << 20; // some 10,000 triggers with short names
   private static final long GRACE_MS = 30_000;
   private static final Set<String> UNCALLABLE = Set.of("UNKNOWN_METHOD", "UNREADABLE_ARGUMENTS");
 
   private final LogLimiter lines = new LogLimiter(1, Duration.ofSeconds(1), 20);
   private final Map<Id, Long> lasting = new ConcurrentHashMap<>(); // until when each is kept
+  private final AtomicLong keptBytes = new AtomicLong();
   private final Ticker ticker;
 
   /**
@@ -44,6 +46,10 @@ public final class TriggerFailures {
    * @param name a timer's id, a task's key, or a message's receiver
    */
   record Id(Kind kind, String partition, String name) {
+    int heapBytes() {
+      return 150 + Character.BYTES * (partition.length() + name.length());
+    }
+
     @Override
     public String toString() {
       return (kind == Kind.TIMER ? "timer " : kind == Kind.MESSAGE ? "a message to " : "the result of task ") + name
@@ -73,11 +79,19 @@ public final class TriggerFailures {
     if (warn("The turn of " + id + " has failed (failure " + failures + ")", failure)) {
       forgetOverdue(); // as rarely as a line is written, and also when nobody asks for the status
     }
-    lasting.remove(id);
-    if (failures < Timer.STUCK_FAILURES && lasts && lasting.size() < MAX_KEPT) {
+    forget(id);
+    if (failures < Timer.STUCK_FAILURES && lasts && keptBytes.get() < MAX_KEPT_BYTES) {
       // This pause is longer than the one which begins now.
       long keptMs = StoredTimer.pauseMs(failures, ticker.environment().random()) + GRACE_MS;
-      lasting.put(id, ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(keptMs));
+      if (lasting.put(id, ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(keptMs)) == null) {
+        keptBytes.addAndGet(id.heapBytes());
+      }
+    }
+  }
+
+  private void forget(Id id) {
+    if (lasting.remove(id) != null) {
+      keptBytes.addAndGet(-id.heapBytes());
     }
   }
 
@@ -96,7 +110,7 @@ public final class TriggerFailures {
   /** Notes that a trigger has had its effect. */
   void ended(Supplier<Id> id) {
     if (!lasting.isEmpty()) {
-      lasting.remove(id.get());
+      forget(id.get());
     }
   }
 
@@ -112,7 +126,11 @@ public final class TriggerFailures {
 
   private void forgetOverdue() {
     long now = ticker.nanos();
-    lasting.values().removeIf(until -> now - until > 0);
+    lasting.forEach((id, until) -> {
+      if (now - until > 0 && lasting.remove(id, until)) {
+        keptBytes.addAndGet(-id.heapBytes());
+      }
+    });
   }
 
   private static boolean needsOtherCode(BoroughException failure, boolean calledActor) {

@@ -45,7 +45,7 @@ final class TaskQueries {
           StoredTask task = TaskLayout.taskOf(key, db.get(key));
           if (task != null && task.position().equals(position)) {
             due.add(new DueTask(task, input == null ? null : KeyLayout.userValue(input)));
-            bytes += input == null ? 0 : input.length;
+            bytes += task.heapBytes() + (input == null ? 0 : input.length);
           }
         }
         pointers.status(); // throws after a failure, which looks like the end

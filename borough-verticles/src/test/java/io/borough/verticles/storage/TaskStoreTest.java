@@ -12,8 +12,11 @@ import io.borough.impl.command.TaskChange.NoteFailure;
 import io.borough.impl.command.TaskChange.Start;
 import io.borough.impl.command.TaskChange.StoreOutcome;
 import io.borough.impl.command.TaskCondition;
+import io.borough.impl.message.TaskMessages.DueTasks;
+import io.borough.impl.message.TaskMessages.DueTasksRequest;
 import io.borough.impl.message.TaskMessages.FindTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
+import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.attempt.TaskOutcome;
 import io.borough.verticles.entry.CommandResult;
@@ -170,5 +173,18 @@ class TaskStoreTest extends OpenStore {
       }));
       assertThat(found).as(record).isNotNull();
     }
+  }
+
+  /** The inputs are empty, so only the names can end the page. */
+  @Test
+  void aPageOfDueTasksEndsAtAMegabyteOfNames() {
+    for (int i = 0; i < 1_000; i++) {
+      apply(1, Command.of(i + "p".repeat(500), new Start("k", "n", Buffer.buffer())));
+    }
+
+    DueTasks page = TaskQueries.due(store, new DueTasksRequest(SHARD, "n", TaskPosition.FIRST, Long.MAX_VALUE, 1_000));
+
+    assertThat(page.next()).isNotEqualTo(TaskPosition.END);
+    assertThat(page.tasks()).hasSizeBetween(500, 900);
   }
 }

@@ -47,6 +47,12 @@ public sealed interface TaskMessages extends RecordMessage {
     public String queue() {
       return ended ? OUTCOMES : name;
     }
+
+    /** Returns an estimate of the heap that the task takes while its shard's leader keeps it. */
+    public int heapBytes() {
+      return 300 + Character.BYTES
+          * (partition.length() + key.length() + name.length() + (lastFailure == null ? 0 : lastFailure.length()));
+    }
   }
 
   /**

@@ -32,12 +32,14 @@ import java.util.concurrent.TimeUnit;
  * <p>A partition has a few turns open, which are pipelined. The cursor skips the stored outcomes of a partition that
  * has enough in memory, and returns to them after its pass, when that partition needs more.
  *
- * <p>Thread: the event loop. Bounds: the slots of attempts for new outcomes, {@link #MAX_STORED} for stored ones.
+ * <p>Thread: the event loop. Bounds: the slots of attempts for new outcomes; {@link #MAX_STORED} for stored ones, and
+ * {@link #MAX_STORED_BYTES} and a page.
  */
 final class OutcomeTurns {
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int OPEN_TURNS = 8; // of a partition
   private static final int MAX_STORED = 2_048; // beyond half of them, a partition gets only one
+  private static final int MAX_STORED_BYTES = 1 << 20; // likewise; long names and failures reach this bound first
   private static final int MAX_PARTITION_STORED = 128;
   private static final int PAGE = 512;
   private static final long TURN_MS = 60_000; // to wait for other turns of the partition, and to run for 30 s
@@ -52,6 +54,7 @@ final class OutcomeTurns {
   private final Map<String, Backlog> backlogs = new HashMap<>();
   private final Set<Outcome> unstored = new LinkedHashSet<>(); // the oldest first
   private int stored; // outcomes from the queue that are in memory
+  private int storedBytes;
   private TaskPosition nextPass = TaskPosition.END;
 
   /** The outcomes of one partition that are in memory. */
@@ -131,7 +134,7 @@ final class OutcomeTurns {
       cursor.include(nextPass);
       nextPass = TaskPosition.END;
     }
-    if (stored < maxStored && cursor.isDue()) {
+    if (stored < maxStored && storedBytes < MAX_STORED_BYTES && cursor.isDue()) {
       cursor.read(Math.min(Probes.limit("the outcomes of a page", PAGE, 1), maxStored - stored), page -> {
         if (page != null) { // otherwise at the next poll
           page.forEach(due -> addStored(due.task()));
@@ -144,10 +147,11 @@ final class OutcomeTurns {
   private void addStored(StoredTask task) {
     Backlog backlog = backlogOf(task);
     if (backlog.starts.containsKey(task.started())
-        || backlog.stored >= (stored < maxStored / 2 ? MAX_PARTITION_STORED : 1)) {
+        || backlog.stored >= (stored < maxStored / 2 && storedBytes < MAX_STORED_BYTES / 2 ? MAX_PARTITION_STORED : 1)) {
       backlog.skipped = backlog.skipped.min(task.position());
     } else {
       stored++;
+      storedBytes += task.heapBytes();
       backlog.stored++;
       assert stored <= maxStored || broken(stored + " stored outcomes are in memory");
       enqueue(backlog, new Outcome(task, null, 0));
@@ -241,6 +245,7 @@ final class OutcomeTurns {
     backlog.open--;
     if (outcome.task.ended()) {
       stored--;
+      storedBytes -= outcome.task.heapBytes();
       backlog.stored--;
     }
     assert backlog.stored >= 0 && backlog.stored <= Math.min(stored, backlog.open + backlog.waiting.size())
