@@ -192,6 +192,7 @@ public final class Views implements Workload {
   private int compareWithScan(Users users) {
     users.eventually(() -> assertThat(users.await(writes::scan)).matches(RandomWrites::areLasting, "has expired"));
     users.await(node -> node.partition(MARKS).drop());
+    users.await(node -> node.partition(BUILT).drop()); // a restore may have gone back into the interrupted build
     users.await(node -> node.view(NAME).awaitCurrent(Duration.ofMinutes(2)));
     List<ViewPage.Row> rows = users.await(node -> ViewWorkload.list(node.view(NAME), new ScanOptions().setLimit(50)));
     ViewWorkload.assertRows("the view", hasTotals ? Tallies.plain(rows) : rows, users.await(writes::scan));
