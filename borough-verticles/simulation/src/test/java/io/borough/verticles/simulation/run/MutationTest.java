@@ -83,10 +83,12 @@ class MutationTest {
     assertThat(failure("Quotas")).contains("exceeds the cluster's rate");
   }
 
+  /** With the first seed a wrong result leads into a branch that awaits a further signal, so the run has no end. */
   @Test
   void withoutTheDigestOfArgumentsARunHasOtherEffectsThanItsScript() throws Exception {
     replace(WORKFLOWS.resolve("Arguments.java"), " + text)", ")");
-    assertThat(failure("Scripts")).containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
+    assertThat(failure("Scripts", SEEDS.subList(1, SEEDS.size())))
+        .containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
   }
 
   private void replace(String file, String mechanism, String instead) throws IOException {
@@ -102,11 +104,15 @@ class MutationTest {
         System.getProperty("java.class.path"), "-d", overlay.toString(), copy.toString())).as("javac").isZero();
   }
 
-  /** Returns the first failure of runs that have one workload. */
   private String failure(String workload) throws IOException, InterruptedException {
+    return failure(workload, SEEDS);
+  }
+
+  /** Returns the first failure of runs that have one workload. */
+  private String failure(String workload, List<Long> seeds) throws IOException, InterruptedException {
     // The product's assertions must not end the run, because the workload's own check is under test.
     List<String> flags = List.of("-Dborough.workloads=" + workload, "-D" + Invariants.STRICT_PROPERTY + "=false");
-    List<String> runs = ForkedRuns.of(List.of(overlay), flags, SEEDS);
+    List<String> runs = ForkedRuns.of(List.of(overlay), flags, seeds);
     runs.forEach(System.out::println);
     assertThat(runs).last().asString().contains(ForkedRuns.FAILS);
     return runs.get(runs.size() - 1);
