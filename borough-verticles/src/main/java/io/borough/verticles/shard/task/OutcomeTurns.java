@@ -146,8 +146,8 @@ final class OutcomeTurns {
 
   private void addStored(StoredTask task) {
     Backlog backlog = backlogOf(task);
-    if (backlog.starts.containsKey(task.started())
-        || backlog.stored >= (stored < maxStored / 2 && storedBytes < MAX_STORED_BYTES / 2 ? MAX_PARTITION_STORED : 1)) {
+    boolean isHalfFull = stored >= maxStored / 2 || storedBytes >= MAX_STORED_BYTES / 2;
+    if (backlog.starts.containsKey(task.started()) || backlog.stored >= (isHalfFull ? 1 : MAX_PARTITION_STORED)) {
       backlog.skipped = backlog.skipped.min(task.position());
     } else {
       stored++;
