@@ -136,7 +136,9 @@ final class Customers {
       }
       Throwable cause = result.cause();
       String code = cause instanceof BoroughException failure ? failure.code().name() : cause.getClass().getName();
-      failures.merge(code, 1L, Long::sum);
+      if (Long.bitCount(failures.merge(code, 1L, Long::sum)) == 1) { // ever more rarely
+        System.out.println("A call has failed with " + code + ": " + cause.getMessage());
+      }
       if (cause instanceof UnknownOutcomeException) {
         outcomes.unknown().incrementAndGet();
       } else if (!(cause instanceof UnavailableException)) {
