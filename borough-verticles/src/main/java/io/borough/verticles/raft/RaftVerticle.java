@@ -4,6 +4,7 @@ import io.borough.error.Failures;
 import io.borough.error.StorageException;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.RaftMessages.PreVoteRequest;
 import io.borough.impl.message.RaftMessages.SnapshotPartsReply;
 import io.borough.impl.message.RaftMessages.SnapshotPartsRequest;
@@ -15,6 +16,7 @@ import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.net.DedicatedThread;
 import io.borough.verticles.raft.group.HostedGroup;
 import io.borough.verticles.raft.group.HostedGroups;
+import io.borough.verticles.raft.monitor.CopyKeeper;
 import io.borough.verticles.raft.monitor.DeadLeaders;
 import io.borough.verticles.raft.monitor.GroupMonitor;
 import io.borough.verticles.raft.monitor.HangingLogs;
@@ -245,6 +247,7 @@ public final class RaftVerticle extends VerticleBase implements ShardHost {
           new StuckReplicas(vertx, messenger, peers, server.elections(), workers,
               group -> shards.readsWait(group.groupId()), electionTimeoutMs),
           new LogKeeper(routes::ring, setup.keptLogBytes(), shards.space()::isNearlyFull, checkpointing),
+          new CopyKeeper(shards.space(), MemoryPlan.ofJvm()),
           new SpaceReclaimer(vertx, eventLoop, workers, shards.space(),
               group -> shards.fullDisks().includesFull(group.quorum()), options.getReclaimMs(), setup.ticker()));
     }

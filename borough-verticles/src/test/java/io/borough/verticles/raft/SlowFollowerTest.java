@@ -8,6 +8,7 @@ import io.borough.impl.command.Command;
 import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.RaftMessages.ChangeGroup;
 import io.borough.impl.wire.WireMessage;
+import io.borough.options.RaftOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.kit.DiskUse;
@@ -16,6 +17,7 @@ import io.borough.verticles.raft.snapshot.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +37,9 @@ class SlowFollowerTest extends ThreeNodes {
   private static final int MIB = 1 << 20;
 
   private final Random random = new Random(1); // only so that values cannot be compressed
+  private final AtomicInteger transfers = new AtomicInteger();
+  private long minFreeBytes;
+  private long begunIndex; // the last entry when the first transfer had begun
 
   private void write(int mib) {
     byte[] value = new byte[MIB / 8];
@@ -47,16 +53,17 @@ class SlowFollowerTest extends ThreeNodes {
     await(a.write(Command.of(TestNode.PARTITION, mutation), PATIENCE.toMillis()));
   }
 
-  /** The log stays within either bound: that of entries, or the bytes between two snapshots. */
-  @ParameterizedTest(name = "preserveLogEntries {0}, snapshotLogBytes {1} MiB")
-  @CsvSource({"2000, 1", "0, 64"})
-  void theSnapshotAndTheLogAfterItStayUntilTheyAreSent(int entries, int mib) throws IOException {
+  @Override
+  TestNode node(String nodeId, RaftOptions options) {
+    return super.node(nodeId, options).wanting(minFreeBytes);
+  }
+
+  /** Adds a follower to a store of 3 MiB, and writes 4 MiB while its snapshot is on its way. */
+  private void addFollowerUnderWrites(int entries, int mib, Runnable beforeItArrives) {
     start(GROUP, TestNode.options().setSegmentBytes(MIB).setReclaimMs(100)
         .setPreserveLogEntries(entries).setSnapshotLogBytes((long) mib * MIB));
-    Path snapshots = folder.resolve("a").resolve(GROUP.toString()).resolve("sm");
     write(3);
-    await().atMost(PATIENCE).until(() -> SegmentFile.firstIndex(snapshots.resolveSibling("current")) > 0);
-    AtomicInteger transfers = new AtomicInteger();
+    await().atMost(PATIENCE).until(() -> SegmentFile.firstIndex(leaders("current")) > 0);
     CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
     a.beforeSending(() -> {
       transfers.incrementAndGet();
@@ -67,18 +74,41 @@ class SlowFollowerTest extends ThreeNodes {
         List.of(a.row(), b.row())), PATIENCE.toMillis());
     try {
       await().atMost(PATIENCE).until(() -> transfers.get() == 1);
+      begunIndex = a.state().appliedIndex();
       write(4);
       long written = a.state().appliedIndex();
       write(new Mutation.Drop());
       await(a.put("last", "v"));
-      await().atMost(PATIENCE).until(() -> SnapshotStore.newestIndex(snapshots) > written);
-      assertThat(DurableFiles.list(snapshots)).hasSizeGreaterThan(1);
+      await().atMost(PATIENCE).untilAsserted(() -> {
+        assertThat(SnapshotStore.newestIndex(leaders("sm"))).isGreaterThan(written);
+        assertThat(DurableFiles.list(leaders("sm"))).hasSizeGreaterThan(1);
+      });
+      beforeItArrives.run();
     } finally {
       mayGoOn.complete(null);
     }
     await(added);
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(b.getLocal("last")).isEqualTo("v"));
+  }
+
+  private Path leaders(String name) {
+    return folder.resolve("a").resolve(GROUP.toString()).resolve(name);
+  }
+
+  /** In the last case the log exceeds both bounds and the store, as under writes that are nearly as fast as a copy. */
+  @ParameterizedTest(name = "preserveLogEntries {0}, snapshotLogBytes {1} MiB")
+  @CsvSource({"2000, 1", "0, 64", "0, 1"})
+  void theSnapshotAndTheLogAfterItStayUntilTheyAreSent(int entries, int mib) {
+    addFollowerUnderWrites(entries, mib, () -> { });
     assertThat(transfers).hasValue(1);
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(DiskUse.bytes(folder.resolve("a"))).isLessThan(3 * MIB));
+  }
+
+  @Test
+  void aLeaderWhoseDiskIsNearlyFullPurgesThatLogAndSendsAnotherSnapshot() throws IOException {
+    minFreeBytes = Files.getFileStore(folder).getUsableSpace() / 3 * 2;
+    addFollowerUnderWrites(0, 1,
+        () -> await().atMost(PATIENCE).until(() -> SegmentFile.firstIndex(leaders("current")) > begunIndex + 1));
+    assertThat(transfers).hasValueGreaterThan(1);
   }
 }

@@ -9,6 +9,7 @@ import io.borough.options.RaftOptions;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.logging.EscapingLogger;
 import io.borough.verticles.raft.folder.ReplicaContinuity;
+import io.borough.verticles.raft.log.CopyRoom;
 import io.borough.verticles.raft.log.KeptLog;
 import io.borough.verticles.raft.log.LogFiles;
 import io.borough.verticles.raft.snapshot.PartialSnapshots;
@@ -58,7 +59,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   /** The log before the snapshot takes at most this part of the snapshot's size: sending the snapshot replaces it. */
   private static final int PRESERVED_SHARE = 8;
-  /** It may take this part for a follower that catches up, which would otherwise need one snapshot after another. */
+  /** It may take this part for any follower that catches up, and the {@link CopyRoom} for one that got a snapshot. */
   private static final int NEEDED_SHARE = 2;
 
   private final AppendedEntries appended = new AppendedEntries();
@@ -83,6 +84,7 @@ public final class ShardStateMachine extends GroupStateMachine {
   private volatile KeptLog kept;
   private long snapshotNanos; // when the last snapshot was taken
   private volatile ReplicaFootprint footprint = ReplicaFootprint.UNKNOWN;
+  private volatile CopyRoom copyRoom = CopyRoom.ANY;
 
   public ShardStateMachine(ShardId shard, ShardStores stores, RaftOptions options, ReplicaClock clock,
       ShardLog.Listener listener, Runnable snapshotDue, Ticker ticker) {
@@ -343,8 +345,20 @@ public final class ShardStateMachine extends GroupStateMachine {
   }
 
   private long purgeIndex(LogFiles files, long snapshotIndex, long nextIndex, long snapshotBytes) {
+    long neededBytes = snapshots.followers().copies().map(first -> copyRoom.bytesFor(files, first, nextIndex))
+        .reduce(Math.max(snapshotLogBytes, snapshotBytes / NEEDED_SHARE), Math::max);
     return files.purgeIndex(snapshotIndex, nextIndex - preserveLogEntries, snapshotBytes / PRESERVED_SHARE,
-        snapshots.followers().firstIndex(), Math.max(snapshotLogBytes, snapshotBytes / NEEDED_SHARE));
+        snapshots.followers().firstIndex(), neededBytes);
+  }
+
+  /** Returns whether a follower gets a snapshot from this replica, or catches up after one. Any thread. */
+  public boolean isBeingCopied() {
+    return snapshots.followers().copies().findAny().isPresent();
+  }
+
+  /** Sets how much of the log the next purges keep for such a follower. Any thread. */
+  public void setCopyRoom(CopyRoom room) {
+    copyRoom = room;
   }
 
   /** Returns what this replica had on its disk after the last {@link #trim}. Any thread. */

@@ -11,7 +11,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -87,7 +86,7 @@ public final class ThrottledGrpc implements RpcType {
    * <p>A new replica becomes a voter when it has nearly all entries. Ratis alone also makes one a voter whose sending
    * has failed, though it may be empty, and never rechecks one that has ended while the group is busy.
    */
-  private static final class Appender extends GrpcLogAppender {
+  private static final class Appender extends GrpcLogAppender implements FollowerNeeds.Follower {
     private static final Logger LOG = EscapingLogger.of(ThrottledGrpc.class); // hides the logger of Ratis
     private static final long PROGRESS_MS = 1_000;
     private static final long AFTER_ERROR_MS = 50;
@@ -100,11 +99,11 @@ public final class ThrottledGrpc implements RpcType {
     private final FollowerPosition position;
     private final SharedAppender shared;
     private final SnapshotStore snapshots;
-    private final LongSupplier firstNeeded = this::firstNeeded;
     private volatile SnapshotTransfer transfer; // null when none has begun; the sending thread sets it
     private volatile boolean sendFailed; // since the follower last refused a request
     private boolean readingLog; // stays true after an error in reading
     private volatile boolean needsSnapshot;
+    private volatile boolean copying;
     private boolean sent; // whether Ratis has begun to send the transfer's snapshot
 
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, SnapshotRateLimiter rate,
@@ -120,7 +119,8 @@ public final class ThrottledGrpc implements RpcType {
     }
 
     /** Returns the first entry that the log must keep for the follower: none while it is away or held back. */
-    private long firstNeeded() {
+    @Override
+    public long firstNeeded() {
       SnapshotTransfer begun = transfer;
       if (needsSnapshot) {
         return begun == null ? FollowerNeeds.NONE : snapshots.indexTakenBy(begun);
@@ -131,8 +131,13 @@ public final class ThrottledGrpc implements RpcType {
     }
 
     @Override
+    public boolean isCopying() {
+      return copying;
+    }
+
+    @Override
     public void start() {
-      snapshots.followers().add(firstNeeded);
+      snapshots.followers().add(this);
       super.start();
       checkProgressIn(getServer().properties().maxRpcTimeoutMs()); // so long Ratis waits too when the group is idle
     }
@@ -237,6 +242,7 @@ public final class ThrottledGrpc implements RpcType {
     @Override
     public SnapshotInfo shouldInstallSnapshot() {
       needsSnapshot = !isHeldBack() && super.shouldInstallSnapshot() != null;
+      copying = needsSnapshot || copying && getFollower().getMatchIndex() < snapshots.newestIndex();
       SnapshotTransfer begun = transfer;
       if (begun != null && (!needsSnapshot || sent || begun.hasEnded())) {
         endTransfer();
@@ -304,7 +310,7 @@ public final class ThrottledGrpc implements RpcType {
 
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
-      snapshots.followers().remove(firstNeeded);
+      snapshots.followers().remove(this);
       shared.stop();
       CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
       stopped.whenComplete((state, failure) -> endTransfer()); // the sending thread begins no other

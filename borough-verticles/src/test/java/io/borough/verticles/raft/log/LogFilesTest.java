@@ -53,6 +53,21 @@ class LogFilesTest {
     assertThat(log.purgeIndex(35, ANY, 0, 20, 300)).isEqualTo(19);
   }
 
+  @Test
+  void aCopyKeepsAllThatItNeedsWhileThatFitsItsRoom() {
+    assertThat(new CopyRoom(300, 21).bytesFor(log, 19, 40)).isEqualTo(300);
+    assertThat(log.purgeIndex(35, ANY, 0, 19, 300)).isEqualTo(9);
+    assertThat(new CopyRoom(299, 21).bytesFor(log, 19, 40)).as("beyond the disk's room").isZero();
+    assertThat(new CopyRoom(300, 20).bytesFor(log, 19, 40)).as("beyond the heap's room").isZero();
+  }
+
+  @Test
+  void aCopyThatHasLostItsFirstEntryKeepsNothing() throws IOException {
+    Files.delete(folder.resolve("log_0-9"));
+    assertThat(CopyRoom.ANY.bytesFor(LogFiles.read(folder), 10, 40)).isEqualTo(300);
+    assertThat(CopyRoom.ANY.bytesFor(LogFiles.read(folder), 9, 40)).isZero();
+  }
+
   /** A crash can leave a log without an open file. */
   @Test
   void theNewestFileStays() throws IOException {
