@@ -8,6 +8,7 @@ import io.borough.View;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.WriteBatch;
+import io.borough.info.ViewInfo.State;
 import io.borough.options.ActorOptions;
 import io.borough.options.Role;
 import io.borough.testing.ProcessTest;
@@ -22,6 +23,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +38,7 @@ class ConsoleVersionsTest {
   private static final String CELLS = "[aria-label=Versions] tbody :is(th, td)";
   private static final String GROUPS = "[aria-label=Groups] tbody";
   private static final String KEYS = "[aria-label=Rows] tbody th";
+  private static final String NOTICES = ".card .notice";
 
   @AutoClose
   private static Browser browser;
@@ -171,6 +174,41 @@ class ConsoleVersionsTest {
     } finally {
       await(view.remove());
     }
+  }
+
+  @Test
+  void theTotalsAndRowsOfAStuckViewSayThatTheyAreOld() {
+    await(cluster.node(0).partition("bill/1").put(Buffer.buffer("k"), Buffer.buffer("2026-01-01")));
+    ViewFunction byDay = (partition, entry) ->
+        List.of(ViewRow.of(new Sale("inn", LocalDate.parse(entry.value().toString())), ""));
+    View view = cluster.node(0).view("bills", 1, "bill/*", byDay.withTotals(Sale.class));
+    try {
+      await(view.awaitCurrent(Duration.ofMinutes(1)));
+      await(cluster.node(0).partition("bill/2").put(Buffer.buffer("k"), Buffer.buffer("no day")));
+      awaitReading(view, State.STUCK);
+      user.visit("views/bills");
+      browser.awaitTexts(".facts dd", List.of("1"));
+      browser.awaitTexts(KEYS, List.of("inn › 2026-01-01"));
+      assertThat(browser.texts(NOTICES)).satisfiesExactly(
+          totals -> assertThat(totals).startsWith("These totals are old: the view is stuck, with a lag of "),
+          rows -> assertThat(rows).startsWith("These rows are old: the view is stuck, with a lag of "));
+      assertThat(PageAudit.flaws(browser, user, "stale")).isEmpty();
+
+      await(cluster.node(0).partition("bill/2").put(Buffer.buffer("k"), Buffer.buffer("2026-01-02")));
+      await(view.awaitCurrent(Duration.ofMinutes(1)));
+      awaitReading(view, State.CURRENT);
+      user.visit("views/bills/inn");
+      browser.awaitTexts(".facts dd", List.of("2"));
+      browser.awaitTexts(KEYS, List.of("inn › 2026-01-01", "inn › 2026-01-02"));
+      assertThat(browser.texts(NOTICES)).noneMatch(notice -> notice.contains("stuck"));
+    } finally {
+      await(view.remove());
+    }
+  }
+
+  private static void awaitReading(View view, State state) {
+    Awaitility.await().atMost(Duration.ofMinutes(1))
+        .until(() -> await(view.dated(same -> same.totals(List.of()))).state() == state);
   }
 
   @Test

@@ -3,13 +3,14 @@ import { json } from '../gateway/api.js';
 import { entryLink } from '../partition/entries.js';
 import { keyName, preview } from '../partition/value.js';
 import { fromBase64, fromText, toBase64 } from '../text/bytes.js';
-import { exact } from '../text/format.js';
+import { duration, exact } from '../text/format.js';
 import { address, go } from '../ui/address.js';
 import { card, facts, field, form, h, heading, link, name, textInput } from '../ui/dom.js';
 import { empty, loaded, refusal } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
 
 const VALUE_BYTES = 200;
+const AGES = { STUCK: 'is stuck', BUILDING: 'is being rebuilt' };
 
 export function viewPage(visited) {
   const [, view, ...parts] = visited.path;
@@ -44,6 +45,13 @@ function figure(value) {
   return h('span', { class: 'figure' }, value === undefined ? '–' : exact(value));
 }
 
+/** Says that an answer is old, if the gateway has marked it so. */
+function ageNotice(subject, stale) {
+  return stale && h('p', { class: `notice ${stale.state === 'STUCK' ? 'critical' : 'warning'}` },
+    `These ${subject} are old: the view ${AGES[stale.state] ?? 'is behind'}, with a lag of ${duration(stale.lagMs)}. `,
+    link(address(['views']), 'See the views'));
+}
+
 async function totals(page) {
   let all;
   try {
@@ -59,6 +67,7 @@ async function totals(page) {
     ...Object.keys(all.sums).map(sum => [sum, each => figure(each.sums[sum])])];
   const next = below.partNames[page.parts.length];
   return [
+    ageNotice('totals', all.stale ?? below.stale),
     facts(columns.map(([title, content]) => [title, content(all)])),
     next && partForm(page, next),
     below.groups.length > 0 && table('Groups',
@@ -88,6 +97,7 @@ async function rows(page) {
     { prefix: prefix ? toBase64(fromText(prefix)) : null, limit: PAGE_SIZE, cursor: after });
   const valueOf = bytes => preview({ value: bytes.subarray(0, VALUE_BYTES), size: bytes.length });
   return [
+    ageNotice('rows', found.stale),
     found.rows.length === 0 ? empty('There are no rows here.') : table('Rows', [
       ['Key', row => h('span', {}, row.parts?.map((part, i) => [i > 0 && ' › ', partName(part)]) ?? keyName(row.key))],
       ['Value', row => valueOf(fromBase64(row.value))],
