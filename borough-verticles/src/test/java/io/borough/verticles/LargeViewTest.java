@@ -31,7 +31,8 @@ class LargeViewTest {
   private static final int ENTRIES = Integer.getInteger("borough.entries", 400_000);
   private static final int PARTITIONS = 400;
   private static final int WINDOW_BYTES = 2 << 20;
-  private static final int OTHER_BYTES = 50_000; // twenty times a second
+  private static final int OTHER_BYTES = 50_000; // in each round
+  private static final long ROUND_MS = 50; // twenty writes a second to the view's partitions, and 1 MB to others
   private static final Buffer VALUE = Buffer.buffer(new byte[100]);
 
   private record Key(int number) {}
@@ -65,7 +66,7 @@ class LargeViewTest {
       for (; !built.isComplete() && calls.get() <= ENTRIES; rounds++) {
         writes.add(node.partition("order/" + rounds % PARTITIONS).put(Buffer.buffer().appendInt(-1 - rounds), VALUE));
         writes.add(node.partition("other/" + rounds % 10).put(VALUE, Buffer.buffer(new byte[OTHER_BYTES])));
-        Thread.sleep(50);
+        Thread.sleep(ROUND_MS); // the pace of the load, which must not wait for the node; nothing is awaited here
       }
       System.out.printf("%d entries in %d ms, beside %d times the history%n", calls.get(),
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos), (long) rounds * OTHER_BYTES / WINDOW_BYTES);
