@@ -65,7 +65,7 @@ class FeedRecipeTest {
     // snippet: feed-copy
     Map<Long, Seat> copy = new ConcurrentHashMap<>();
     TypedChangeStream<Long, Seat> feed = borough.partition("event/2")
-        .changes(SEATS, new ChangeOptions().setSnapshot(true).setStartOver(true))
+        .changes(SEATS, new ChangeOptions().setSnapshot(true).setInterleaved(true).setStartOver(true))
         .handler(item -> {
           switch (item.kind()) {
             case PUT -> copy.put(item.key(), item.value());
@@ -118,7 +118,7 @@ class FeedRecipeTest {
     Router router = Router.router(vertx);
     // snippet: feed-pipe
     router.get("/seats").handler(web -> FeedResponses.pipe(web.request(), borough.partition("event/1"), SEATS,
-        new ChangeOptions().setSnapshot(true).setStartOver(true)));
+        new ChangeOptions().setSnapshot(true).setInterleaved(true).setStartOver(true)));
     // end
     return router;
   }

@@ -209,6 +209,8 @@ class SimulatedSnapshotsTest {
         });
     assertThat(reader.changes().subList(reader.kinds().lastIndexOf(Kind.SNAPSHOT_BEGIN), reader.kinds().size()))
         .allMatch(entry -> entry.time() == null);
+    assertThat(cluster.world().trace().lines()).as("the log, since the reader gets no failure")
+        .anyMatch(line -> line.contains("A feed starts over") && line.contains("setInterleaved"));
     assertBecomesACopy(reader);
   }
 
@@ -225,6 +227,21 @@ class SimulatedSnapshotsTest {
     reader.feed().resume();
     assertThat(reader.failure()).isEqualTo(ErrorCode.COMPACTED);
     assertThat(reader.kinds().indexOf(Kind.SNAPSHOT_END)).isEqualTo(1 + ENTRIES);
+    assertThat(reader.failureMessage()).contains("setInterleaved", "--interleaved");
+  }
+
+  @Test
+  void anInterleavedSnapshotThatIsOutrunAsksForALongerHistory() {
+    start(1, 1, 100);
+    FeedRecorder reader = paused(borough.changes(PREFIX, snapshot().setInterleaved(true)));
+    reader.feed().fetch(20);
+    reader.until(read -> read.items().size() == 20);
+    for (int i = 0; i < 60; i++) {
+      change(40_000);
+    }
+    reader.feed().resume();
+    assertThat(reader.failure()).isEqualTo(ErrorCode.COMPACTED);
+    assertThat(reader.failureMessage()).contains("feed.historyBytes").doesNotContain("setInterleaved");
   }
 
   private View declare(Borough node) {

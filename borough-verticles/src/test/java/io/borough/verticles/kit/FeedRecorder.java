@@ -93,6 +93,12 @@ public final class FeedRecorder implements AutoCloseable {
     return Futures.failureCode(failed.future());
   }
 
+  /** Waits for the feed's failure, and returns its message. */
+  public String failureMessage() {
+    failure();
+    return failed.future().cause().getMessage();
+  }
+
   /** Returns the entries that result from applying changes to none, by partition and key. */
   public static Map<String, Map<Buffer, Entry>> replay(List<Change> changes) {
     Map<String, Map<Buffer, Entry>> partitions = new HashMap<>();

@@ -52,6 +52,9 @@ final class UnusedFlags {
     checkOverridden("--gte", "--gt");
     checkOverridden("--lte", "--lt");
     checkOverridden("--after", "--snapshot");
+    if (Stream.of("--snapshot", "--start-over", "--after").noneMatch(typed::hasMatchedOption)) {
+      add("the feed has no snapshot", "--interleaved");
+    }
     if (typed.hasMatchedOption("--dry-run")) {
       add("--dry-run changes nothing", "--undo", "--force");
     }

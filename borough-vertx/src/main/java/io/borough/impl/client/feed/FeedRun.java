@@ -4,6 +4,7 @@ import io.borough.Change;
 import io.borough.Change.Kind;
 import io.borough.ChangeOptions;
 import io.borough.error.BoroughException;
+import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.client.feed.ShardSource.Page;
 import io.borough.impl.message.FeedMessages.FeedScope;
@@ -297,8 +298,20 @@ final class FeedRun implements ShardSource.Sink {
    * snapshot of one moment ever ends. Only the reader of a prefix expects changes within a snapshot without asking.
    */
   Beginning afterCompaction() {
-    boolean isOutrun = hasSnapshot && !hasCaughtUp && !interleaves;
-    return isOutrun && request.byPrefix() ? Beginning.OVER_INTERLEAVED : Beginning.OVER;
+    return isBehindItsSnapshot() && !interleaves && request.byPrefix() ? Beginning.OVER_INTERLEAVED : Beginning.OVER;
+  }
+
+  /** Returns whether the run began with a snapshot, and has not caught up with the changes since. */
+  boolean isBehindItsSnapshot() {
+    return hasSnapshot && !hasCaughtUp;
+  }
+
+  /** Returns the failure of a run whose changes have outrun its snapshot, where another snapshot is no cure. */
+  private BoroughException outrun(BoroughException compacted) {
+    String cure = interleaves ? "read faster"
+        : "ask for an interleaved snapshot (ChangeOptions.setInterleaved, the parameter interleaved, or --interleaved)";
+    return ErrorCode.COMPACTED.failure("the history has lost changes that were written since the snapshot began: "
+        + cure + ", or keep more by feed.historyBytes", compacted);
   }
 
   private static Change mark(Kind kind) {
@@ -371,7 +384,7 @@ final class FeedRun implements ShardSource.Sink {
   @Override
   public void fail(BoroughException cause) {
     if (!stopped) {
-      failure = cause;
+      failure = cause.code() == ErrorCode.COMPACTED && isBehindItsSnapshot() ? outrun(cause) : cause;
       stop();
       CallerContext.runLater(context, onChange); // not at once: an item may be on its way to the reader
     }

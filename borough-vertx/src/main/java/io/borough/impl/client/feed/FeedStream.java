@@ -13,6 +13,7 @@ import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.borough.impl.client.feed.FeedRun.Beginning;
 import io.borough.impl.flow.PullStream;
+import io.borough.impl.text.EscapingLog;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.ShardId;
@@ -39,6 +40,7 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
   private static final Backoff START_OVER = new Backoff(10, 10_000);
 
   private static final long RING_WAIT_MS = 100;
+  private static final EscapingLog LOG = new EscapingLog(FeedStream.class);
 
   private final Context context; // null when the node does not run and the caller has none
   private final Function<Change, T> decode;
@@ -190,7 +192,12 @@ public abstract class FeedStream<T, S extends ReadStream<T>> extends PullStream<
   protected final void advance() {
     BoroughException failure = run == null ? null : run.failure();
     if (failure != null) {
-      Beginning next = failure.code() == ErrorCode.COMPACTED ? run.afterCompaction() : Beginning.OVER;
+      boolean isCompacted = failure.code() == ErrorCode.COMPACTED;
+      Beginning next = isCompacted ? run.afterCompaction() : Beginning.OVER;
+      boolean mayRepeat = isCompacted && run.isBehindItsSnapshot() && next == Beginning.OVER;
+      if (mayRepeat && request.options().isStartOver() && node.mayWarn()) { // its reader gets no failure
+        LOG.warn("A feed starts over, and may never catch up, because " + failure.getMessage());
+      }
       run = null;
       ended(failure, next);
     }

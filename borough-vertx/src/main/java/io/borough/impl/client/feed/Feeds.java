@@ -9,6 +9,7 @@ import io.borough.impl.membership.Membership;
 import io.borough.impl.message.FeedMessages.FeedScope;
 import io.borough.impl.message.MembershipMessages.LeaderHint;
 import io.borough.impl.message.MembershipMessages.NodeAnnouncement;
+import io.borough.impl.text.LogLimiter;
 import io.borough.impl.topology.BusId;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -16,6 +17,7 @@ import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +40,7 @@ public final class Feeds {
   private final Semaphore shards;
   private final Set<Listener> open;
   private final AtomicLong readAheadBytes = new AtomicLong();
+  private final LogLimiter warnings = new LogLimiter(1, Duration.ofSeconds(10));
   private volatile boolean closed;
 
   /** An open feed. Its methods are called on any thread. */
@@ -100,6 +103,11 @@ public final class Feeds {
 
   boolean mayReadAhead() {
     return readAheadBytes.get() < READ_AHEAD_BYTES;
+  }
+
+  /** Returns whether a feed may warn that it starts over, as thousands may do at once. */
+  boolean mayWarn() {
+    return warnings.tryAcquire(messenger.ticker().nanos()) != LogLimiter.NO_LINE;
   }
 
   /** Fails every feed with {@code STOPPED}. */

@@ -25,7 +25,7 @@ final class Feed {
   Feed(Context context, Partition partition, Handler<Change> handler, Handler<Throwable> exceptionHandler) {
     this.context = context;
     stream = CompletableFuture.supplyAsync(
-        () -> partition.changes(new ChangeOptions().setSnapshot(true).setStartOver(true)));
+        () -> partition.changes(new ChangeOptions().setSnapshot(true).setInterleaved(true).setStartOver(true)));
     stream.thenAccept(changes -> changes.pause()
         .exceptionHandler(failure -> deliver(() -> exceptionHandler.handle(failure)))
         .handler(change -> deliver(() -> {

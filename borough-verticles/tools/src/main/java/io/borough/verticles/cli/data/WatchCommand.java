@@ -59,6 +59,11 @@ public final class WatchCommand extends ClientCommand {
   })
   private boolean snapshot;
 
+  @Option(names = "--interleaved", description = {
+    "Prints changes among the entries of a snapshot, which then ends at any size and under writes."
+  })
+  private boolean interleaved;
+
   @Option(names = "--start-over", description = "Prints a new snapshot when the history no longer has the cursor.")
   private boolean startOver;
 
@@ -121,6 +126,7 @@ public final class WatchCommand extends ClientCommand {
             .parameter("prefix", prefix == null ? keyPrefix : prefix);
     uri = uri.parameter("after", after)
         .parameter("snapshot", snapshot ? true : null)
+        .parameter("interleaved", interleaved ? true : null)
         .parameter("startOver", startOver ? true : null);
     return withTimeout(range.addTo(uri)
         .parameter("values", keysOnly ? false : null)

@@ -110,6 +110,20 @@ class WatchCommandTest {
   }
 
   @Test
+  void aSnapshotIsInterleavedOnlyByItsFlag() {
+    long revision = await(node.partition("copied").put(buffer("a"), buffer("1")));
+    assertThat(watch(url, "copied", "--snapshot", "--interleaved", "--limit", "1"))
+        .returns("snapshot\ncopied\t" + revision + "\tput\ta\t1\n", Run::out).returns("", Run::err);
+
+    stub.answering(response -> response.end(WRITE.formatted(1)));
+    watch(stub.url(), "p", "--snapshot", "--limit", "1");
+    assertThat(stub.last().uri()).doesNotContain("interleaved");
+    watch(stub.url(), "p", "--snapshot", "--interleaved", "--limit", "1");
+    assertThat(stub.last().uri()).contains("interleaved=true");
+    assertThat(watch(stub.url(), "p", "--interleaved", "--limit", "1").err()).contains("the feed has no snapshot");
+  }
+
+  @Test
   void badArgumentsAreOneLineOnStderr() {
     Map.of(List.of("p", "--after", "nonsense"), "INVALID_CURSOR (139)", List.<String>of(), "give a PARTITION",
         List.of("p", "--prefix", "a", "--key-prefix", "b"), "either", List.of("p", "--limit", "0"), "--limit")
