@@ -8,6 +8,9 @@ import io.borough.error.HandlerException;
  * <p>The sender gets it in a turn: see {@link OutgoingMessage#onRefusal(Payload)} and {@link
  * PartitionActor#undelivered}. If no such turn succeeds, the sender's partition keeps it for an operator.
  *
+ * <p>Only after a shard has lost writes, a letter may have the reason {@value #UNKNOWN_ARRIVAL}. No receiver has
+ * refused that message, and no turn of its sender is called for it.
+ *
  * @param number distinguishes it from the sender's other messages
  * @param receiver the partition that it was sent to
  * @param message what was sent
@@ -18,4 +21,10 @@ import io.borough.error.HandlerException;
 public record DeadLetter(long number, String receiver, Payload message, HandlerException refusal, String undoFailure) {
   /** The reason of the refusal of a message whose turn has failed too often. */
   public static final String TOO_MANY_FAILURES = "TOO_MANY_FAILURES";
+
+  /**
+   * The reason of a letter whose sender's shard has lost writes, so that the receiver cannot tell its message from a
+   * repeated one. The message may have taken effect before the loss, and then a retry repeats it.
+   */
+  public static final String UNKNOWN_ARRIVAL = "UNKNOWN_ARRIVAL";
 }

@@ -99,6 +99,7 @@ final class MessageTurn implements TriggeredTurn, TurnOrigin {
       formerMark = mark;
       if (isRepeated()) {
         Probes.reached("a message arrives a second time");
+        item.batch().noteFloor(item, pipeline.floorOf(message.sender()));
         return false;
       } else if (mark < item.predecessor()) { // the mark would pass a message that has not taken effect
         Probes.reached("a message would overtake its predecessor");

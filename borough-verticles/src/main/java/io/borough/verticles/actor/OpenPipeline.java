@@ -89,6 +89,7 @@ final class OpenPipeline {
   private final Set<Buffer> changedTimers = new HashSet<>(); // the ids that these turns have set or removed
   private final Set<String> changedTasks = new HashSet<>(); // likewise the keys of tasks
   private final Map<String, Long> marks = new HashMap<>(); // as they are after the pipeline's writes, by sender
+  private final Map<String, Long> floors = new HashMap<>(); // as they were read with the marks
   private final int maxTurns = Probes.limit("the turns of a pipeline", MAX_TURNS, 4);
   private int writes;
   private int maxWrites = maxTurns;
@@ -385,9 +386,15 @@ final class OpenPipeline {
       for (int i = 0; i < senders.size(); i++) {
         assert !marks.containsKey(senders.get(i)) || broken("a stored mark replaces that of a pending write");
         marks.put(senders.get(i), read.numbers().get(i));
+        floors.put(senders.get(i), read.floors().get(i));
       }
       return marks.get(sender);
     });
+  }
+
+  /** Returns the floor of a sender whose {@link #markOf} is known, or 0. */
+  long floorOf(String sender) {
+    return floors.get(sender);
   }
 
   /** Releases the gate without another write. Completes when all that the turns have read is known to be current. */

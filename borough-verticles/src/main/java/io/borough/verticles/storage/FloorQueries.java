@@ -59,7 +59,8 @@ final class FloorQueries {
       if (arc == null || store.untrimmed() != null) {
         throw ErrorCode.UNAVAILABLE.failure("shard " + request.shard() + " does not know all its partitions yet");
       }
-      long next = (store.settledRevision(JournalLayout.OUTBOXES) + 1) * OutboxChange.MAX_MESSAGES;
+      long skipped = store.memory().floors().skipped(); // first, so that the revision includes the entry that set it
+      long next = (store.settledRevision(JournalLayout.OUTBOXES) + skipped + 1) * OutboxChange.MAX_MESSAGES;
       return store.onCurrent(current -> current.use("read the floor of messages", db -> {
         List<OpenQueue> open = new ArrayList<>();
         QueueName last = null;

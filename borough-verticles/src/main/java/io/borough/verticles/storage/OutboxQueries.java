@@ -49,17 +49,19 @@ final class OutboxQueries {
       throw ErrorCode.UNAVAILABLE.failure("a backup holds the messages of shard " + request.shard() + " for a moment");
     }
     byte[] prefix = KeyLayout.prefix(request.receiver());
-    List<Long> numbers = store.onCurrent(current -> current.use("read marks", db -> {
-      List<Long> read = new ArrayList<>();
+    Marks marks = store.onCurrent(current -> current.use("read marks", db -> {
+      List<Long> numbers = new ArrayList<>();
+      List<Long> floors = new ArrayList<>();
       for (String sender : request.senders()) {
         long mark = OutboxLayout.numberOf(db.get(OutboxLayout.mark(prefix, sender))); // before the floor is read
         long floor = store.memory().floors().floors().numberOf(sender, request.receiver());
-        read.add(Math.max(mark, floor - 1));
+        numbers.add(Math.max(mark, floor - 1));
+        floors.add(floor);
       }
-      return read;
+      return new Marks(numbers, floors);
     }));
     store.ensureHeld(prefix);
-    return new Marks(numbers);
+    return marks;
   }
 
   static Batches batches(RocksStore store, BatchesRequest request) {

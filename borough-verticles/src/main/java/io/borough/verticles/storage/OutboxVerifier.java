@@ -29,6 +29,7 @@ final class OutboxVerifier {
   private final RocksDB db;
   private final long revision;
   private final Arc whole;
+  private long skipped; // what the numbers of messages add to their revisions
   private long queued;
   private long delayed;
   private long dead;
@@ -50,6 +51,7 @@ final class OutboxVerifier {
   /** Throws {@code CORRUPT_DATA} with the first problem. */
   void verify() throws RocksDBException {
     try {
+      skipped = OutboxLayout.numberOf(db.get(OutboxLayout.SKIPPED_KEY));
       for (KeySpace space : EnumSet.range(KeySpace.MESSAGE, KeySpace.QUEUE)) {
         RangeIterator.forEach(db, space.prefix(), each -> verify(space, each.key(), each.value()));
       }
@@ -112,7 +114,8 @@ final class OutboxVerifier {
   private long message(byte[] key, Buffer stored) {
     StoredMessage.of(stored);
     long number = OutboxLayout.number(key);
-    require(number / OutboxChange.MAX_MESSAGES <= revision, "message " + number + " is of a future revision");
+    require(number / OutboxChange.MAX_MESSAGES <= revision + skipped,
+        "message " + number + " is of a future revision");
     return number;
   }
 

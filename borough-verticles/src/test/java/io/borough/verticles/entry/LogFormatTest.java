@@ -139,6 +139,17 @@ class LogFormatTest {
   }
 
   @Test
+  void settingMessagesAsideIsTheseBytesOfLevel13() {
+    OutboxChange change = new OutboxChange.SetAside("r", 7, 258);
+    String encoded = "1e 00000001 72 0000000000000007 0000000000000102";
+    byte[] bytes = hex("01 00 00000001 70 00000000 00000001" + encoded);
+    assertThat(Command.of("p", change).toBytes()).isEqualTo(bytes);
+    WireReader wire = new WireReader(hex(encoded));
+    assertThat(OutboxChange.read(wire.int8(), wire)).isEqualTo(change);
+    assertThat(EncodedCommand.checked(bytes).level()).isEqualTo(13);
+  }
+
+  @Test
   void theConditionsOnOutboxesAreTheseBytes() {
     Map.of(new OutboxCondition.MarkIs("s", 258), "0000000d 00000001 73 0000000000000102 fffffffffffffffc",
         new OutboxCondition.HoldsAtMost(258), "00000008 0000000000000102 fffffffffffffffb",

@@ -6,17 +6,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.error.UnavailableException;
+import io.borough.impl.client.request.StoredMessage.Refusal;
 import io.borough.impl.command.Command;
 import io.borough.impl.command.MessageFloor;
 import io.borough.impl.command.MessageFloor.OpenQueue;
+import io.borough.impl.command.MessageHold;
 import io.borough.impl.command.OutboxChange;
+import io.borough.impl.command.OutboxChange.SetAside;
 import io.borough.impl.command.OutboxCondition.MarkIs;
 import io.borough.impl.command.OutboxSweep;
 import io.borough.impl.command.OutboxSweep.Mark;
+import io.borough.impl.message.HandlerMessages.HandlerRefusal;
+import io.borough.impl.message.OutboxMessages.BatchesRequest;
 import io.borough.impl.message.OutboxMessages.FloorPage;
 import io.borough.impl.message.OutboxMessages.FloorRequest;
 import io.borough.impl.message.OutboxMessages.MarksRequest;
+import io.borough.impl.message.OutboxMessages.QueueCursor;
 import io.borough.impl.message.OutboxMessages.QueueName;
+import io.borough.impl.message.OutboxMessages.QueuedMessage;
+import io.borough.impl.message.OutboxMessages.ReceiverCursors;
 import io.borough.impl.message.OutboxMessages.StoredMarksRequest;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
@@ -27,6 +35,8 @@ import io.borough.testing.Seeds;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.LogEntry;
+import io.borough.verticles.statemachine.OutboxTotals;
+import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.MessageFloors;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -182,6 +192,16 @@ class MessageFloorsTest extends OpenStore {
     assertThat(store.memory().floors().floors()).isEqualTo(MessageFloors.NONE);
   }
 
+  /** The senders' checkpoint may have a message that has left its queue since. A restore would set it aside. */
+  @Test
+  void noFloorRisesWhileABackupHoldsTheMessages() {
+    apply(LogEntry.hold(FeatureLevel.LEVEL_13, 0, new MessageHold(1, 0, 100)));
+    assertThat(sweep(WHOLE, floor(99))).isEqualTo(REFUSED);
+    assertThat(store.memory().floors().floors()).isEqualTo(MessageFloors.NONE);
+    apply(LogEntry.hold(FeatureLevel.LEVEL_13, 0, new MessageHold(1, 1, 0)));
+    assertThat(sweep(WHOLE, floor(99))).isEqualTo(APPLIED);
+  }
+
   /** The revisions of the lower half go on, while the child's continue from the narrowing. */
   @Test
   void anUntrimmedStoreGivesNoFloor() {
@@ -228,6 +248,51 @@ class MessageFloorsTest extends OpenStore {
     store.install(root.resolve("recovered"));
     apply(0, send("a", "r", 0));
     assertThat(given(0).number()).isGreaterThan(lost);
+  }
+
+  /** A deposed leader's copy lies below the floor too. */
+  @Test
+  void aMessageThatHasLeftItsQueueIsNotSetAside() {
+    apply(0, send("a", "r", 0), send("a", "r", 0));
+    apply(0, Command.of("a", new OutboxChange.RemoveArrived("r", 1_024)));
+    apply(0, Command.of("a", new SetAside("r", 1_024, 1_025)), Command.of("b", new SetAside("r", 1_024, 1_025)));
+    assertThat(store.outboxTotals()).isEqualTo(new OutboxTotals(1, 0, 0));
+    assertThat(given(9)).isEqualTo(floor(6 * 1_024, open("a", "r", 1_025)));
+  }
+
+  @Test
+  void queuedMessagesBelowTheFloorBecomeDeadLettersOnceAndLaterNumbersLieFarAboveIt() throws RocksDBException {
+    apply(0, send("a", "r", 0), send("a", "r", 0), send("a", "r", 0));
+    Command aside = Command.of("a", new SetAside("r", 2 * 1_024, 3 * 1_024));
+    apply(0, aside, aside, send("b", "r", 0));
+    assertThat(store.outboxTotals()).isEqualTo(new OutboxTotals(2, 0, 2));
+
+    Path files = checkpoint();
+    assertThat(StoreFixture.contents(files))
+        .containsEntry("00736b6970706564", "01 0000000000000004 00000000ffffffff".replace(" ", ""));
+    store.install(files);
+    apply(0, Command.of("a", new OutboxChange.EndDeadLetter(1_024, true)),
+        Command.of("a", new OutboxChange.RemoveArrived("r", 3 * 1_024)));
+    long skipped = (1L << 32) - 1;
+    assertThat(given(9)).isEqualTo(
+        floor((skipped + 9) * 1_024, open("a", "r", 3 * 1_024 + 1), open("b", "r", (skipped + 6) * 1_024)));
+    assertThat(OutboxQueries.batches(store, new BatchesRequest(SHARD,
+            List.of(new ReceiverCursors("r", List.of(new QueueCursor("a", 0)))), 0, 9, 999, 999))
+        .batches().get(0).queues().get(0).messages())
+        .containsExactly(new QueuedMessage("a", (skipped + 7) * 1_024, OutboxStoreTest.MESSAGE, null));
+    store.settle(JournalLayout.OUTBOXES);
+    store.onCurrent(current -> current.use("verify", db -> {
+      new OutboxVerifier(db, store.revision(), null).verify();
+      return null;
+    }));
+  }
+
+  /** Replicas of different builds must store the same. */
+  @Test
+  void theRefusalOfAMessageThatIsSetAsideHasTheseTexts() {
+    assertThat(Refusal.ofUnknownArrival(7)).isEqualTo(new Refusal(7, new HandlerRefusal(500, "UNKNOWN_ARRIVAL",
+        "the sender's shard has lost writes, so the receiver cannot tell whether it has had this message", null),
+        "no turn was called, because the message may have taken effect"));
   }
 
   /** Splits and late answers give floors whose senders overlap in every way. */

@@ -309,7 +309,7 @@ public final class EncodedCommand {
     if (change.numbersMessage() && ++numbered > OutboxChange.MAX_MESSAGES) {
       throw new WireFormatException("more than " + OutboxChange.MAX_MESSAGES + " messages");
     }
-    level = Math.max(level, FeatureLevel.MESSAGES);
+    level = Math.max(level, change instanceof OutboxChange.SetAside ? FeatureLevel.LEVEL_13 : FeatureLevel.MESSAGES);
     return true;
   }
 

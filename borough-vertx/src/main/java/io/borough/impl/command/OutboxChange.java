@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
  *
  * <p>A message gets its number when it is applied: the command's revision times {@link #MAX_MESSAGES}, plus its place
  * in the command. So numbers ascend within a shard, also when a partition was dropped, and no turn needs a counter.
+ * After a {@link SetAside}, the revision counts as higher than it is.
  */
 public sealed interface OutboxChange extends Command.Mutation {
   /** The most messages that one command numbers. Part of the format. */
@@ -38,6 +39,9 @@ public sealed interface OutboxChange extends Command.Mutation {
   /** The kind of {@link EndDeadLetter}. */
   int END_DEAD_LETTER = 17;
 
+  /** The kind of {@link SetAside}. */
+  int SET_ASIDE = 30;
+
   /** Appends the kind and the fields. */
   void writeTo(WireWriter wire);
 
@@ -53,7 +57,7 @@ public sealed interface OutboxChange extends Command.Mutation {
 
   /** Returns whether mutations of a kind are changes of this type. */
   static boolean isKind(int kind) {
-    return kind == SEND || kind == REMOVE_ARRIVED || kind >= SET_MARK && kind <= END_DEAD_LETTER;
+    return kind == SEND || kind == REMOVE_ARRIVED || kind >= SET_MARK && kind <= END_DEAD_LETTER || kind == SET_ASIDE;
   }
 
   /** Reads the fields of a change whose kind has been read. */
@@ -66,6 +70,7 @@ public sealed interface OutboxChange extends Command.Mutation {
       case RELEASE -> new Release(name(wire), natural(wire), natural(wire));
       case ADD_DEAD_LETTER -> new AddDeadLetter(natural(wire), name(wire), wire.buffer(), wire.buffer());
       case END_DEAD_LETTER -> new EndDeadLetter(natural(wire), wire.bool());
+      case SET_ASIDE -> new SetAside(name(wire), natural(wire), natural(wire));
       default -> throw new WireFormatException("no change of an outbox has the kind " + kind);
     };
   }
@@ -103,6 +108,20 @@ public sealed interface OutboxChange extends Command.Mutation {
     @Override
     public void writeTo(WireWriter wire) {
       wire.int8(REMOVE_ARRIVED).text(receiver).int64(upTo);
+    }
+  }
+
+  /**
+   * Makes dead letters of a queue's messages up to a number, which lie below the receiver's {@link MessageFloor}.
+   * Written by the leader, since feature level 13.
+   *
+   * <p>The floor says that these messages have left the queue, so the change usually does nothing. If the queue has
+   * them, the shard has lost writes. Its later messages then get numbers far above the floor.
+   */
+  record SetAside(String receiver, long upTo, long floor) implements OutboxChange {
+    @Override
+    public void writeTo(WireWriter wire) {
+      wire.int8(SET_ASIDE).text(receiver).int64(upTo).int64(floor);
     }
   }
 

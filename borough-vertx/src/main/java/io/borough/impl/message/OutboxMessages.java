@@ -6,6 +6,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRefusal;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.wire.RecordCodec;
+import io.borough.impl.wire.RecordCodec.Added;
 import io.borough.impl.wire.RecordCodec.Nullable;
 import io.borough.impl.wire.RecordMessage;
 import io.borough.impl.wire.WireReader;
@@ -90,14 +91,31 @@ public sealed interface OutboxMessages extends RecordMessage {
    *
    * @param arrived for each message, whether the receiver's mark has passed it
    * @param failures at most one for each sender
+   * @param floors for each message, the receiver's floor if the message lies below it, or 0; may be empty if all are 0
    */
-  record Delivered(List<Boolean> arrived, List<DeliveryFailure> failures) implements OutboxMessages {}
+  record Delivered(List<Boolean> arrived, List<DeliveryFailure> failures, @Added List<Long> floors)
+      implements OutboxMessages {
+    /** Creates the outcome of messages of which none lies below its floor. */
+    public Delivered(List<Boolean> arrived, List<DeliveryFailure> failures) {
+      this(arrived, failures, List.of());
+    }
+
+    /** Returns whether the message at an index lies below its floor. */
+    public boolean isBelowFloor(int index) {
+      return index < floors.size() && floors.get(index) != 0;
+    }
+  }
 
   /** Asks the own store for a partition's marks of some senders; answered with {@link Marks}. */
   record MarksRequest(ShardId shard, String receiver, List<String> senders) implements OutboxMessages {}
 
-  /** For each sender the number up to which the partition has taken its messages, by their mark or their floor. */
-  record Marks(List<Long> numbers) implements OutboxMessages {}
+  /**
+   * What a partition has taken of each sender.
+   *
+   * @param numbers up to which it has taken the sender's messages, by their mark or their floor
+   * @param floors 0 for a sender without one
+   */
+  record Marks(List<Long> numbers, List<Long> floors) implements OutboxMessages {}
 
   /**
    * Asks the own store which marks it has; answered with {@link StoredMarks}.

@@ -196,7 +196,8 @@ class MessageFormatTest {
     Buffer message = Buffer.buffer("m");
     assertBytes(new Deliver(SHARD, "r", List.of(new QueuedMessage("s", 258, message, failure))),
         "00000001 00000001 72 00000001 00000029 00000001 73 0000000000000102 00000001 6d 01" + failureBytes);
-    assertBytes(new Delivered(List.of(true, false), List.of(failure)), "00000002 01 00 00000001" + failureBytes);
+    assertBytes(new Delivered(List.of(true, false), List.of(failure), List.of(258L, 0L)),
+        "00000002 01 00 00000001" + failureBytes + " 00000002 0000000000000102 0000000000000000");
     OutboxPlace place = new OutboxPlace(true, "r", 258);
     String placeBytes = " 0000000e 01 00000001 72 0000000000000102";
     assertBytes(new OutboxRequest(SHARD, "p", place, 9), "00000001 00000001 70 01" + placeBytes + " 00000009");

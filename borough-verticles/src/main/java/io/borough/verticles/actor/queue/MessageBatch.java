@@ -10,7 +10,9 @@ import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.transport.Inbound;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The messages of one delivery. Thread: the runner's context. */
 public final class MessageBatch extends TurnBatch {
@@ -18,6 +20,7 @@ public final class MessageBatch extends TurnBatch {
   private final List<QueuedMessage> messages;
   private final List<Boolean> arrived;
   private final List<DeliveryFailure> failures = new ArrayList<>(0);
+  private final Map<String, Long> floors = new HashMap<>(); // of the senders that have a message below theirs
   private long remainingAtBeginMs;
 
   /** One message of a batch. */
@@ -82,6 +85,18 @@ public final class MessageBatch extends TurnBatch {
     return former.index() >= lastQueued() && tryQueue(next) ? new Item(this, next) : null;
   }
 
+  /** Notes the floor of a repeated message. Only the sender can tell whether one below its floor is truly repeated. */
+  public void noteFloor(Item item, long floor) {
+    if (item.message().number() < floor) {
+      floors.merge(item.message().sender(), floor, Math::max);
+    }
+  }
+
+  private long floorAbove(QueuedMessage message) {
+    long floor = floors.getOrDefault(message.sender(), 0L);
+    return message.number() < floor ? floor : 0;
+  }
+
   /** Ends a turn after which the receiver's mark is stored. Returns whether the batch has its reply now. */
   public boolean stored(Item item, long mark) {
     assert item.index() <= lastQueued() && mark >= item.message().number()
@@ -99,6 +114,7 @@ public final class MessageBatch extends TurnBatch {
   /** The reply is no failure even without any outcome: the sender delivers again, with a new deadline. */
   @Override
   void reply(BoroughException refusal) {
-    inbound.reply(new Delivered(List.copyOf(arrived), List.copyOf(failures)));
+    inbound.reply(new Delivered(List.copyOf(arrived), List.copyOf(failures),
+        floors.isEmpty() ? List.of() : messages.stream().map(this::floorAbove).toList()));
   }
 }

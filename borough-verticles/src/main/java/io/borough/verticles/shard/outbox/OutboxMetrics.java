@@ -7,6 +7,7 @@ import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
 import io.borough.verticles.statemachine.OutboxTotals;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** What is known of the messages of the shards that a node leads. Thread: the event loop writes; any may read. */
 final class OutboxMetrics implements MetricSource {
@@ -49,7 +50,8 @@ final class OutboxMetrics implements MetricSource {
   }
 
   void delivered(Delivered outcome) {
-    arrived = arrived + outcome.arrived().stream().filter(each -> each).count();
+    arrived = arrived + IntStream.range(0, outcome.arrived().size())
+        .filter(i -> outcome.arrived().get(i) && !outcome.isBelowFloor(i)).count();
     failures = failures + outcome.failures().size();
   }
 }

@@ -4,6 +4,7 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.async.Backoff;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.command.OutboxChange.SetAside;
 import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.OutboxListMessages.QueueAges;
 import io.borough.impl.message.OutboxMessages.Batch;
@@ -16,8 +17,11 @@ import io.borough.verticles.shard.outbox.ActiveQueues.Receiver;
 import io.borough.verticles.shard.term.LedTerm;
 import io.borough.verticles.shard.term.TermDriver;
 import io.borough.verticles.statemachine.NewMessage;
+import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
@@ -168,7 +172,8 @@ final class ShardOutbox implements TermDriver.Work {
     assert receiver.checkDelivery(messages);
     long bytes = messages.stream().mapToLong(QueuedMessage::bytes).sum();
     freeBytes -= bytes;
-    led.resultOf(courier.deliver(receiver.name(), messages)).onComplete(done -> {
+    Future<Delivered> delivered = led.resultOf(courier.deliver(receiver.name(), messages));
+    delivered.compose(outcome -> setAside(receiver.name(), messages, outcome)).onComplete(done -> {
       freeBytes += bytes;
       Delivered outcome = done.succeeded() ? done.result() : new Delivered(List.of(), List.of());
       metrics.delivered(outcome);
@@ -180,6 +185,26 @@ final class ShardOutbox implements TermDriver.Work {
       }
       proceed();
     });
+  }
+
+  /**
+   * Has the store make dead letters of the messages that lie below their floors, and then returns the outcome. Their
+   * removal must not come first, so a failure here counts as a delivery without an outcome. The delivery keeps its
+   * bytes meanwhile, which bounds what the replicas copy.
+   */
+  private Future<Delivered> setAside(String receiver, List<QueuedMessage> messages, Delivered outcome) {
+    if (outcome.floors().isEmpty()) {
+      return Future.succeededFuture(outcome);
+    }
+    Map<String, SetAside> bySender = new LinkedHashMap<>();
+    for (int i = 0; i < messages.size(); i++) {
+      if (outcome.isBelowFloor(i)) {
+        QueuedMessage message = messages.get(i);
+        bySender.put(message.sender(), new SetAside(receiver, message.number(), outcome.floors().get(i)));
+      }
+    }
+    return Future.join(bySender.entrySet().stream()
+        .map(each -> led.write(each.getKey(), List.of(each.getValue()))).toList()).map(outcome);
   }
 
   /** Has a receiver wait, without its place among the open ones. */

@@ -331,7 +331,8 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
 
   OutboxApplier outboxes() throws RocksDBException {
     if (outboxes == null) {
-      outboxes = new OutboxApplier(db, batch, memory.outboxRecords(), memory.delayedMessages(), timersMs);
+      outboxes = new OutboxApplier(db, batch, memory.outboxRecords(), memory.delayedMessages(), memory.floors(),
+          timersMs);
       assert outboxes.totals().equals(memory.outboxTotals())
           || broken("the store has " + outboxes.totals() + ", but the leader sees " + memory.outboxTotals());
     }

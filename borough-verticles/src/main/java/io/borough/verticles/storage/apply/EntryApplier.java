@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.RejectedException;
 import io.borough.impl.command.EncodedCommand;
 import io.borough.impl.command.MessageHold;
+import io.borough.impl.command.OutboxSweep;
 import io.borough.impl.topology.Arc;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
@@ -179,8 +180,7 @@ public final class EntryApplier {
         memory.erasures().setSearchArc(batch, ((LogEntry.SetSearchArc) decoded).arc());
         yield APPLIED;
       }
-      case SWEEP -> appliedIf(memory.floors()
-          .apply(db, batch, ((LogEntry.Sweep) decoded).step(), memory.untrimmed() == null ? memory.arc() : null));
+      case SWEEP -> stageSweep(db, batch, entry, ((LogEntry.Sweep) decoded).step());
       case UNSUPPORTED -> only(Status.UNSUPPORTED);
       case MALFORMED -> only(Status.MALFORMED);
     };
@@ -198,6 +198,13 @@ public final class EntryApplier {
   private List<CommandResult> stageHold(RawWriteBatch batch, CommittedEntry entry, MessageHold step) {
     AppliedState before = memory.applied();
     return appliedIf(memory.hold().apply(batch, entry, step, entry.stateAfter(before, before.revision(), APPLIED)));
+  }
+
+  /** No floor rises during a hold: it could pass a message that is still in the checkpoint of its sender. */
+  private List<CommandResult> stageSweep(RocksDB db, RawWriteBatch batch, CommittedEntry entry, OutboxSweep step)
+      throws RocksDBException {
+    return appliedIf(!memory.hold().lastsAt(entry.timeMs())
+        && memory.floors().apply(db, batch, step, memory.untrimmed() == null ? memory.arc() : null));
   }
 
   private List<CommandResult> stageArc(RawWriteBatch batch, CommittedEntry entry, Arc arc) {

@@ -2,6 +2,7 @@ package io.borough.verticles.storage.apply;
 
 import static io.borough.impl.invariant.Invariants.broken;
 
+import io.borough.impl.client.request.StoredMessage.Refusal;
 import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.OutboxCondition;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
@@ -35,6 +36,7 @@ final class OutboxApplier {
   private final RocksDB db;
   private final RawWriteBatch batch;
   private final ExpiryIndex delayedIndex;
+  private final FloorApplier floors;
   private final long timersMs;
   private final OutboxRecords records;
   private final List<NewMessage> added = new ArrayList<>();
@@ -53,14 +55,15 @@ final class OutboxApplier {
    *
    * @param timersMs the time by which timers run
    */
-  OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex, long timersMs)
-      throws RocksDBException {
+  OutboxApplier(RocksDB db, RawWriteBatch batch, OutboxRecords records, ExpiryIndex delayedIndex, FloorApplier floors,
+      long timersMs) throws RocksDBException {
     this.formerTotals = records.get(db, OutboxLayout.TOTALS_KEY);
     OutboxTotals before = OutboxLayout.totalsOf(formerTotals);
     this.records = records;
     this.db = db;
     this.batch = batch;
     this.delayedIndex = delayedIndex;
+    this.floors = floors;
     this.timersMs = timersMs;
     this.queued = before.queued();
     this.delayed = before.delayed();
@@ -111,6 +114,8 @@ final class OutboxApplier {
       setMark(mark.sender(), mark.number());
     } else if (change instanceof OutboxChange.RemoveArrived arrived) {
       removeArrived(arrived);
+    } else if (change instanceof OutboxChange.SetAside aside) {
+      setAside(aside);
     } else if (change instanceof OutboxChange.NoteFailure failure) {
       noteFailure(failure);
     } else if (change instanceof OutboxChange.Release release) {
@@ -179,6 +184,22 @@ final class OutboxApplier {
     queued -= removed;
     count(-removed);
     assert upTo == queue.last() || queued > 0 || broken("a queue outlives the shard's last message");
+  }
+
+  private void setAside(OutboxChange.SetAside aside) throws RocksDBException {
+    byte[] key = OutboxLayout.queue(prefix, aside.receiver());
+    Queue queue = queue(key);
+    if (queue == null || aside.upTo() < queue.first()) {
+      return; // as the floor says: the leader has delivered a late copy
+    }
+    for (byte[] message : records.journal().keys(db, OutboxLayout.message(KeySpace.MESSAGE, key, queue.first()),
+        OutboxLayout.message(KeySpace.MESSAGE, key, aside.upTo() + 1))) {
+      long number = OutboxLayout.number(message);
+      addDeadLetter(new OutboxChange.AddDeadLetter(number, aside.receiver(), KeyLayout.userValue(get(message)),
+          Refusal.ofUnknownArrival(number).toBuffer()));
+    }
+    removeArrived(new OutboxChange.RemoveArrived(aside.receiver(), aside.upTo()));
+    floors.skipPast(batch, revision, aside.floor());
   }
 
   private int removeMessages(byte[] queue, long first, long last) throws RocksDBException {
@@ -295,7 +316,7 @@ final class OutboxApplier {
 
   private long nextNumber() {
     assert place < OutboxChange.MAX_MESSAGES || broken("a message takes a number of the revision after " + revision);
-    return revision * OutboxChange.MAX_MESSAGES + place++;
+    return (revision + floors.skipped()) * OutboxChange.MAX_MESSAGES + place++;
   }
 
   private long after(long delayMs) {

@@ -65,7 +65,8 @@ public final class StoreMemory {
     byte[] storedHold = database.use("read the hold of messages", db -> db.get(KeyLayout.HOLD_KEY));
     hold = new HoldApplier(HoldApplier.stateOf(storedHold), applied.index());
     byte[] storedFloors = database.use("read the floors of messages", db -> db.get(OutboxLayout.FLOORS_KEY));
-    floors = new FloorApplier(MessageFloors.of(storedFloors), applied.revision());
+    byte[] storedSkipped = database.use("read the skipped numbers", db -> db.get(OutboxLayout.SKIPPED_KEY));
+    floors = new FloorApplier(MessageFloors.of(storedFloors), OutboxLayout.numberOf(storedSkipped), applied.revision());
   }
 
   public AppliedState applied() {

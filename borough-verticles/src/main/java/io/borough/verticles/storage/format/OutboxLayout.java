@@ -17,6 +17,7 @@ import java.util.Arrays;
  * <pre>
  * 00 | "floors"                      -> {@link MessageFloors}; since feature level 13
  * 00 | "outbox"                      -> int64 queued | int64 delayed | int64 dead: the shard's totals
+ * 00 | "skipped"                     -> 01 | int64 revision | int64 revisions that messages skip; since level 13
  * 05 | NAME | PEER | int64 number    -> 02 | int64 revision | int64 when it was queued | the message
  * 06 | NAME | name of a sender       -> 01 | int64 revision | int64 number of its last message that was taken
  * 07 | NAME | int64 number           -> 02 | int64 revision | int64 when it was stored | {@link Letter}
@@ -33,6 +34,8 @@ public final class OutboxLayout {
   public static final byte[] TOTALS_KEY = KeyLayout.metadata("outbox");
   /** Metadata: the shard's {@link MessageFloors}; absent until it has swept marks. */
   public static final byte[] FLOORS_KEY = KeyLayout.metadata("floors");
+  /** Metadata: what the numbers of the shard's messages add to their revisions; absent unless it has lost writes. */
+  public static final byte[] SKIPPED_KEY = KeyLayout.metadata("skipped");
 
   private OutboxLayout() {}
 

@@ -27,7 +27,8 @@ class OutboxWritesTest {
   private static final OutboxChange DROP = new OutboxChange.EndDeadLetter(1, false);
   private static final List<OutboxChange> ALL = List.of(new OutboxChange.Send("r", BYTES, 0), ARRIVED,
       new OutboxChange.SetMark("s", 1), new OutboxChange.NoteFailure("r", 1, BYTES, 1),
-      new OutboxChange.Release("r", 1, 1), new OutboxChange.AddDeadLetter(1, "r", BYTES, BYTES), RETRY, DROP);
+      new OutboxChange.Release("r", 1, 1), new OutboxChange.AddDeadLetter(1, "r", BYTES, BYTES), RETRY, DROP,
+      new OutboxChange.SetAside("r", 1, 2));
 
   private static byte[] command(OutboxChange change) {
     return Command.of("p", change).toBytes();

@@ -68,6 +68,13 @@ public record StoredMessage(PayloadParts payload, PayloadParts onRefusal, Refusa
    * @param undoFailure in a dead letter, why the sender's turn for the refusal has failed; otherwise null
    */
   public record Refusal(long number, HandlerRefusal why, String undoFailure) {
+    /** Returns that of a message that lies below its receiver's floor. Every replica stores it, so it is a format. */
+    public static Refusal ofUnknownArrival(long number) {
+      return new Refusal(number, new HandlerRefusal(500, DeadLetter.UNKNOWN_ARRIVAL,
+          "the sender's shard has lost writes, so the receiver cannot tell whether it has had this message", null),
+          "no turn was called, because the message may have taken effect");
+    }
+
     public Buffer toBuffer() {
       return write(new WireWriter().int8(VERSION)).toBuffer();
     }

@@ -33,9 +33,9 @@ class MutationTest {
   }
 
   @Test
-  void withoutTheOpenQueuesAFloorLosesMessages() throws Exception {
+  void withoutTheOpenQueuesAFloorMakesDeadLetters() throws Exception {
     replace("storage/FloorQueries.java", "request.receivers().hasPoint(receiver)", "false");
-    assertThat(failure("Transfers")).contains("the effects of Payment");
+    assertThat(failure("Transfers")).contains("pending work", "kind=DEAD_LETTER");
   }
 
   @Test
