@@ -52,7 +52,7 @@ final class MarkSweep implements TermDriver.Work {
   private static final int PAGE_MARKS = 512;
   private static final long MARKS_PAUSE_MS = 5; // between pages, so that the shard's other writes have most of its time
   private static final int PAGE_QUEUES = 4_096;
-  private static final long QUEUES_PAUSE_MS = 100; // every shard may read the same backlog
+  private static final long QUEUES_PAUSE_MS = 25; // for each shard of the ring, since all may read the same backlog
   private static final int NAMED_QUEUES = 64; // so many stuck queues between two shards hold back no other mark
   private static final int ENTRY_BYTES = 48 << 10; // with one more mark and its floor, less than any maxEntryBytes
   private static final int ITEM_BYTES = 32; // of a floor, a queue that it names, or a mark besides its names
@@ -181,7 +181,7 @@ final class MarkSweep implements TermDriver.Work {
             if (page.last() == null) {
               result.complete(floor);
             } else {
-              led.after(QUEUES_PAUSE_MS, () -> readFloor(point, page.last(), floor, result));
+              led.after(QUEUES_PAUSE_MS * ring.shards().size(), () -> readFloor(point, page.last(), floor, result));
             }
           }, result::fail);
     }
