@@ -4,6 +4,7 @@ import io.borough.impl.message.OutboxMessages.Delivered;
 import io.borough.impl.message.OutboxMessages.QueueName;
 import io.borough.impl.message.OutboxMessages.QueuedMessage;
 import io.borough.impl.message.OutboxMessages.WaitingQueue;
+import io.borough.impl.probe.Probes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,6 +28,8 @@ final class FailingReceivers {
 
   private static final int MAX_RECEIVERS = 1_024;
 
+  private final int maxFailures = Probes.limit("the failures that pause a receiver", FAILURES, 2);
+  private final int maxRetries = Probes.limit("the retries to a paused receiver", PROBES, 1);
   private final Map<String, Receiver> receivers = new LinkedHashMap<>(); // the latest failure last
 
   private static final class Receiver {
@@ -43,11 +46,13 @@ final class FailingReceivers {
     } else if (IntStream.range(0, outcome.arrived().size())
         .anyMatch(i -> outcome.arrived().get(i) && messages.get(i).failure() != null)) {
       Receiver healed = receivers.remove(name);
-      return healed != null && healed.failures >= FAILURES;
+      boolean wasPaused = healed != null && healed.failures >= maxFailures;
+      Probes.reached("a retry ends the pause of a failing receiver", wasPaused);
+      return wasPaused;
     } else if (!outcome.failures().isEmpty()) {
       Receiver former = receivers.remove(name);
       Receiver receiver = former == null ? new Receiver() : former;
-      receiver.failures = Math.min(FAILURES, receiver.failures + outcome.failures().size());
+      receiver.failures = Math.min(maxFailures, receiver.failures + outcome.failures().size());
       receivers.put(name, receiver);
       if (receivers.size() > MAX_RECEIVERS) {
         receivers.remove(receivers.keySet().iterator().next());
@@ -59,12 +64,13 @@ final class FailingReceivers {
   /** Returns whether a queue that a sweep has found must wait for its receiver, and then notes it as a candidate. */
   boolean holdsBack(WaitingQueue queue, long nowMs) {
     Receiver receiver = queue.pausedUntilMs() == 0 ? null : receivers.get(queue.name().receiver());
-    if (receiver == null || receiver.failures < FAILURES) {
+    if (receiver == null || receiver.failures < maxFailures) {
       return false;
     }
     if (queue.pausedUntilMs() <= nowMs) {
+      Probes.reached("a due retry waits for its failing receiver");
       receiver.oldest.add(queue);
-      if (receiver.oldest.size() > PROBES) {
+      if (receiver.oldest.size() > maxRetries) {
         receiver.oldest.poll();
       }
     }

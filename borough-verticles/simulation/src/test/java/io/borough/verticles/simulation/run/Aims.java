@@ -27,6 +27,8 @@ final class Aims {
   private static final String MESSAGES = "workload Messages";
   private static final String FEEDS = "workload Feeds";
   private static final List<String> ABANDONS = List.of(MESSAGES, SPLITS, AIMED, "fault ELECTION");
+  private static final List<String> FAILING_RECEIVER =
+      List.of(MESSAGES, "a receiver fails for a while", "limit the failures that pause a receiver");
   private static final List<String> GAP = List.of("workload Histories", "a gap in the log");
   private static final List<String> REWINDS = List.of("workload Rewinds", "calm rewinds with sequels");
   private static final List<String> HELD_BUILD = List.of("workload Views", "a stop of all nodes within a build");
@@ -46,6 +48,7 @@ final class Aims {
       entry("a dead letter is retried", List.of(MESSAGES)),
       entry("a deposed leader's turn calls another partition",
           List.of("workload Circles", "fault ISOLATION", "fault LOG_CUT", "fault ELECTION")),
+      entry("a due retry waits for its failing receiver", FAILING_RECEIVER),
       entry("a feed reads the history that a split's child has inherited", List.of(FEEDS, "a split under feeds alone")),
       entry("a feed's reader loses its position", List.of(FEEDS, "fault OUTAGE")),
       entry("a fence refuses a former holder", List.of("workload Locks", "fault PAUSE")),
@@ -62,6 +65,7 @@ final class Aims {
       entry("a repeated request finds its reply erased", List.of(ERASURES, "customers name all requests")),
       entry("a request takes the slot of one in a longer queue", List.of("workload Crowds", "workload Floods")),
       entry("a restore has messages in flight", List.of(BACKUPS, "undeleted backups", QUIET)),
+      entry("a retry ends the pause of a failing receiver", FAILING_RECEIVER),
       entry("a rewind is refused for what it cannot undo", REWINDS),
       entry("a shard takes its arc back after an abandoned split", ABANDONS),
       entry("a singleton takes over from another", List.of("workload Locks", "fault CRASH")),

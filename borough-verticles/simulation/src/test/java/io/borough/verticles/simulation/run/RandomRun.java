@@ -44,6 +44,7 @@ public record RandomRun(long seed, String digest, List<String> workloads, Map<Fa
     String digest = Simulation.run(SimulationTest.class.getSimpleName(), seed, cluster -> {
       try (RunProbes probes = new RunProbes(cluster.world())) {
         probes.keepUsual("the bytes of idle actors", "the bytes of actors with requests"); // drills count evictions
+        probes.keepUsual("the failures that pause a receiver"); // and they time retries
         Drills.run(cluster);
         reached.putAll(probes.counts());
       }

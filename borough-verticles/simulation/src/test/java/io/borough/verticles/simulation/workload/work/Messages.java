@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  * drops it. It is never early, keeps its sender's order, and has one id, its sender and its principal. Messages wait
  * for actors that are deployed late. Without faults they are prompt, and an outbox holds exactly {@code maxOutbox}.
  * Some messages are questions, typed or not. Each that is taken gets its own result once, and no other gets one.
+ * In some runs one receiver fails all messages for a while.
  */
 public final class Messages implements Workload {
 
@@ -69,6 +70,7 @@ public final class Messages implements Workload {
   private TurnLog<Step> log;
   private int maxAttempts;
   private boolean isVerified;
+  private long outageUntilMs; // until which the first partition fails all messages
 
   private enum Fate { TAKEN, REFUSED, UNREADABLE }
 
@@ -104,6 +106,9 @@ public final class Messages implements Workload {
   public void start(Users own) {
     Random random = users.random();
     users.await(node -> order(node, PARTITIONS.get(4), 0, List.of(plain(LATE, 0), plain(LATE, 0))));
+    if (users.cluster().world().choices().isOn("a receiver fails for a while", 0.5)) {
+      outageUntilMs = users.nowMs() + random.nextInt(3_000, 10_000);
+    }
     users.repeat("messages", 250, (node, id) -> {
       String from = randomPartition();
       String to = randomPartition();
@@ -203,6 +208,9 @@ public final class Messages implements Workload {
   private Future<Void> receive(Turn turn, Plan plan) {
     List<Long> ownMs = turnsMs.computeIfAbsent(plan, first -> new ArrayList<>());
     ownMs.add(users.nowMs());
+    if (plan.to.equals(PARTITIONS.get(0)) && users.nowMs() < outageUntilMs) {
+      return log.fail(turn, "of a receiver", false);
+    }
     boolean fails = ownMs.size() <= plan.failures;
     if (mended.contains(plan.script) || !fails && plan.fate == Fate.TAKEN) {
       return send(turn, 0, plan, plan.next);
@@ -222,6 +230,7 @@ public final class Messages implements Workload {
   /** Retries or drops each dead letter, twice, which has the effect of once. */
   private Future<?> endDeadLetters(Partition sender) {
     return sender.deadLetters(0, 2).compose(letters -> Future.all(letters.stream().map(letter -> {
+      assertThat(letter.refusal().reason()).as("the reason of %s", letter).isNotEqualTo(DeadLetter.UNKNOWN_ARRIVAL);
       if (isResult(letter.message())) {
         return sender.retryDeadLetter(letter.number());
       }
