@@ -594,7 +594,8 @@ public final class BoroughOptions extends AbstractOptions<BoroughOptions> implem
   }
 
   /**
-   * Sets the default deadline of operations on partitions.
+   * Sets the default deadline of operations on partitions. It does not apply to requests and calls of services, whose
+   * deadline is that of their {@link RequestOptions}.
    *
    * @param requestTimeoutMs milliseconds, 1 to 3,600,000; 5,000 by default; counted from the call
    * @return this

@@ -28,6 +28,12 @@ class ApplicationConfigTest {
   }
 
   @Test
+  void onlyAConfigurationThatNamesTheOptionFixesTheNumberOfRequests() {
+    assertThat(read("{'borough': {'shards': 5}, 'BOROUGH_PORT': 3}").hasMaxRequestsInFlight()).isFalse();
+    assertThat(read("{'borough': {'maxRequestsInFlight': 1024}}").hasMaxRequestsInFlight()).isTrue();
+  }
+
+  @Test
   void anObjectOfOptionsAloneIsReadAsItIs() {
     assertThat(read("{'port': 7001, 'raft': {'fsync': false}}").getPort()).isEqualTo(7001);
   }

@@ -7,6 +7,7 @@ import io.borough.error.UnknownOutcomeException;
 import io.borough.examples.shop.Order;
 import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.soak.SoakNode.Cart;
+import io.borough.options.RequestOptions;
 import io.borough.testing.ListStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -42,6 +43,7 @@ final class Customers {
   private final Vertx vertx;
   private final Context context;
   private final Borough client;
+  private final RequestOptions options;
   private final Random random;
   private final AtomicLong begun = new AtomicLong();
   private final AtomicLong open = new AtomicLong();
@@ -64,10 +66,12 @@ final class Customers {
     }
   }
 
-  Customers(Vertx vertx, Borough client, long seed) {
+  /** The options are those of the calls of services, to which a client's {@code requestTimeoutMs} does not apply. */
+  Customers(Vertx vertx, Borough client, RequestOptions options, long seed) {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
     this.client = client;
+    this.options = options;
     this.random = new Random(seed);
   }
 
@@ -110,10 +114,10 @@ final class Customers {
     boolean pays = number % 10 != 3;
     Purchase purchase = new Purchase(PRODUCTS.get(random.nextInt(PRODUCTS.size())), 1, pays ? GOOD_CARD : "bad", CENTS);
     List<Future<?>> calls = new ArrayList<>();
-    calls.add(count(client.service(Order.class, "order/" + number).start(purchase),
+    calls.add(count(client.service(Order.class, "order/" + number, options).start(purchase),
         pays ? payingOrders : new Outcomes()));
     String content = Base64.getEncoder().encodeToString(randomBytes(CART_BYTES * 3 / 4));
-    calls.add(count(client.run(Cart.class, "cart/" + number, cart -> cart.fill(content)), carts));
+    calls.add(count(client.run(Cart.class, "cart/" + number, options, cart -> cart.fill(content)), carts));
     if (number % 10 == 0) { // the cart's timer usually deletes the blob, which otherwise expires
       ListStream<Buffer> picture = new ListStream<>(List.of(Buffer.buffer(randomBytes(BLOB_BYTES))), null);
       calls.add(count(client.partition("cart/" + number)

@@ -11,6 +11,7 @@ import io.borough.examples.shop.Stock;
 import io.borough.examples.soak.SoakNode.Counts;
 import io.borough.examples.soak.SoakNode.Till;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.testing.Seeds;
@@ -60,6 +61,7 @@ class SoakTest {
   private static final int STOCK = 10_000_000;
   private static final int MIB = 1 << 20;
   private static final Duration MEASURED = Duration.ofSeconds(30);
+  private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
 
   private final long seed = Seeds.forTest();
   private final Random random = new Random(seed);
@@ -68,7 +70,7 @@ class SoakTest {
       new PaymentProvider(card -> Future.succeededFuture(card.equals(Customers.GOOD_CARD)));
   private ForkedCluster cluster;
   private ForkedNode survivor;
-  private Borough client; // its calls have a minute
+  private Borough client; // its operations on partitions have a minute
   private Customers customers;
   private long beganNanos;
 
@@ -92,7 +94,7 @@ class SoakTest {
     cluster.start(Stream.generate(() -> cluster.make().withMain(SoakNode.class)
         .given(Map.of(SoakNode.PROVIDER, provider.toString()))).limit(3).toList());
     survivor = cluster.node(0);
-    client = cluster.client(new BoroughOptions().setRequestTimeoutMs(60_000));
+    client = cluster.client(new BoroughOptions().setRequestTimeoutMs(PATIENT.getTimeoutMs()));
     Customers.PRODUCTS.forEach(product -> await(stock(product).add(STOCK)));
   }
 
@@ -105,7 +107,7 @@ class SoakTest {
   @Test
   @Timeout(value = 25, unit = TimeUnit.HOURS)
   void theShopCostsAsMuchAtItsEndAsAfterItsFirstThird() {
-    customers = new Customers(vertx, cluster.client(new BoroughOptions()), seed);
+    customers = new Customers(vertx, cluster.client(new BoroughOptions()), new RequestOptions(), seed);
     List<Sample> samples = new ArrayList<>();
     beganNanos = System.nanoTime();
     customers.arrive(RATE);
@@ -134,7 +136,7 @@ class SoakTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void theBooksAgreeAtFullSpeed() {
-    customers = new Customers(vertx, client, seed);
+    customers = new Customers(vertx, client, PATIENT, seed);
     beganNanos = System.nanoTime();
     wavesUntil(FULL_SPEED_SECONDS * 2 / 3);
     long secondsBefore = seconds();
@@ -143,6 +145,7 @@ class SoakTest {
     System.out.printf("%d paid orders a second; a customer costs %s; %d MiB of heap%n",
         (customers.payingOrders.least() - paidBefore) / Math.max(1, seconds() - secondsBefore), cost,
         survivor.heapAfterCollection() / MIB);
+    assertThat(customers.failures()).as("the calls that have failed").isEmpty();
     assertThatTheBooksAgree();
     assertThatNothingIsLeft();
   }
@@ -213,7 +216,7 @@ class SoakTest {
     last(SoakNode.KEEP_FOR); // by then every cart's timer is due
     patiently().until(() -> isEmpty("order/") && isEmpty("cart/")
         && sum("borough_messages_queued", "borough_messages_delayed") == 0);
-    Counts counts = await(client.call(Till.class, SoakNode.TILL, Till::counts));
+    Counts counts = await(client.call(Till.class, SoakNode.TILL, PATIENT, Till::counts));
     assertThat(counts.opened()).isBetween(customers.carts.least(), customers.carts.most());
     assertThat(counts).isEqualTo(new Counts(counts.opened(), counts.opened(), counts.opened()));
     long sold = Customers.PRODUCTS.stream().mapToLong(product -> STOCK - await(stock(product).left())).sum();
@@ -261,7 +264,7 @@ class SoakTest {
   }
 
   private Stock stock(String product) {
-    return client.service(Stock.class, "stock/" + product);
+    return client.service(Stock.class, "stock/" + product, PATIENT);
   }
 
   private double sum(String... metrics) {
