@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Handles every request: checks its framing and its origin, parses the raw path, checks the credentials and the
- * number of open requests, and passes it to the routes.
+ * number and size of the open requests, and passes it to the routes.
  */
 final class GatewayHandler implements Handler<HttpServerRequest> {
   /** The failures that the audit log has: they may come from an attacker who is probing. */
@@ -50,12 +50,13 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   private final OperatorRoutes operators;
   private final ConsoleRoutes console; // null when it is turned off
   private final int maxRequests;
+  private final long maxHeadBytes;
   private final AccessControl access;
   private final AuditLog audit;
 
   GatewayHandler(OpenExchanges exchanges, ConnectionTracker connections, CrossSiteGuard guard,
       PartitionRoutes partitions, OperatorRoutes operators, ConsoleRoutes console, int maxRequests,
-      AccessControl access, AuditLog audit) {
+      long maxHeadBytes, AccessControl access, AuditLog audit) {
     this.exchanges = exchanges;
     this.connections = connections;
     this.guard = guard;
@@ -63,6 +64,7 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
     this.operators = operators;
     this.console = console;
     this.maxRequests = maxRequests;
+    this.maxHeadBytes = maxHeadBytes;
     this.access = access;
     this.audit = audit;
   }
@@ -71,8 +73,8 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
   public void handle(HttpServerRequest request) {
     int openBefore = exchanges.size();
     String origin = guard.allowedOrigin(request);
-    HttpResponses.addCommonHeaders(request, origin);
     HttpExchange exchange = exchanges.begin(request, RequestOptions.DEFAULT_TIMEOUT_MS);
+    HttpResponses.addCommonHeaders(request, origin, exchange.endsConnection());
     BoroughException misframed = framingError(request);
     if (misframed != null) {
       // shut down first, so that bytes received after this request are dropped
@@ -158,6 +160,9 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
     }
     if (openBefore >= maxRequests) { // operator routes stay available under overload
       partitions.refuse(exchange, path, ErrorCode.OVERLOADED.failure(maxRequests + " requests of this node are open"));
+    } else if (!exchange.head().isSmall() && exchanges.headBytes() - exchange.head().openBytes() >= maxHeadBytes) {
+      partitions.refuse(exchange, path,
+          ErrorCode.OVERLOADED.failure("the headers of this node's open requests take as much memory as they may"));
     } else {
       partitions.serve(exchange, path);
     }
@@ -165,7 +170,7 @@ final class GatewayHandler implements Handler<HttpServerRequest> {
 
   /** Responds to malformed HTTP; the server then closes the connection. */
   static void refuse(HttpServerRequest request) {
-    HttpResponses.addCommonHeaders(request, null);
+    HttpResponses.addCommonHeaders(request, null, false);
     BoroughException misframed = framingError(request);
     HttpErrors.send(request, misframed == null ? malformed(request.decoderResult().cause()) : misframed);
   }

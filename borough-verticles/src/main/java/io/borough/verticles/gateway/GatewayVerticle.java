@@ -143,10 +143,10 @@ public final class GatewayVerticle extends VerticleBase {
 
   private Future<?> listen(AccessControl access) {
     AuditLog audit = new AuditLog(node.ticker());
-    ConnectionTracker connections =
-        new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS), IDLE_MS, certificates, node.ticker());
-    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.httpLoad(), node.ticker());
     ByteBudget budget = node.budget();
+    ConnectionTracker connections = new ConnectionTracker(ConnectionTracker.maxConnections(MAX_CONNECTIONS),
+        MemoryPlan.httpLineBufferBytes(budget.maxBytes()), IDLE_MS, certificates, node.ticker());
+    exchanges = new OpenExchanges(vertx, metrics, connections, audit, node.httpLoad(), node.ticker());
     ByteBudget.Account bodies = budget.account(MemoryPlan.HTTP_BODIES_SHARE);
     ByteBudget.Account responses = budget.account(MemoryPlan.HTTP_RESPONSES_SHARE);
     metrics.publish("borough.http.open", "Requests without a complete response", exchanges, OpenExchanges::size);
@@ -231,8 +231,8 @@ public final class GatewayVerticle extends VerticleBase {
         .flatMap(names -> names).toList();
     CrossSiteGuard guard = new CrossSiteGuard(
         List.of(options.getHost(), options.getAdvertisedHost()), options.getHttpHosts(), options.getHttpCors());
-    return new GatewayHandler(
-        exchanges, connections, guard, partitions, operators, console, maxRequests(), access, audit);
+    return new GatewayHandler(exchanges, connections, guard, partitions, operators, console, maxRequests(),
+        MemoryPlan.httpHeadBytes(node.budget().maxBytes()), access, audit);
   }
 
   private BoroughException notBound(Throwable cause) {

@@ -199,6 +199,16 @@ public record MemoryPlan(long heapBytes) {
     return budgetBytes / 10;
   }
 
+  /** Returns the bytes of the heads of open HTTP requests, which the budget does not count: half as much as it. */
+  public static long httpHeadBytes(long budgetBytes) {
+    return budgetBytes / 2;
+  }
+
+  /** Returns the bytes that lasting HTTP connections keep of their longest lines: a quarter of the budget's size. */
+  public static long httpLineBufferBytes(long budgetBytes) {
+    return budgetBytes / 4;
+  }
+
   /** Returns the bytes of the expected replies to open requests: half, so that they find capacity when they come. */
   public static long expectedReplyBytes(long budgetBytes) {
     return budgetBytes / 2;

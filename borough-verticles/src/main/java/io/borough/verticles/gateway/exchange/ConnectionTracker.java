@@ -16,7 +16,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /**
  * Bounds the number of connections and closes idle ones: those that wait for a request or for the rest of a head. A
  * connection with an open request is not idle, because the request has a deadline. Knows whose certificate a connection
- * has shown. Belongs to the event loop.
+ * has shown. Bounds the {@linkplain HeadSize#lineBufferBytes line buffers} of the connections that outlast their
+ * requests. Belongs to the event loop.
  */
 public final class ConnectionTracker {
   /** 5,000 ms: the precision of the idle timeout. */
@@ -25,15 +26,18 @@ public final class ConnectionTracker {
   private static final int FILES_SHARE = 4;
 
   private final int maxConnections;
+  private final long maxLineBufferBytes;
   private final long idleNanos;
   private final NodeCertificates certificates;
   private final Ticker ticker;
   private final Map<HttpConnection, Use> open = new HashMap<>(); // at most maxConnections
+  private long lineBufferBytes;
 
   /** The use of a connection. */
   private static final class Use {
     private final CertificateIdentity client; // null for a client without a certificate
     private int exchanges;
+    private int lineBufferBytes;
     private long idleSinceNanos;
 
     Use(CertificateIdentity client, long nowNanos) {
@@ -47,8 +51,10 @@ public final class ConnectionTracker {
    *
    * @param certificates those that the server uses; null without TLS
    */
-  public ConnectionTracker(int maxConnections, long idleMs, NodeCertificates certificates, Ticker ticker) {
+  public ConnectionTracker(int maxConnections, long maxLineBufferBytes, long idleMs, NodeCertificates certificates,
+      Ticker ticker) {
     this.maxConnections = maxConnections;
+    this.maxLineBufferBytes = maxLineBufferBytes;
     this.certificates = certificates;
     this.ticker = ticker;
     this.idleNanos = idleMs * 1_000_000;
@@ -71,13 +77,18 @@ public final class ConnectionTracker {
       return;
     }
     open.put(connection, new Use(identify(connection), ticker.nanos()));
-    connection.closeHandler(closed -> open.remove(connection));
+    connection.closeHandler(closed -> forget(connection));
     if (connection.protocolVersion() != HttpVersion.HTTP_2) { // which calls the close handler in any case
       connection.exceptionHandler(failed -> { // a reset or malformed HTTP
-        open.remove(connection);
+        forget(connection);
         ForcedClose.unlessFlushed(connection, HttpExchange.PATIENCE_NANOS); // no sweep finds it any more
       });
     }
+  }
+
+  private void forget(HttpConnection connection) {
+    Use use = open.remove(connection);
+    lineBufferBytes -= use == null ? 0 : use.lineBufferBytes;
   }
 
   private CertificateIdentity identify(HttpConnection connection) {
@@ -92,6 +103,21 @@ public final class ConnectionTracker {
   public CertificateIdentity clientOf(HttpConnection connection) {
     Use use = open.get(connection);
     return use == null ? null : use.client;
+  }
+
+  /** Counts the line buffer that a request has needed, or returns false: the connection must end with the request. */
+  boolean tryKeep(HttpConnection connection, HeadSize head) {
+    Use use = head.lineBufferBytes() == 0 ? null : open.get(connection);
+    if (use == null || head.lineBufferBytes() <= use.lineBufferBytes) {
+      return true;
+    }
+    int more = head.lineBufferBytes() - use.lineBufferBytes;
+    if (lineBufferBytes + more > maxLineBufferBytes) {
+      return false;
+    }
+    use.lineBufferBytes += more;
+    lineBufferBytes += more;
+    return true;
   }
 
   void requestBegan(HttpConnection connection) {

@@ -42,6 +42,8 @@ public final class HttpExchange {
 
   private final OpenExchanges exchanges;
   private final HttpServerRequest request;
+  private final HeadSize head;
+  private final boolean endsConnection;
   private final Context context = Vertx.currentContext();
   private final Ticker ticker;
   private final long startNanos;
@@ -66,9 +68,12 @@ public final class HttpExchange {
   private Consumer<BoroughException> onStall; // null unless the route answers a stall itself
   private Reservation readAhead; // null unless reserveReadAhead has reserved something
 
-  HttpExchange(OpenExchanges exchanges, HttpServerRequest request, long timeoutMs, Ticker ticker) {
+  HttpExchange(OpenExchanges exchanges, HttpServerRequest request, HeadSize head, boolean endsConnection,
+      long timeoutMs, Ticker ticker) {
     this.exchanges = exchanges;
     this.request = request;
+    this.head = head;
+    this.endsConnection = endsConnection;
     this.ticker = ticker;
     this.startNanos = ticker.nanos();
     setTimeoutMs(timeoutMs);
@@ -80,6 +85,15 @@ public final class HttpExchange {
 
   public HttpServerRequest request() {
     return request;
+  }
+
+  public HeadSize head() {
+    return head;
+  }
+
+  /** Returns whether the connection is closed after the response, because it would keep too much memory. */
+  public boolean endsConnection() {
+    return endsConnection;
   }
 
   public HttpServerResponse response() {

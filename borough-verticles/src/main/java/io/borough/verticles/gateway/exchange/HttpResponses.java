@@ -38,14 +38,18 @@ public final class HttpResponses {
    * answers by itself is not linearizable.
    *
    * @param origin the other site whose page may read the response; null for none
+   * @param endsConnection whether the response announces the end of its connection
    */
-  public static void addCommonHeaders(HttpServerRequest request, String origin) {
+  public static void addCommonHeaders(HttpServerRequest request, String origin, boolean endsConnection) {
     HttpServerResponse response = request.response();
     boolean cacheable = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
     response.headersEndHandler(last -> {
       response.headers().set(CONTENT_TYPE_OPTIONS, NOSNIFF).set(RESOURCE_POLICY, SAME_ORIGIN);
       if (cacheable) {
         response.headers().set(HttpHeaders.CACHE_CONTROL, NO_CACHE);
+      }
+      if (endsConnection) {
+        response.headers().set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
       }
       if (origin != null) {
         response.headers().set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origin)

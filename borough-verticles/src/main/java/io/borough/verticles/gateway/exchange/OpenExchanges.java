@@ -24,6 +24,7 @@ public final class OpenExchanges {
   private final HttpLoad load;
   private final Ticker ticker;
   private final Set<HttpExchange> open = new LinkedHashSet<>(); // GatewayHandler bounds the requests for partitions
+  private long headBytes;
 
   public OpenExchanges(Vertx vertx, GatewayMetrics metrics, ConnectionTracker connections, AuditLog audit,
       HttpLoad load, Ticker ticker) {
@@ -39,9 +40,17 @@ public final class OpenExchanges {
     return open.size();
   }
 
+  /** Returns the heap that the heads of the open requests take. */
+  public long headBytes() {
+    return headBytes;
+  }
+
   public HttpExchange begin(HttpServerRequest request, long timeoutMs) {
-    HttpExchange exchange = new HttpExchange(this, request, timeoutMs, ticker);
+    HeadSize head = HeadSize.of(request);
+    HttpExchange exchange =
+        new HttpExchange(this, request, head, !connections.tryKeep(request.connection(), head), timeoutMs, ticker);
     open.add(exchange);
+    headBytes += head.openBytes();
     connections.requestBegan(request.connection());
     exchange.begin();
     return exchange;
@@ -53,6 +62,7 @@ public final class OpenExchanges {
 
   void ended(HttpExchange exchange) {
     open.remove(exchange);
+    headBytes -= exchange.head().openBytes();
     HttpServerRequest request = exchange.request();
     connections.requestEnded(request.connection());
     HttpServerResponse response = request.response();
@@ -64,7 +74,11 @@ public final class OpenExchanges {
           exchange.auditDetails().put("path", request.path()).put("status", request.response().getStatusCode()));
     }
     if (request.response().ended()) { // otherwise the connection is closed or closing
-      UnreadBodyDrain.start(vertx, request);
+      if (exchange.endsConnection() && !UnreadBodyDrain.isUnread(request)) {
+        request.connection().close();
+      } else {
+        UnreadBodyDrain.start(vertx, request);
+      }
     }
   }
 

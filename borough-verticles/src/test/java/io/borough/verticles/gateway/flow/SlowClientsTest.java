@@ -55,7 +55,7 @@ class SlowClientsTest {
 
   /** Returns the port of a server on the context, which answers each request as it is told. */
   private int serve(Consumer<HttpExchange> answer) {
-    ConnectionTracker connections = new ConnectionTracker(10, Long.MAX_VALUE, null, Ticker.SYSTEM);
+    ConnectionTracker connections = new ConnectionTracker(10, 0, Long.MAX_VALUE, null, Ticker.SYSTEM);
     OpenExchanges exchanges =
         new OpenExchanges(vertx, new GatewayMetrics(null, "node-1"), connections, new AuditLog(Ticker.SYSTEM),
             new HttpLoad(), Ticker.SYSTEM);

@@ -38,7 +38,7 @@ class UnreadResponsesTest {
   private final ContextInternal context = ((VertxInternal) vertx).createEventLoopContext();
   private final ByteBudget budget = new ByteBudget(64 << 20);
   private final HeldResponses held = new HeldResponses(vertx, budget.account(1), Ticker.SYSTEM);
-  private final ConnectionTracker connections = new ConnectionTracker(10, IDLE_MS, null, Ticker.SYSTEM);
+  private final ConnectionTracker connections = new ConnectionTracker(10, 0, IDLE_MS, null, Ticker.SYSTEM);
   private final Promise<HttpExchange> answered = Promise.promise();
   private RawHttp client;
 
