@@ -193,7 +193,8 @@ public final class RaftOptions extends AbstractOptions<RaftOptions> {
   /**
    * Sets the largest number of writes of a shard that wait for an entry.
    *
-   * <p>Past this bound callers get {@code OVERLOADED}.
+   * <p>Past this bound callers get {@code OVERLOADED}. They get it earlier when the writes of more than three shards
+   * take their share of the node's heap.
    *
    * @param maxQueuedCommands 1 to 1,048,576; 16,384 by default
    * @return this

@@ -37,20 +37,23 @@ final class ReadHandler {
   private final NodeClock clock;
   private final RaftMetrics metrics;
   private final ReadIndexBarrier barrier;
+  private final ShardQueueLimit limit;
 
   /**
    * Creates a handler.
    *
    * @param clock is told to other nodes
    * @param maxReads how many reads of one shard may wait for the barrier
+   * @param limit of the reads of all shards that wait for it
    * @param callTimeoutMs how long a voter's reply is awaited
    */
   ReadHandler(Messenger messenger, PeerDirectory peers, Replicas replicas, NodeClock clock,
-      RaftMetrics metrics, int maxReads, long callTimeoutMs) {
+      RaftMetrics metrics, int maxReads, ShardQueueLimit limit, long callTimeoutMs) {
     this.messenger = messenger;
     this.replicas = replicas;
     this.clock = clock;
     this.metrics = metrics;
+    this.limit = limit;
     this.barrier = new ReadIndexBarrier(messenger, peers::busIdOf, maxReads, callTimeoutMs, this::serve);
   }
 
@@ -66,11 +69,19 @@ final class ReadHandler {
       return;
     }
     if (!message.message().local()) {
-      barrier.add(replica, message);
+      confirm(replica, message);
     } else if (replica.isClosed()) {
       message.fail(ErrorCode.UNAVAILABLE.failure("this node's replica of shard " + shard + " has stopped"));
     } else {
       messenger.forward(Service.STORAGE, List.of(message));
+    }
+  }
+
+  private void confirm(Replica replica, Inbound<?> read) {
+    if (limit.isReached(barrier.waiting(replica), replicas.all().size(), barrier::waiting)) {
+      read.fail(ErrorCode.OVERLOADED.failure(barrier.waiting() + " reads are waiting for this node's shards already"));
+    } else {
+      barrier.add(replica, read);
     }
   }
 

@@ -6,6 +6,7 @@ import io.borough.impl.async.SweepTimer;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.async.Ticks;
 import io.borough.impl.client.routing.RoutingTable;
+import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.message.BackupMessages.CheckpointRequest;
 import io.borough.impl.message.BackupMessages.HoldMessages;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
@@ -181,8 +182,10 @@ public final class ShardService implements MetricSource {
     leadership = new LeadershipTracker(setup.nodeId(), messenger, routes);
     clocks = new VoterClocks(messenger, peers, setup.clock());
     replicas = new Replicas(logs, resources, setup, clocks, space, leadership, scheduler, eventLoop, new Events());
-    writes = new WriteHandler(setup, replicas, space, fullDisks, metrics);
-    reads = new ReadHandler(messenger, peers, replicas, setup.clock(), metrics, options.getMaxQueuedCommands(),
+    ShardQueueLimit limit =
+        ShardQueueLimit.of(options.getMaxQueuedCommands(), new MemoryPlan(ticker.environment().heapBytes()));
+    writes = new WriteHandler(setup, replicas, space, fullDisks, metrics, limit);
+    reads = new ReadHandler(messenger, peers, replicas, setup.clock(), metrics, options.getMaxQueuedCommands(), limit,
         Math.max(200, electionTimeoutMs));
     deadlines = new SweepTimer(scheduler, SWEEP_MS, () -> stopped || reads.barrier().isIdle() && writes.isIdle(),
         () -> {

@@ -45,15 +45,17 @@ final class WriteHandler {
   private final DiskSpaceGuard space;
   private final FullDisks fullDisks;
   private final RaftMetrics metrics;
+  private final ShardQueueLimit limit;
   private List<Replica> written = new ArrayList<>(); // groups with writes in the current batch of messages
 
   WriteHandler(RaftConfig config, Replicas replicas, DiskSpaceGuard space, FullDisks fullDisks,
-      RaftMetrics metrics) {
+      RaftMetrics metrics, ShardQueueLimit limit) {
     this.config = config;
     this.replicas = replicas;
     this.space = space;
     this.fullDisks = fullDisks;
     this.metrics = metrics;
+    this.limit = limit;
   }
 
   void write(Inbound<WriteRequest> message) {
@@ -76,11 +78,16 @@ final class WriteHandler {
       return;
     }
     metrics.wrote();
-    String partition = replica.batcher().add(message);
+    boolean isCrowded = limit.isReached(replica.batcher().waiting(), replicas.all().size(), this::waiting);
+    String partition = replica.batcher().add(message, isCrowded);
     if (partition != null && !shard.isSystem()) {
       metrics.busy().count(partition, Work.WRITE);
     }
     noteWritten(replica);
+  }
+
+  private int waiting() {
+    return replicas.all().stream().mapToInt(replica -> replica.batcher().waiting()).sum();
   }
 
   private void refuseDelay(Inbound<WriteRequest> message, ShardId shard) {

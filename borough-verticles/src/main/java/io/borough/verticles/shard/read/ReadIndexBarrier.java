@@ -65,6 +65,17 @@ public final class ReadIndexBarrier {
     queues.computeIfAbsent(replica, of -> new ReadIndexQueue(replica, maxReads, messenger.ticker())).add(read);
   }
 
+  /** Returns how many reads of a replica wait. */
+  public int waiting(RaftReplica replica) {
+    ReadIndexQueue queue = queues.get(replica);
+    return queue == null ? 0 : queue.size();
+  }
+
+  /** Returns how many reads of all replicas wait. */
+  public int waiting() {
+    return queues.values().stream().mapToInt(ReadIndexQueue::size).sum();
+  }
+
   /** Begins rounds for the reads that wait, and sends the questions. */
   public void flush() {
     if (flushing) {

@@ -46,8 +46,7 @@ final class ReadIndexQueue {
     return applying;
   }
 
-  /** Takes a read, or fails it with {@code OVERLOADED}. */
-  void add(Inbound<?> read) {
+  int size() {
     int count = waiting.size();
     for (ReadIndexRound round : rounds) {
       count += round.reads().size();
@@ -55,6 +54,12 @@ final class ReadIndexQueue {
     for (ReadIndexRound round : applying) {
       count += round.reads().size();
     }
+    return count;
+  }
+
+  /** Takes a read, or fails it with {@code OVERLOADED}. */
+  void add(Inbound<?> read) {
+    int count = size();
     if (count >= maxReads) {
       read.fail(ErrorCode.OVERLOADED.failure(count + " reads are waiting already"));
     } else {

@@ -135,6 +135,15 @@ public final class CommandBatcher {
    * @return the write's partition; null when the write was refused
    */
   public String add(Inbound<WriteRequest> write) {
+    return add(write, false);
+  }
+
+  /**
+   * Does as {@link #add(Inbound)}.
+   *
+   * @param isCrowded whether the node lacks the memory for more direct writes of this shard than wait now
+   */
+  public String add(Inbound<WriteRequest> write, boolean isCrowded) {
     assert owner.isCurrent();
     try {
       WriteId id = write.message().id();
@@ -148,7 +157,7 @@ public final class CommandBatcher {
         DirectWriteCheck.check(checked, maxEntryBytes);
       }
       String partition = checked.partition();
-      if (!makeRoom(partition, bytes, direct)) {
+      if (!makeRoom(partition, bytes, direct, direct && isCrowded ? waiting() : maxQueuedCommands)) {
         throw overloaded();
       }
       if (write.message().isOfLeader()) {
@@ -201,7 +210,7 @@ public final class CommandBatcher {
    */
   public void begin(Inbound<BeginTurn> turn, TurnReadings readings) {
     assert owner.isCurrent();
-    if (!makeRoom(turn.message().partition(), 0, false)) {
+    if (!makeRoom(turn.message().partition(), 0, false, maxQueuedCommands)) {
       turn.fail(overloaded());
       return;
     }
@@ -303,8 +312,8 @@ public final class CommandBatcher {
    * Returns whether a write finds capacity, if need be in place of the writes of partitions that have more. What waits
    * for a turn takes no capacity from the write of a turn.
    */
-  private boolean makeRoom(String partition, int bytes, boolean direct) {
-    while (queue.size() + (direct ? gates.held() : 0) >= maxQueuedCommands
+  private boolean makeRoom(String partition, int bytes, boolean direct, int maxWrites) {
+    while (queue.size() + (direct ? gates.held() : 0) >= Math.min(maxWrites, maxQueuedCommands)
         || queuedBytes + (direct ? gates.heldBytes() : 0) + bytes > maxQueuedBytes) {
       String larger = shares.largerThan(partition);
       if (larger == null) {

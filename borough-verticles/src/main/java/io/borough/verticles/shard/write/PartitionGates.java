@@ -41,14 +41,12 @@ import java.util.stream.Stream;
  * <p>A turn may also have begun by one of the {@link GatePermits}. It gets its gate when something needs the partition:
  * see {@link #gateOf}.
  *
- * <p>Thread: the event loop. Bounds: one open turn for each partition, {@value #MAX_HELD} writes
- * held back for it, and the owner's bound for all of them.
+ * <p>Thread: the event loop. Bounds: one open turn for each partition, and the owner's bound for the writes that
+ * are held back.
  */
 final class PartitionGates {
   /** Partitions share slots by a hash, so that a turn may also wait for a write to another partition. */
   private static final int SLOTS = 4_096;
-  /** The most writes that wait for the turn of one partition. */
-  private static final int MAX_HELD = 1_000;
 
   private final long[] lastWrites = new long[SLOTS]; // the number of the last write to a partition of the slot
   private final DirectWrites directWrites = new DirectWrites(); // those among them that no turn has made
@@ -57,7 +55,6 @@ final class PartitionGates {
   private final WriteShares shares;
   private final Ticker ticker;
   private final Predicate<String> hasUnappliedChange;
-  private final int maxHeld = Probes.limit("the writes that wait for a turn", MAX_HELD, 3);
   private long turns;
   private int held;
   private long heldBytes;
@@ -149,16 +146,12 @@ final class PartitionGates {
     }
     if (gate == null) {
       return true;
-    } else if (gate.writes.size() >= maxHeld) {
-      write.fail(ErrorCode.OVERLOADED.failure(
-          maxHeld + " writes wait for a turn of partition " + command.partition()));
-    } else {
-      Probes.reached("a direct write waits for a turn");
-      permits.revoke(gate.partition); // so the actor learns that it should not keep the gate for a slow network
-      gate.writes.add(write);
-      count(gate, write, 1);
-      assert checkGate(gate);
     }
+    Probes.reached("a direct write waits for a turn");
+    permits.revoke(gate.partition); // so the actor learns that it should not keep the gate for a slow network
+    gate.writes.add(write);
+    count(gate, write, 1);
+    assert checkGate(gate);
     return false;
   }
 
@@ -462,7 +455,6 @@ final class PartitionGates {
     assert !permits.hasOffer(gate.partition) || broken("a permit offers another turn beside turn " + gate.turn);
     assert gate.writes.isEmpty() || !permits.has(gate.partition)
         || broken("turn " + gate.turn + " keeps its permit although a direct write waits");
-    assert gate.writes.size() <= maxHeld || broken(gate.writes.size() + " writes wait for one turn");
     return true;
   }
 

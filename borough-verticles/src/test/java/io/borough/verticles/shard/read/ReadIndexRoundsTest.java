@@ -131,6 +131,17 @@ class ReadIndexRoundsTest {
     loop.pollFor(ms, barrier::expire);
   }
 
+  @Test
+  void theWaitingReadsAreCountedForEachReplicaAndTogether() {
+    Replica other = new Replica("abc");
+    read(a);
+    add(a);
+    add(other);
+    assertThat(List.of(barrier.waiting(a), barrier.waiting(other), barrier.waiting())).containsExactly(2, 1, 3);
+    waitMs(5_000);
+    assertThat(barrier.waiting()).isZero();
+  }
+
   /** Of three, one that agrees with the leader is a majority with it: to ask both would cost twice as much. */
   @ParameterizedTest
   @CsvSource({"a, ''", "ab, b", "abc, b", "bca, c", "cab, a", "abcde, bc"})

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The order of turns and direct writes on a shard's leader, without Raft. */
@@ -193,6 +194,17 @@ class PartitionGatesTest {
     write("p", 0, 0);
     applyAll();
     assertThat(((TurnBegun) begin("p", 5_000).future().result()).directWrite()).isGreaterThan(first.directWrite());
+  }
+
+  @Test
+  void fiveThousandWritesWaitForOneTurn() {
+    long turn = turnOf(begin("p", 5_000));
+    List<Promise<WireMessage>> held = Stream.generate(() -> write("p", 0, 0)).limit(5_000).toList();
+    write("p", turn, 0);
+    while (!proposed.isEmpty()) {
+      applyAll();
+    }
+    assertThat(held).allMatch(answer -> answer.future().succeeded());
   }
 
   @Test
