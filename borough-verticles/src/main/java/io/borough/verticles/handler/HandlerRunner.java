@@ -107,7 +107,8 @@ final class HandlerRunner {
     HandlerPool.Instance instance = pool.acquire(own, requests.partitions());
     if (instance == null) {
       inbound.fail(ErrorCode.OVERLOADED.failure(
-          "every handler of node " + nodeId + " has reached maxRequestsInFlight, or its share of the heap"));
+          "the requests of every handler of node " + nodeId + " fill its share of the heap, or maxRequestsInFlight if "
+              + "that is set: send fewer requests at a time"));
       return;
     }
     OpenRequest opened =

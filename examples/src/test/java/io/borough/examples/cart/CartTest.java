@@ -13,8 +13,15 @@ import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
@@ -59,6 +66,34 @@ class CartTest {
 
     assertThat(lost.succeeded()).isTrue();
     assertThat(content.items()).isEqualTo(Map.of("tea", 2));
+  }
+  // end
+
+  @Test
+  void manyCartsAreCalledSixtyFourAtATime(Borough borough) {
+    List<String> names = IntStream.range(0, 200).mapToObj(number -> "cart/many-" + number).toList();
+
+    addTeaToAll(borough, names).await();
+
+    assertThat(borough.partitions("cart/many-").collect(Collectors.toList()).await()).hasSameSizeAs(names);
+    assertThat(borough.service(Cart.class, "cart/many-199").content().items()).isEqualTo(Map.of("tea", 1));
+  }
+
+  // snippet: many-calls
+  static Future<?> addTeaToAll(Borough borough, List<String> carts) {
+    Queue<String> left = new ConcurrentLinkedQueue<>(carts);
+    return Future.all(Stream.generate(() -> Future.<Void>future(lane -> addTea(borough, left, lane)))
+        .limit(64).toList());
+  }
+
+  static void addTea(Borough borough, Queue<String> left, Promise<Void> lane) {
+    String name = left.poll();
+    if (name == null) {
+      lane.complete();
+    } else {
+      borough.call(Cart.class, name, cart -> cart.add(new Item("tea", 1)))
+          .onComplete(content -> addTea(borough, left, lane), lane::fail);
+    }
   }
   // end
 

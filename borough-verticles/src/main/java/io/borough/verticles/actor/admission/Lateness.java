@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
  * counts for more than half of a request's time, and a request that need not wait is never refused.
  */
 public final class Lateness {
+  private static final String CURE = ": send fewer requests at a time, or give them a longer timeout";
+
   private Lateness() {}
 
   /**
@@ -36,13 +38,14 @@ public final class Lateness {
   /** Returns the failure of a request for which {@link #refusesArrival} holds. */
   public static BoroughException wouldWait(long wait, long remaining) {
     return ErrorCode.OVERLOADED.failure("the request would wait about " + TimeUnit.NANOSECONDS.toMillis(wait)
-        + " ms behind others, and has " + TimeUnit.NANOSECONDS.toMillis(remaining) + " ms left");
+        + " ms behind others, which leaves too little of its " + TimeUnit.NANOSECONDS.toMillis(remaining)
+        + " ms for the call" + CURE);
   }
 
   /** Returns the failure of a request for which {@link #refusesBegin} holds. */
   public static BoroughException hasWaited(long waited, long remaining) {
     return ErrorCode.OVERLOADED.failure("the request has waited " + TimeUnit.NANOSECONDS.toMillis(waited)
         + " ms behind others, and would not be answered in the " + TimeUnit.NANOSECONDS.toMillis(remaining)
-        + " ms that it has left");
+        + " ms that it has left" + CURE);
   }
 }

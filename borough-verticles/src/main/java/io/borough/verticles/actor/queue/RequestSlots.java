@@ -62,7 +62,8 @@ public final class RequestSlots {
   }
 
   public static BoroughException exhausted() {
-    return ErrorCode.OVERLOADED.failure("the actors have reached maxRequestsInFlight, or their share of the heap");
+    return ErrorCode.OVERLOADED.failure("the requests that wait for these actors fill their share of the heap, or "
+        + "maxRequestsInFlight if that is set: send fewer requests at a time");
   }
 
   /** Returns how many reads one actor may be called for at once. Further ones wait, and so can lose their slots. */
