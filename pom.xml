@@ -138,6 +138,8 @@
     <logback.version>1.6.10</logback.version>
     <log4j.version>2.26.1</log4j.version>
     <jmh.version>1.37</jmh.version>
+    <!-- Only .ci/profile fetches it. -->
+    <async-profiler.version>4.6</async-profiler.version>
     <jmh.skipCompile>false</jmh.skipCompile>
     <!-- Not classfile: the gRPC inside Ratis names annotations that are not on the class path. -->
     <compiler.lint>all,-classfile</compiler.lint>

@@ -50,11 +50,10 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <!-- For the distribution, so that "borough node" can deploy workflows. -->
+    <!-- For the distribution, so that "borough node" can deploy workflows, and for "borough bench --op workflow". -->
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-workflows</artifactId>
-      <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
     <!-- For the distribution and the tests. Optional: an application that runs the command brings its own logging. -->

@@ -6,6 +6,7 @@ import io.borough.verticles.net.FreePorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,8 +35,10 @@ final class BenchCluster implements AutoCloseable {
    * @param parent the parent of the folder, on the disk to measure
    * @param flags the flags of each node
    * @param counted whether {@link #beginCounts} may be called
+   * @param profiling the profiler that the first node loads, or null
    */
-  BenchCluster(int count, Path parent, List<String> flags, boolean counted) throws IOException {
+  BenchCluster(int count, Path parent, List<String> flags, boolean counted, Bench.Profiling profiling)
+      throws IOException {
     folder = Files.createTempDirectory(Files.createDirectories(parent.toAbsolutePath()), "borough-bench-");
     Runtime.getRuntime().addShutdownHook(hook);
     try {
@@ -49,7 +52,9 @@ final class BenchCluster implements AutoCloseable {
         if (count > 1) {
           own.addAll(List.of("--base", base));
         }
-        nodes.add(new BenchNode(folder.resolve("node-" + i), own, counted));
+        // Loaded at the start, the profiler has the JVM record which methods each compiled one has inlined.
+        List<String> agent = i == 0 && profiling != null ? List.of("-agentpath:" + profiling.library()) : List.of();
+        nodes.add(new BenchNode(folder.resolve("node-" + i), agent, own, counted));
       }
       nodes.forEach(BenchNode::awaitReady);
       startSeconds = (System.nanoTime() - began) / 1e9;
@@ -73,6 +78,15 @@ final class BenchCluster implements AutoCloseable {
 
   List<String> addresses() {
     return nodes.stream().map(BenchNode::address).toList();
+  }
+
+  List<URI> gateways() {
+    return nodes.stream().map(node -> node.gateway("")).toList();
+  }
+
+  /** Returns the process id of the node that loads the profiler. */
+  long firstPid() {
+    return nodes.get(0).handle().pid();
   }
 
   ProcessUsage usage() {

@@ -32,9 +32,9 @@ final class BenchNode {
   private final BufferedReader out;
   private JsonObject ready;
 
-  /** Starts {@code borough node}, with a {@link ThreadCounter} if it is to be counted. */
-  BenchNode(Path folder, List<String> flags, boolean counted) throws IOException {
-    this(folder, nodeCommand(folder, flags, counted));
+  /** Starts {@code borough node} with further JVM flags, and with a {@link ThreadCounter} if it is to be counted. */
+  BenchNode(Path folder, List<String> jvmFlags, List<String> flags, boolean counted) throws IOException {
+    this(folder, Stream.concat(jvmFlags.stream(), nodeCommand(folder, flags, counted).stream()).toList());
   }
 
   /** Starts a program: a main class and its arguments. */
@@ -154,7 +154,7 @@ final class BenchNode {
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
   }
 
-  private URI gateway(String path) {
+  URI gateway(String path) {
     return URI.create("http://127.0.0.1:" + ready.getInteger("httpPort") + path);
   }
 

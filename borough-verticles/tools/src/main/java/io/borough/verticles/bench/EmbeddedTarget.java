@@ -33,6 +33,7 @@ final class EmbeddedTarget implements BenchTarget {
   private final Workload workload;
   private final String transport;
   private final EventBusOperations operations;
+  private final ServiceOperations services;
 
   /**
    * Connects to the nodes and waits until all replicas are placed; a failure leaves nothing open.
@@ -54,6 +55,7 @@ final class EmbeddedTarget implements BenchTarget {
       context = vertx.getOrCreateContext();
       borough.start().await();
       operations = new EventBusOperations(borough, workload);
+      services = new ServiceOperations(borough, context, workload, cluster.gateways());
       awaitSettled(vertx);
     } catch (RuntimeException e) {
       close(network);
@@ -79,7 +81,7 @@ final class EmbeddedTarget implements BenchTarget {
 
   @Override
   public LoadGenerator.Step step(Operation operation) {
-    return operations.of(operation);
+    return operation.callsService() ? services.of(operation) : operations.of(operation);
   }
 
   @Override

@@ -36,7 +36,7 @@ final class EventBusOperations {
     this.borough = borough;
     this.workload = workload;
     this.value = workload.value();
-    this.transfers = new Transfers(borough);
+    this.transfers = new Transfers(new Transfers.RawAccounts(borough));
   }
 
   LoadGenerator.Step of(Operation operation) {
@@ -59,8 +59,7 @@ final class EventBusOperations {
           .onSuccess(credited -> units.accept(1));
       case STREAM -> this::stream;
       case SCAN -> this::scan;
-      case LOCALGET, CATCHUP, WATCH, IDLE ->
-          throw new IllegalArgumentException(operation + " is measured in its own way");
+      default -> throw new IllegalArgumentException(operation + " is measured in its own way");
     };
   }
 

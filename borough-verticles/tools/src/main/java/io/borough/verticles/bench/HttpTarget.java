@@ -115,7 +115,8 @@ final class HttpTarget implements BenchTarget {
         });
   }
 
-  private static Future<Buffer> exchange(HttpClientRequest request, Buffer body) {
+  /** Sends a request, and returns the body of its answer or the failure that it describes. */
+  static Future<Buffer> exchange(HttpClientRequest request, Buffer body) {
     return request.send(body).compose(HttpTarget::answer)
         .recover(cause -> cause instanceof BoroughException ? Future.failedFuture(cause)
             : Future.failedFuture(ErrorCode.CONNECTION_LOST.failure("no answer", cause)));

@@ -33,6 +33,7 @@ final class LoadGenerator {
   private int minOperations;
   private boolean measuring; // the measured period has begun
   private boolean measured; // and has ended
+  private WrongResultException wrong; // the first; null while there is none
   private Runnable onBegin = () -> { };
   private Runnable onEnd = () -> { };
 
@@ -70,7 +71,7 @@ final class LoadGenerator {
    * Runs the generator; may be called once.
    *
    * @param progress receives the current measurement every second
-   * @return completes when the last operation has ended
+   * @return completes when the last operation has ended; fails then if an operation had a wrong result
    */
   Future<Measurement> run(double warmUpSeconds, double seconds, Consumer<Measurement> progress) {
     nextStart = ticker.nanos();
@@ -121,6 +122,9 @@ final class LoadGenerator {
   }
 
   private void failed(Throwable cause) {
+    if (wrong == null && cause instanceof WrongResultException first) {
+      wrong = first;
+    }
     if (measuring && !isOver(ticker.nanos())) {
       measurement.failed(Failures.of(cause).code().name());
     }
@@ -173,7 +177,9 @@ final class LoadGenerator {
   private void end() {
     endPeriod();
     open--;
-    if (open == 0) {
+    if (open == 0 && wrong != null) {
+      ended.fail(wrong);
+    } else if (open == 0) {
       ended.complete(measuring ? measurement : new Measurement());
     }
   }

@@ -44,6 +44,26 @@ public enum Operation {
   CATCHUP("changes"),
   /** Delivers puts of a steady rate to feeds, each of which counts as one operation in flight. */
   WATCH("changes"),
+  /** Adds to a service's cart of ten products, a declared value in JSON, and gets its content back. */
+  CART("operations"),
+  /** Reads such a cart by a shared method. */
+  READCART("operations"),
+  /** Gets and puts a row of a service's table. */
+  ROW("operations"),
+  /** Counts in a service's declared value. */
+  COUNT("operations"),
+  /** Counts likewise, with a request id of the caller. */
+  COUNTID("operations"),
+  /** Counts likewise through a gateway, without a request id. */
+  HTTPCOUNT("operations"),
+  /** Counts likewise through a gateway, with a request id, as the TypeScript client does. */
+  HTTPCOUNTID("operations"),
+  /** Counts likewise in the next of a million partitions, which has no actor in memory. */
+  MILLION("operations"),
+  /** Transfers by a message that calls a service's method, and waits until the receiver's turn has taken effect. */
+  TRANSFER("operations"),
+  /** Starts a workflow of three blocking steps, and waits for its result. */
+  WORKFLOW("operations"),
   /** Does nothing. The idle nodes, which every benchmark measures last, get the whole warm-up and length. */
   IDLE("seconds");
 
@@ -61,6 +81,14 @@ public enum Operation {
   /** Returns whether the entries must exist before. */
   boolean reads() {
     return this == GET || this == MIXED || this == SCAN || this == LOCALGET || this == TOTAL;
+  }
+
+  /** Returns whether the operation is one of {@link ServiceOperations}. */
+  boolean callsService() {
+    return switch (this) {
+      case CART, READCART, ROW, COUNT, COUNTID, HTTPCOUNT, HTTPCOUNTID, MILLION, TRANSFER, WORKFLOW -> true;
+      default -> false;
+    };
   }
 
   /** Returns whether a view is kept during the measurement. */

@@ -2,6 +2,7 @@ package io.borough.verticles.bench;
 
 import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.borough.error.ErrorCode;
@@ -65,6 +66,15 @@ class LoadGeneratorTest {
     assertThat(seen.operations()).as("one in each millisecond before the end").isEqualTo(199);
     assertThat(seen.units()).isEqualTo(3 * 199);
     assertThat(seen.seconds()).isEqualTo(SECONDS);
+  }
+
+  @Test
+  void aWrongResultFailsTheRunAlsoInTheWarmUp() {
+    AtomicBoolean first = new AtomicBoolean(true);
+    LoadGenerator loop = loop(units -> first.getAndSet(false)
+        ? Future.failedFuture(new WrongResultException("7")) : after(1), 2);
+
+    assertThatThrownBy(() -> run(loop, SECONDS)).hasStackTraceContaining("a wrong result: 7");
   }
 
   /** On the real clock, since the pace waits by timers. A stall only lowers the count. */

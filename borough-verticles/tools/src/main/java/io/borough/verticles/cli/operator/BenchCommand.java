@@ -19,6 +19,7 @@ import io.borough.verticles.cli.shell.Output;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,8 +78,11 @@ public final class BenchCommand implements Callable<Integer> {
         + "readturn (reads the counter), cas (a counter by compare-and-put), timer (set and run), send (a transfer by "
         + "a message), fanin (transfers to one account), task (started, and ended by its result), stream, scan, "
         + "localget (in the handler), catchup (a feed reads a put of each entry), watch (feeds of one partition "
-        + "each, as many as --inflight, and puts at --rate) or idle (nothing, measured last); a list is separated "
-        + "by commas. put by default."
+        + "each, as many as --inflight, and puts at --rate) or idle (nothing, measured last). These call services: "
+        + "cart (adds to ten products in JSON), readcart, row (a table's get and put), count (a counter), countid "
+        + "(with a request id), httpcount and httpcountid (both through HTTP), million (counts in partitions without "
+        + "an actor), transfer (by a typed message) and workflow (three steps, until the result). A list is "
+        + "separated by commas. put by default."
   })
   private List<Operation> operations = List.of(Operation.PUT);
 
@@ -116,6 +120,14 @@ public final class BenchCommand implements Callable<Integer> {
       + "an idle second: processor time, wake-ups and allocated bytes by kind of thread, log entries and records.")
   private boolean counts;
 
+  @Option(names = "--profiler", paramLabel = "FILE", description = "The library of async-profiler, which then "
+      + "profiles the first node during each measurement; needs --counts and a JDK.")
+  private Path profiler;
+
+  @Option(names = "--profiles", paramLabel = "FOLDER",
+      description = "Gets the flame graphs and the collapsed stacks of --profiler; the working directory by default.")
+  private Path profiles = Path.of("");
+
   @Option(names = "--seconds", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
       description = "The length of a measurement; 10 by default.")
   private double seconds = 10;
@@ -128,7 +140,9 @@ public final class BenchCommand implements Callable<Integer> {
       description = "The warm-up before a measurement; 5 by default.")
   private double warmUp = 5;
 
-  @Option(names = "--rounds", paramLabel = "COUNT", description = "The rounds of --beside-vertx; 3 by default.")
+  @Option(names = "--rounds", paramLabel = "COUNT", description = "The rounds of --beside-vertx; 3 by default. With "
+      + "--embedded, warms up with each operation once, then measures so many rounds in alternating order, and adds "
+      + "their medians.")
   private int rounds = 3;
 
   @Option(names = "--data", paramLabel = "FOLDER",
@@ -182,7 +196,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
     Bench.Settings settings = new Bench.Settings(operations, inFlight,
         new Workload(partitions, keys, (int) valueBytes, batch, (int) streamBytes), warmUp, seconds, minOperations,
-        rate, arrivals, counts);
+        rate, arrivals, counts, isGiven("--rounds") ? rounds : 0);
     JsonObject report;
     try (Bench bench = open(settings, this::progress)) {
       report = bench.run();
@@ -209,7 +223,6 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private void checkComparison() throws CommandException {
-    within("--rounds", rounds, 1, MAX_ROUNDS);
     if (inFlight.size() > 1) {
       throw failed("--inflight: --beside-vertx takes one count");
     }
@@ -234,17 +247,25 @@ public final class BenchCommand implements Callable<Integer> {
     within("--seconds", seconds, 0.1, MAX_SECONDS);
     within("--min-operations", minOperations, 0, Integer.MAX_VALUE);
     within("--warmup", warmUp, 0, MAX_SECONDS);
+    if (where.works != null || isGiven("--rounds")) {
+      within("--rounds", rounds, 1, MAX_ROUNDS);
+    }
     if (where.works != null) {
       checkComparison();
       return;
-    } else if (spec.commandLine().getParseResult().hasMatchedOption("--rounds")) {
-      throw failed("--rounds needs --beside-vertx");
-    } else if (where.nodes != null) {
+    }
+    checkProfiler();
+    if (where.nodes != null) {
       within("--embedded", where.nodes, 1, MAX_NODES);
       if (virtualThreads && Runtime.version().feature() < 21) {
         throw failed("--virtual-threads needs Java 21 or later");
+      } else if (operations.contains(Operation.WORKFLOW)
+          && BenchCommand.class.getResource("/io/borough/workflows/Workflow.class") == null) {
+        throw failed("--op: workflow needs borough-workflows on the class path");
       }
       return;
+    } else if (isGiven("--rounds")) {
+      throw failed("--rounds needs --embedded or --beside-vertx");
     } else if (versioned || counts || virtualThreads) {
       throw failed((versioned ? "--versioned" : counts ? "--counts" : "--virtual-threads") + " needs --embedded");
     }
@@ -253,6 +274,26 @@ public final class BenchCommand implements Callable<Integer> {
         throw failed("--op: " + operation.name().toLowerCase(Locale.ROOT) + " is measured with --embedded only");
       }
     }
+  }
+
+  private void checkProfiler() throws CommandException {
+    if (profiler == null) {
+      if (isGiven("--profiles")) {
+        throw failed("--profiles needs --profiler");
+      }
+    } else if (!counts) {
+      throw failed("--profiler needs --counts");
+    } else if (!Files.isRegularFile(profiler)) {
+      throw failed("--profiler: " + profiler + " is not a file");
+    } else if (profiles.toAbsolutePath().toString().contains(",")) {
+      throw failed("--profiles: the profiler cannot write to a path with a comma: " + profiles.toAbsolutePath());
+    } else if (ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
+      throw failed("--profiler needs a JDK, and this Java lacks the module jdk.attach");
+    }
+  }
+
+  private boolean isGiven(String flag) {
+    return spec.commandLine().getParseResult().hasMatchedOption(flag);
   }
 
   private static void within(String flag, double value, double least, double most) throws CommandException {
@@ -298,7 +339,8 @@ public final class BenchCommand implements Callable<Integer> {
     if (shards != null) {
       flags.addAll(List.of("--shards", shards.toString()));
     }
-    return Bench.ofNodes(where.nodes, data, flags, common, settings, progress);
+    return Bench.ofNodes(where.nodes, data, flags, common, settings,
+        profiler == null ? null : new Bench.Profiling(profiler.toAbsolutePath(), profiles.toAbsolutePath()), progress);
   }
 
   /** Replaces the progress line on stderr, if the command runs on a terminal: a file would keep every version of it. */

@@ -41,14 +41,29 @@ final class BenchTables {
     TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("puts"))
         .forEach(result -> text.append(besideFeeds(result)));
     TextTable.objects(report.getJsonArray("results")).forEach(result -> text.append(counts(
-        "one " + result.getString("operation") + " of " + result.getInteger("inFlight") + " in flight", result)));
+        "one " + result.getString("operation") + " of " + result.getInteger("inFlight") + " in flight"
+            + (result.containsKey("round") ? " in round " + result.getInteger("round") : ""), result)));
     JsonObject idle = report.getJsonObject("idle");
     if (idle != null) {
       text.append(String.format(Locale.ROOT, "%n%nidle: %.1f%% of a core and %.0f MiB a node",
           idle.getDouble("cpuPercentPerNode"), idle.getLong("rssBytesPerNode") / MIB));
       text.append(counts("one idle second", idle));
     }
+    if (report.containsKey("medians")) {
+      text.append(String.format("%n%nthe medians of the rounds%n%s", medians(report)));
+    }
+    TextTable.objects(report.getJsonArray("results")).stream().filter(result -> result.containsKey("profile"))
+        .forEach(result -> text.append(String.format("%nflame graph: %s", result.getString("profile"))));
     return text.toString();
+  }
+
+  private static TextTable medians(JsonObject report) {
+    TextTable table = new TextTable("operation", "in flight", "a second", "CPU us", "over the first");
+    for (JsonObject median : TextTable.objects(report.getJsonArray("medians"))) {
+      table.row(median.getString("operation"), median.getInteger("inFlight"), number(median, "perSecond", 0),
+          number(median, "cpuMicros", 1), number(median, "cpuOverFirst", 2));
+    }
+    return table;
   }
 
   /** Formats the report of a comparison with plain Vert.x. */

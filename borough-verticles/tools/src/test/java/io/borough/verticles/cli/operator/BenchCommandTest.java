@@ -26,9 +26,10 @@ class BenchCommandTest {
   void everyOperationIsMeasuredOnNodesOfItsOwnWhichAreGoneAfterwards() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json",
         "--op", "put,putttl,get,mixed,batch,request,turn,readturn,cas,timer,send,fanin,task,stream,scan,localget,"
-            + "catchup,watch,viewturn,totalturn,total,idle", "--rate", "200",
+            + "catchup,watch,viewturn,totalturn,total,cart,readcart,row,count,countid,httpcount,httpcountid,million,"
+            + "transfer,workflow,idle", "--rate", "200",
         "--inflight", "4", "--keys", "1001",
-        "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.5", "--warmup", "0.2",
+        "--partitions", "3", "--batch", "20", "--stream-bytes", "200000", "--seconds", "0.3", "--warmup", "0.1",
         "--min-operations", "1");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
@@ -90,6 +91,31 @@ class BenchCommandTest {
   }
 
   @Test
+  void roundsRepeatEachMeasurementAndEndWithTheirMedians() {
+    Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json", "--counts", "--rounds", "2",
+        "--op", "turn,cart,idle", "--inflight", "2", "--seconds", "0.1", "--warmup", "0.1", "--min-operations", "1");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    JsonObject report = new JsonObject(run.out());
+    List<JsonObject> results = TextTable.objects(report.getJsonArray("results"));
+    assertThat(results).extracting(result -> result.getString("operation") + result.getInteger("round"))
+        .containsExactly("turn1", "cart1", "turn2", "cart2");
+    List<JsonObject> medians = TextTable.objects(report.getJsonArray("medians"));
+    assertThat(medians).extracting(median -> median.getString("operation")).containsExactly("turn", "cart");
+    assertThat(medians.get(1).getDouble("perSecond"))
+        .isEqualTo((results.get(1).getDouble("perSecond") + results.get(3).getDouble("perSecond")) / 2);
+    if (OS.LINUX.isCurrentOs()) {
+      assertThat(medians.get(0).getDouble("cpuOverFirst")).isEqualTo(1);
+      assertThat(medians.get(1).getDouble("cpuMicros")).isEqualTo((cpu(results.get(1)) + cpu(results.get(3))) / 2);
+    }
+    assertThat(BenchTables.of(report)).contains("one cart of 2 in flight in round 2", "the medians of the rounds");
+  }
+
+  private static double cpu(JsonObject result) {
+    return result.getJsonObject("counts").getDouble("cpuMicros");
+  }
+
+  @Test
   void aClusterThatRunsIsMeasuredOverHttp() {
     try (LocalCluster cluster = new LocalCluster(folder)) {
       Borough node = cluster.add(cluster.options(0).setHttpPort(0));
@@ -143,7 +169,12 @@ class BenchCommandTest {
     if (Runtime.version().feature() < 21) {
       assertRefused("--virtual-threads needs Java 21", "--embedded", "1", "--virtual-threads");
     }
-    assertRefused("--rounds needs --beside-vertx", "--embedded", "1", "--rounds", "2");
+    assertRefused("--rounds needs --embedded or --beside-vertx", "--url", "http://127.0.0.1:1", "--rounds", "2");
+    assertRefused("--rounds: 0 is not within", "--embedded", "1", "--rounds", "0");
+    assertRefused("--op: cart is measured with --embedded only", "--url", "http://127.0.0.1:1", "--op", "cart");
+    assertRefused("--profiler needs --counts", "--embedded", "1", "--profiler", "lib.so");
+    assertRefused("--profiler: lib.so is not a file", "--embedded", "1", "--counts", "--profiler", "lib.so");
+    assertRefused("--profiles needs --profiler", "--embedded", "1", "--profiles", "here");
     assertRefused("--rounds: 0 is not within", "--beside-vertx", "stream", "--rounds", "0");
     assertRefused("--shards does not apply to --beside-vertx", "--beside-vertx", "stream", "--shards", "2");
     assertRefused("--beside-vertx takes one count", "--beside-vertx", "requests", "--inflight", "1,2");
