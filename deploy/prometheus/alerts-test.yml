@@ -258,6 +258,19 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="BoroughOverloaded", job="borough", instance="a", severity="warning"}'}
 
+  - name: a thread limits one node for long, and another for a moment
+    interval: 1m
+    input_series:
+      - {series: 'borough_threads_limiting{job="borough", instance="a"}', values: 0x9 1x9}
+      - {series: 'borough_threads_limiting{job="borough", instance="b"}', values: 0x9 1x2 0x6}
+      - {series: 'borough_attention{job="borough", instance="a", kind="BUSY_THREAD", severity="warning"}', values: 1x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 14m}
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughThreadBusy", job="borough", instance="a", severity="warning"}'}
+
   - name: timers are late for a moment after an outage, and then for long
     interval: 1m
     input_series:

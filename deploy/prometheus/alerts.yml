@@ -32,7 +32,7 @@ groups:
       - alert: BoroughNeedsAttention
         expr: >-
           max by (job, kind, severity) (borough_attention{kind!~"COPIES|REPLICA|DEAD_LETTER|STUCK_MESSAGE|STUCK_VIEW",
-          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW"}) > 0
+          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW|BUSY_THREAD"}) > 0
         for: 1m
         annotations:
           summary: "{{ $labels.job }} needs attention: {{ $labels.kind }}."
@@ -126,6 +126,14 @@ groups:
           description: >-
             Send less, make the turns faster or add nodes. The callers' errors name the limit, and "borough hot" the
             busiest partitions.
+
+      - alert: BoroughThreadBusy
+        expr: borough_threads_limiting > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "One thread limits {{ $labels.instance }}, while other processors are idle."
+          description: '"borough status" says what the thread runs, and which option gives that work more threads.'
 
   - name: borough-application
     rules:

@@ -211,6 +211,16 @@ public final class TurnRunner {
     });
   }
 
+  /** Returns the pattern under which the actors are deployed. Any thread. */
+  public String pattern() {
+    return shared.pattern();
+  }
+
+  /** Returns the context of the actors. Any thread. */
+  public Context context() {
+    return shared.context();
+  }
+
   /** Ends the actors of the partitions that a pattern matches. Any thread. */
   public void undeploy(String pattern) {
     CallerContext.run(shared.context(), () -> end(ActorEnd.UNDEPLOYED, null, each -> each.matches(pattern)));

@@ -16,6 +16,7 @@ import io.borough.error.Failures;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.service.ServiceDescription;
 import io.borough.impl.message.MembershipMessages.PatternVersion;
+import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.schema.OldForms;
 import io.borough.impl.service.DescribedActors;
 import io.borough.impl.service.ServiceSupplier;
@@ -30,6 +31,7 @@ import io.borough.verticles.handler.Deployment.Actors;
 import io.borough.verticles.handler.Deployment.Functions;
 import io.borough.verticles.handler.Deployment.Handlers;
 import io.borough.verticles.metrics.MethodMeters;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -248,6 +251,19 @@ public final class DeploymentRegistry {
         actors.forEachRunner(action);
       }
     }
+  }
+
+  /** Passes on each context on which the code of a pattern runs. */
+  public void forEachContext(BiConsumer<ThreadWork, Context> action) {
+    functionRunners.forEach(
+        runner -> action.accept(new ThreadWork(ThreadWork.FUNCTIONS, runner.pattern()), runner.context()));
+    deployments.forEach((pattern, each) -> {
+      if (each instanceof Actors actors) {
+        actors.forEachRunner(runner -> action.accept(new ThreadWork(ThreadWork.ACTORS, pattern), runner.context()));
+      } else if (each instanceof Handlers own) {
+        own.pool().contexts().forEach(context -> action.accept(new ThreadWork(ThreadWork.HANDLERS, pattern), context));
+      }
+    });
   }
 
   /** Returns the number of open requests of the handlers that have a pattern. */

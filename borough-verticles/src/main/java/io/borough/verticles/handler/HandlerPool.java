@@ -83,6 +83,11 @@ public final class HandlerPool {
     return instances.stream().mapToInt(Instance::open).sum();
   }
 
+  /** Returns the contexts of this pool's handlers. */
+  public List<Context> contexts() {
+    return instances.stream().map(each -> each.context).toList();
+  }
+
   /** Returns the forecast for the replies of this pool's handlers. */
   ReplyForecast replies() {
     return replies;

@@ -33,6 +33,7 @@ final class EventLoopWatchdog implements AutoCloseable {
     return own;
   });
   private volatile String blocked; // the name of a blocked loop's thread, or null
+  private volatile Runnable afterPoll = () -> { };
 
   /**
    * Starts to watch.
@@ -50,6 +51,11 @@ final class EventLoopWatchdog implements AutoCloseable {
   /** Watches the event loop of a context. */
   void watch(Context context) {
     loops.computeIfAbsent(Contexts.eventLoop(context), Watched::new);
+  }
+
+  /** Sets what the watchdog's thread runs after each poll. It must not wait for an event loop's tasks. */
+  void onPoll(Runnable listener) {
+    afterPoll = listener;
   }
 
   /** Returns the name of the thread of a blocked event loop, or null when all respond. */
@@ -74,6 +80,11 @@ final class EventLoopWatchdog implements AutoCloseable {
       } catch (RuntimeException e) { // otherwise the executor would stop polling
         LOG.warn("The leaderships of a node with a blocked event loop are not transferred", e);
       }
+    }
+    try {
+      afterPoll.run();
+    } catch (RuntimeException e) {
+      LOG.warn("The threads of this node were not measured", e);
     }
   }
 

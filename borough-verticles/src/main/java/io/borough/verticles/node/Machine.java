@@ -20,6 +20,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -54,6 +55,11 @@ public interface Machine {
   /** Starts a watch that calls back while an event loop is blocked, until the resources close. */
   Watch watchLoops(Runnable whenBlocked, ResourceStack resources);
 
+  /** Reads the processor time of the threads with these ids, for a listener of {@link Watch#onPoll}. */
+  default ProcessorTimes processorTimes(Set<Long> threads) {
+    return ProcessorTimes.read(threads);
+  }
+
   /** Returns what creates the node's logs, whose peers are found by the membership and the routes. */
   Shards shards(NodeId self, Membership membership, RoutingTable routes);
 
@@ -79,6 +85,7 @@ public interface Machine {
    *
    * @param add watches the event loop of a context
    * @param blocked returns the name of the thread of a blocked event loop, or null when all respond
+   * @param onPoll sets what the watch's own thread runs after each of its polls
    */
-  record Watch(Consumer<Context> add, Supplier<String> blocked) {}
+  record Watch(Consumer<Context> add, Supplier<String> blocked, Consumer<Runnable> onPoll) {}
 }

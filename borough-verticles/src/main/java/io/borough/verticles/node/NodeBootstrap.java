@@ -323,8 +323,11 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
         .compose(deployed -> data.parts().deploy(new EventBusBridgeVerticle(client.bus())))
         .compose(deployed -> {
           SplitMetrics splits = new SplitMetrics(client.routes(), this::ringOrNull);
+          BusyThreads threads = new BusyThreads(machine, client.ticker(), data.parts(), application.registry(),
+              application.handlers(), data.stores());
+          data.parts().onPoll(threads::poll);
           NodeGauges gauges = new NodeGauges(
-              List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures,
+              List.of(data.raft(), data.stores(), data.backups(), erasures, dispatcher, guards, openFailures, threads,
                   new ViewMetrics(client.views()), splits, new CopyMetrics(client.routes(), client.membership())),
               client.routes()::featureLevel, client.budget(), client.streams(), client.bus(), client.overloads(),
               data.home().certificates());
@@ -332,7 +335,7 @@ public final class NodeBootstrap implements NodeLifecycle.Run {
           GatewayOperations operations = operationsOf(data, gauges);
           NodeFigures figures = new NodeFigures(gauges, data.raft().shards(), application.registry().metrics(),
               operations.httpLoad(), splits, options.getStorage().getMinFreeBytes(), client.ticker(), client.clock(),
-              client.views(), client.routes()::featureLevel);
+              client.views(), client.routes()::featureLevel, threads);
           return options.getHttpPort() < 0
               ? Future.succeededFuture(
                   new Front(data, dispatcher, NO_GATEWAY, new HealthProbes(operations, () -> true), figures))

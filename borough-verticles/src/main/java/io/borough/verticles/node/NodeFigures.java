@@ -47,10 +47,11 @@ final class NodeFigures implements Supplier<StatusReply> {
   private final NodeClock clock;
   private final Views views;
   private final FeatureLevel features;
+  private final BusyThreads threads;
   private final long startNanos;
 
   NodeFigures(NodeGauges gauges, ShardService raft, TurnMetrics turns, HttpLoad http, SplitMetrics splits,
-      long minFreeBytes, Ticker ticker, NodeClock clock, Views views, FeatureLevel features) {
+      long minFreeBytes, Ticker ticker, NodeClock clock, Views views, FeatureLevel features, BusyThreads threads) {
     gauges.registerMetrics((name, description, value) -> metrics.put(name, value));
     this.certificates = gauges.certificates();
     this.overloads = gauges.overloads();
@@ -63,6 +64,7 @@ final class NodeFigures implements Supplier<StatusReply> {
     this.clock = clock;
     this.views = views;
     this.features = features;
+    this.threads = threads;
     this.startNanos = ticker.nanos();
   }
 
@@ -93,7 +95,7 @@ final class NodeFigures implements Supplier<StatusReply> {
         splits.figures(), new CallFigures(turns.methods().figures().stream().map(each -> each.atLevel(level)).toList(),
             turns.lastFailures().all()),
         new LagFigures(raft.lateWork(), views.lagging().stream().limit(Affected.MAX_NAMED).toList(),
-            overloads.lasting(), raft.clockAheadMs()));
+            overloads.lasting(), raft.clockAheadMs(), threads.limiting()));
   }
 
   private long metric(String name) {

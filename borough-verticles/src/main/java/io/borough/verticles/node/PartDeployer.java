@@ -1,5 +1,6 @@
 package io.borough.verticles.node;
 
+import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.node.NodeVerticle;
 import io.borough.impl.node.ResourceStack;
 import io.borough.verticles.bus.SeparateEventLoops;
@@ -9,6 +10,10 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 
 /**
  * Deploys the verticles that a node consists of, on worker threads that no verticle of the application can take, and
@@ -20,6 +25,7 @@ final class PartDeployer {
   private final Vertx vertx;
   private final ResourceStack resources;
   private final Machine.Watch watchdog;
+  private final Map<Work, Context> contexts = new ConcurrentSkipListMap<>(); // of the parts with work for each call
 
   /**
    * Creates a deployer that has deployed nothing yet.
@@ -32,6 +38,7 @@ final class PartDeployer {
     this.resources = resources;
     this.watchdog = watchdog;
     watchdog.add().accept(messenger);
+    contexts.put(Work.MESSAGES, messenger);
   }
 
   /** Deploys a part that has no work for each call. */
@@ -44,6 +51,9 @@ final class PartDeployer {
       @Override
       public Future<?> deploy(Context context) throws Exception {
         watchdog.add().accept(context);
+        if (work != Work.OTHER) {
+          contexts.put(work, context);
+        }
         return part.deploy(context);
       }
 
@@ -57,6 +67,17 @@ final class PartDeployer {
       resources.addDeployed(vertx, id);
       return null;
     });
+  }
+
+  /** Passes on the context of each part that has work for each call. */
+  void forEachContext(BiConsumer<ThreadWork, Context> action) {
+    contexts.forEach((work, context) ->
+        action.accept(new ThreadWork(ThreadWork.NODE, work.name().toLowerCase(Locale.ROOT)), context));
+  }
+
+  /** Sets what the watchdog's thread runs after each of its polls. */
+  void onPoll(Runnable listener) {
+    watchdog.onPoll().accept(listener);
   }
 
   /** Returns the name of the thread of a blocked event loop, or null when all respond. */

@@ -64,7 +64,7 @@ public record RealMachine(BoroughOptions options, Vertx given, HostResolver name
       watchdog.close();
       return Future.succeededFuture();
     });
-    return new Watch(watchdog::watch, watchdog::blocked);
+    return new Watch(watchdog::watch, watchdog::blocked, watchdog::onPoll);
   }
 
   @Override

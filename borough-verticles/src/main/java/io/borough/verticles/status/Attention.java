@@ -2,6 +2,7 @@ package io.borough.verticles.status;
 
 import io.borough.impl.client.request.TaskSettings.Setting;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
 import io.borough.impl.message.StatusMessages.KeeperLag;
@@ -10,6 +11,7 @@ import io.borough.impl.message.StatusMessages.LateWork;
 import io.borough.impl.message.StatusMessages.OpenTurn;
 import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
+import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.RingSplit;
@@ -209,6 +211,7 @@ public final class Attention {
     }
     judgeWork(nodeId, lags.work());
     lags.views().forEach(view -> judgeView(nodeId, view));
+    lags.threads().forEach(thread -> judgeThread(nodeId, thread));
     if (lags.refusals() > 0) {
       ofNode(Kind.OVERLOAD, false, nodeId, "Node " + nodeId + " is overloaded, and has refused " + lags.refusals()
           + " calls in the last minute. Send less, make the turns faster or add nodes; the callers' errors name the "
@@ -219,6 +222,34 @@ public final class Attention {
           + (lags.clockAheadMs() > 0 ? " ahead of" : " behind") + " the other nodes' clocks. Check NTP on that node, "
           + "or a failure of another node can delay timers and refuse writes.");
     }
+  }
+
+  private void judgeThread(String nodeId, BusyThread thread) {
+    ofNode(Kind.BUSY_THREAD, false, nodeId, "One thread limits " + nodeId + ": it uses " + thread.percent() + " % of a "
+        + "processor while other processors are idle. It runs "
+        + listed(thread.works().stream().map(Attention::described).toList()) + ". "
+        + thread.works().stream().map(Attention::remedy).distinct().collect(Collectors.joining(" ")));
+  }
+
+  private static String described(ThreadWork work) {
+    return switch (work.kind()) {
+      case ThreadWork.NODE -> "the node's " + work.name();
+      case ThreadWork.APPLIER -> "the writes of shard " + work.name();
+      default -> "the " + work.kind() + (work.name().isEmpty() ? " without a pattern" : " of " + work.name());
+    };
+  }
+
+  private static String remedy(ThreadWork work) {
+    return switch (work.kind()) {
+      case ThreadWork.ACTORS -> "Give the actors more threads by ActorOptions.setInstances or --actor-instances, "
+          + "unless \"borough hot\" shows that one partition has most of the calls.";
+      case ThreadWork.FUNCTIONS -> "Functions have one thread, so deploy them as actors with "
+          + "ActorOptions.setInstances.";
+      case ThreadWork.HANDLERS -> "Deploy the handlers as verticles with a higher DeploymentOptions.setInstances.";
+      case ThreadWork.APPLIER -> "Divide the shard by \"borough split\", unless \"borough hot\" shows that one "
+          + "partition has most of the writes.";
+      default -> "Add nodes, because each part of a node has one thread.";
+    };
   }
 
   private void judgeWork(String nodeId, LateWork late) {

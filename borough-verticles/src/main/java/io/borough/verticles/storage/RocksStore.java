@@ -90,6 +90,7 @@ final class RocksStore implements ShardStore {
   private final EntryApplier.Listeners listeners;
   private final Runnable onClose;
   private volatile GuardedRocksDb database; // replaced by an install
+  private volatile long applierThread;
   private volatile EntryApplier entries; // of the database
   private volatile StoreCompactor compactor; // of the database
   private volatile BoroughException failure; // once set, nothing is applied or read any more
@@ -157,6 +158,7 @@ final class RocksStore implements ShardStore {
   @Override
   public synchronized List<CommandResult> apply(long term, long index, byte[] entry) {
     checkUsable();
+    applierThread = Thread.currentThread().getId();
     boolean done = false;
     try {
       if (memory().applied().covers(shard, term, index)) { // replayed after a restart
@@ -185,6 +187,11 @@ final class RocksStore implements ShardStore {
         failure = ErrorCode.STORAGE_FAILED.failure("entry " + index + " of shard " + shard + " was not applied");
       }
     }
+  }
+
+  /** Returns the id of the thread that has applied the last entry, or 0. */
+  long applierThread() {
+    return applierThread;
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -66,6 +67,15 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     settings = new RocksSettings(options, ticker);
     scans = new ScanRegistry(options, ticker);
     buffers = new WriteBuffers(stores.values(), options.getWriteBufferBytes());
+  }
+
+  /** Passes on the id of the thread that applies each shard's log, once that thread has applied an entry. */
+  public void forEachApplier(BiConsumer<ShardId, Long> action) {
+    stores.forEach((shard, store) -> {
+      if (store.applierThread() != 0) {
+        action.accept(shard, store.applierThread());
+      }
+    });
   }
 
   /** Gives each store that opens its share of the process's files, by the number of shards at that time. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.client.request.TaskSettings;
 import io.borough.impl.message.StatusMessages.Affected;
+import io.borough.impl.message.StatusMessages.BusyThread;
 import io.borough.impl.message.StatusMessages.CertificateFigures;
 import io.borough.impl.message.StatusMessages.DiskFigures;
 import io.borough.impl.message.StatusMessages.KeeperLag;
@@ -17,6 +18,7 @@ import io.borough.impl.message.StatusMessages.ReplicaLag;
 import io.borough.impl.message.StatusMessages.ShardFigures;
 import io.borough.impl.message.StatusMessages.SplitFigures;
 import io.borough.impl.message.StatusMessages.StatusReply;
+import io.borough.impl.message.StatusMessages.ThreadWork;
 import io.borough.impl.message.StatusMessages.Troubles;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.RingSplit;
@@ -132,10 +134,20 @@ class AttentionTest {
   }
 
   @Test
+  void aThreadWithSeveralWorksIsOneWarningWithEachRemedyOnce() {
+    lags = new LagFigures(LateWork.NONE, List.of(), 0, 0, List.of(new BusyThread(97, List.of(
+        new ThreadWork("handlers", ""), new ThreadWork("node", "shards"), new ThreadWork("node", "reads")))));
+
+    assertThat(kinds()).isEqualTo("BUSY_THREAD");
+    assertThat(concerns().get(0).message()).containsOnlyOnce("Add nodes").contains("limits a", "97 %",
+        "the handlers without a pattern, the node's shards and the node's reads", "DeploymentOptions.setInstances");
+  }
+
+  @Test
   void eachKindOfFallingBehindNamesItsNodeItsSizeAndARemedy() {
     lags = new LagFigures(new LateWork(61_000, 62_000, 63_000, 64_000, "mail", 65_000, 66_000),
         List.of(new KeeperLag("v", 3, 0, 0), new KeeperLag("w", 0, 600_000, 0), new KeeperLag("x", 0, 0, 67_000)),
-        500, -20_000);
+        500, -20_000, List.of());
 
     assertThat(concerns()).allMatch(each -> each.nodeId().equals("a") && !each.critical())
         .map(each -> each.kind() + " " + each.message()).zipSatisfy(List.of(
@@ -149,7 +161,7 @@ class AttentionTest {
 
   @Test
   void aStuckQueueHidesNoBacklogOfOtherQueues() {
-    lags = new LagFigures(new LateWork(0, 61_000, 0, 0, "", 0, 0), List.of(), 0, 0);
+    lags = new LagFigures(new LateWork(0, 61_000, 0, 0, "", 0, 0), List.of(), 0, 0, List.of());
     troubles = new Troubles(Affected.NONE, Affected.NONE, new Affected(1, List.of("p")), Affected.NONE, 0, 0, 0, 0,
         null, null);
 
@@ -158,7 +170,7 @@ class AttentionTest {
 
   @Test
   void aHealthyClusterNeedsNothing() {
-    lags = new LagFigures(LateWork.NONE, List.of(), 0, 0);
+    lags = new LagFigures(LateWork.NONE, List.of(), 0, 0, List.of());
     led = List.of(lags(1, 0, 500));
     turns = List.of(new OpenTurn("p", 2_000, 0));
     assertThat(concerns()).isEmpty();

@@ -45,8 +45,31 @@ public sealed interface StatusMessages extends RecordMessage {
    *
    * @param refusals for overload, in the last minute
    * @param clockAheadMs how far the node's wall clock is ahead of the other voters'; negative when it is behind
+   * @param threads those that limit the node
    */
-  record LagFigures(LateWork work, List<KeeperLag> views, long refusals, long clockAheadMs) {}
+  record LagFigures(LateWork work, List<KeeperLag> views, long refusals, long clockAheadMs,
+      List<BusyThread> threads) {}
+
+  /** A thread that uses nearly a whole processor while others are idle, and all that it runs. */
+  record BusyThread(int percent, List<ThreadWork> works) {}
+
+  /**
+   * Something that a thread runs, as the metrics label it.
+   *
+   * @param kind one of the constants; it is a text, so that a later build can add kinds
+   */
+  record ThreadWork(String kind, String name) {
+    /** Actors; the name is their pattern. */
+    public static final String ACTORS = "actors";
+    /** Functions that take turns; the name is their pattern. */
+    public static final String FUNCTIONS = "functions";
+    /** Request handlers; the name is their pattern, or empty. */
+    public static final String HANDLERS = "handlers";
+    /** A part of the node; the name says what the part works on. */
+    public static final String NODE = "node";
+    /** The applying of a log; the name is the shard's number. */
+    public static final String APPLIER = "applier";
+  }
 
   /**
    * For how long the oldest work of each kind has been due, in the shards that a node leads.

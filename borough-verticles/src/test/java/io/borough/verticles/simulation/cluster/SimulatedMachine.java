@@ -118,7 +118,7 @@ final class SimulatedMachine implements Machine, ClientNode.VertxSource {
 
   @Override
   public Watch watchLoops(Runnable whenBlocked, ResourceStack resources) {
-    return new Watch(context -> { }, () -> null);
+    return new Watch(context -> { }, () -> null, listener -> { });
   }
 
   @Override

@@ -21,7 +21,7 @@ const PARTITION_TABS = {
 /** The page that shows each kind of problem that names no partition. */
 const PAGES = {
   NO_MAJORITY: 'shards', NO_LEADER: 'shards', COPIES: 'shards', REPLICA: 'shards', SPLIT: 'shards',
-  NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes', CLOCK: 'nodes', OVERLOAD: 'nodes',
+  NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes', CLOCK: 'nodes', OVERLOAD: 'nodes', BUSY_THREAD: 'nodes',
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
   LAGGING_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks',
 };
