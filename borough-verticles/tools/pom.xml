@@ -50,7 +50,7 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <!-- For the distribution, so that "borough node" can deploy workflows, and for "borough bench --op workflow". -->
+    <!-- For the distribution, so that "borough node" can deploy workflows, and for the workflows of "borough bench". -->
     <dependency>
       <groupId>io.borough</groupId>
       <artifactId>borough-workflows</artifactId>
