@@ -9,7 +9,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>peers</name>
-  <description>Measures Borough beside Pekko, etcd, RheaKV and Hazelcast's IMap; built on demand only</description>
+  <description>Measures Borough beside Pekko, DBOS, etcd, RheaKV and Hazelcast's IMap; built on demand</description>
 
   <!-- One after the other, with a .mvn folder of their own: the runner starts when the others are built. -->
   <modules>
@@ -19,6 +19,7 @@
     <module>rheakv</module>
     <module>imap</module>
     <module>pekko</module>
+    <module>dbos</module>
     <module>cluster</module>
     <module>runner</module>
   </modules>
@@ -37,6 +38,9 @@
     <rheakv.version>1.3.15</rheakv.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
+    <dbos.version>1.1.0-m6</dbos.version>
+    <!-- The one that DBOS comes with. -->
+    <dbos.hikari.version>7.1.0</dbos.hikari.version>
     <postgresql.driver.version>42.7.15</postgresql.driver.version>
     <!-- The one that Borough comes with. -->
     <hazelcast.version>5.6.0</hazelcast.version>

@@ -35,6 +35,10 @@
       <groupId>io.borough</groupId>
       <artifactId>borough-vertx</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.borough</groupId>
+      <artifactId>borough-workflows</artifactId>
+    </dependency>
     <!-- The runner starts the nodes with the borough command. -->
     <dependency>
       <groupId>io.borough</groupId>

@@ -11,7 +11,7 @@
 
   <artifactId>peers-pekko</artifactId>
   <name>peers-pekko</name>
-  <description>Runs and asks counters on Pekko's cluster sharding and persistence</description>
+  <description>Runs and asks counters and services on Pekko's cluster sharding and persistence</description>
 
   <!-- Pekko refuses to start with modules of different versions. -->
   <dependencyManagement>
@@ -38,6 +38,19 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence_2.13</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_2.13</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_2.13</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

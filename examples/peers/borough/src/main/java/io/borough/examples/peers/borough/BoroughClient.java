@@ -4,26 +4,25 @@ import io.borough.Borough;
 import io.borough.Payload;
 import io.borough.examples.peers.harness.Accounts;
 import io.borough.examples.peers.harness.Counters;
+import io.borough.examples.peers.harness.Services;
+import io.borough.examples.peers.harness.Workflows;
 import io.borough.info.RingInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A CLIENT node: the store of one partition, and counters and accounts with a partition each. */
 final class BoroughClient extends BoroughStore implements Counters, Accounts {
-  private static final int READS_AT_ONCE = 256;
   private static final long POLL_MS = 200;
 
   private final List<String> addresses;
-  private final Transfers transfers = new Transfers(borough);
+  private final Transfers transfers = new Transfers(new RawRoute(borough));
 
   BoroughClient(Transport transport, List<String> addresses) {
     super(start(transport, addresses), 1);
@@ -45,13 +44,7 @@ final class BoroughClient extends BoroughStore implements Counters, Accounts {
 
   @Override
   public List<Long> stored(List<String> names) {
-    List<Long> counts = new ArrayList<>();
-    for (int first = 0; first < names.size(); first += READS_AT_ONCE) {
-      List<Future<Buffer>> reads = names.subList(first, Math.min(names.size(), first + READS_AT_ONCE)).stream()
-          .map(name -> borough.partition(name).get(CounterActor.KEY)).toList();
-      reads.forEach(read -> counts.add(CounterActor.countOf(read.await())));
-    }
-    return counts;
+    return StoredValues.read(borough, names, CounterActor.KEY, CounterActor::countOf);
   }
 
   @Override
@@ -62,6 +55,16 @@ final class BoroughClient extends BoroughStore implements Counters, Accounts {
   @Override
   public List<Long> balances(List<String> names) {
     return stored(names); // an account keeps its balance as a counter does its count
+  }
+
+  @Override
+  public Services services() {
+    return new BoroughServices(borough);
+  }
+
+  @Override
+  public Workflows workflows() {
+    return new BoroughWorkflows(borough);
   }
 
   @Override

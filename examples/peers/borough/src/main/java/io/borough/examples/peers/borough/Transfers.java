@@ -1,28 +1,35 @@
 package io.borough.examples.peers.borough;
 
-import io.borough.Borough;
-import io.borough.Payload;
-import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
-import io.vertx.core.parsetools.RecordParser;
+import io.vertx.core.Handler;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
- * Makes transfers between {@link AccountActor}s, each of which ends when its credit is committed. One stream from each
+ * Makes transfers between accounts, each of which ends when its credit is committed. One stream from each
  * receiver tells that, so that a transfer costs no further request.
  *
  * <p>Thread: any.
  */
 final class Transfers {
-  private final Borough borough;
+  private final Route route;
   private final Map<String, Credits> receivers = new ConcurrentHashMap<>();
   private final AtomicLong lastNumber = new AtomicLong();
 
-  Transfers(Borough borough) {
-    this.borough = borough;
+  /** How a kind of accounts is called. */
+  interface Route {
+    /** Asks an account for the numbers of the transfers whose credits it commits; completes when it will tell them. */
+    Future<?> subscribe(String account, LongConsumer credited, Handler<Throwable> broken);
+
+    /** Asks an account to debit one and to send the credit. */
+    Future<?> debit(String from, String to, long number);
+  }
+
+  Transfers(Route route) {
+    this.route = route;
   }
 
   CompletableFuture<Void> transfer(String from, String to) {
@@ -34,17 +41,12 @@ final class Transfers {
   private final class Credits {
     private final String account;
     private final Map<Long, CompletableFuture<Void>> open = new ConcurrentHashMap<>(); // bounded by the loops
-    private final Future<Payload> subscribed;
+    private final Future<?> subscribed;
     private volatile Throwable broken; // why the stream tells nothing any more
 
     Credits(String account) {
       this.account = account;
-      subscribed = borough.request(account, Payload.of(null), new RequestOptions().setRead(true))
-          .onFailure(this::breakOff)
-          .onSuccess(reply -> RecordParser.newFixed(Long.BYTES, reply.stream(AccountActor.STREAM))
-              .exceptionHandler(this::breakOff)
-              .handler(number -> credited(number.getLong(0)))
-              .resume());
+      subscribed = route.subscribe(account, this::credited, this::breakOff).onFailure(this::breakOff);
     }
 
     CompletableFuture<Void> transferFrom(String from) {
@@ -54,7 +56,7 @@ final class Transfers {
       if (broken != null) { // after the put: either this or breakOff sees the other
         fail(number, broken);
       } else {
-        subscribed.compose(reply -> borough.request(from, AccountActor.transfer(number, account)))
+        subscribed.compose(reply -> route.debit(from, account, number))
             .onFailure(cause -> fail(number, cause));
       }
       return credited;

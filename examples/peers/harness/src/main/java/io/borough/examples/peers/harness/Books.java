@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /**
  * Makes transfers and remembers what each account must hold, so that a system that loses or repeats a debit or a credit
@@ -16,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 final class Books {
   private static final long POLL_MS = 500;
 
-  private final Accounts accounts;
+  private final BiFunction<String, String, CompletableFuture<?>> transfer;
+  private final Stored balances;
   private final Map<String, Account> byName = new ConcurrentHashMap<>();
 
-  Books(Accounts accounts) {
-    this.accounts = accounts;
+  Books(BiFunction<String, String, CompletableFuture<?>> transfer, Stored balances) {
+    this.transfer = transfer;
+    this.balances = balances;
   }
 
   Account account(String name) {
@@ -30,7 +33,7 @@ final class Books {
   CompletableFuture<Void> transfer(Account from, Account to) {
     from.shift(-1, 0);
     to.shift(0, 1);
-    return accounts.transfer(from.name, to.name).thenRun(() -> {
+    return transfer.apply(from.name, to.name).thenRun(() -> {
       from.shift(0, -1);
       to.shift(1, 0);
     });
@@ -55,7 +58,7 @@ final class Books {
 
   private long checkedSum() throws Exception {
     List<Expected> expected = byName.values().stream().map(Account::expected).toList(); // before a late reply counts
-    List<Long> stored = accounts.balances(expected.stream().map(Expected::name).toList());
+    List<Long> stored = balances.read(expected.stream().map(Expected::name).toList());
     long sum = 0;
     for (int i = 0; i < expected.size(); i++) {
       expected.get(i).check(stored.get(i));

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,9 +21,11 @@ import java.util.stream.IntStream;
  *   <li>{@code settle} waits until the system has all its replicas.
  *   <li>{@code keys KEYS} says how many entries the puts choose from, and writes none.
  *   <li>{@code fill KEYS PARTITIONS} writes every entry.
+ *   <li>{@code prepare WORK} writes every cart or counter of a work of {@link Services}.
  *   <li>{@code load WORK SECONDS PREFIX} is answered with a {@link Result}; the prefix is that of the counters' names.
- *   <li>{@code check} compares the counters with the increments, and is answered with their sum.
- *   <li>{@code audit SECONDS} compares the balances with the transfers, and waits so long for their sum to be 0.
+ *   <li>{@code check WORK SECONDS} compares what is stored with the requests of all works of that operation. It is
+ *       answered with the sum of the counters or pieces, or with the number of new results of workflows. It waits so
+ *       long for the sum of balances to be 0.
  *   <li>{@code followers} is answered with the indexes of the servers that follow.
  * </ul>
  *
@@ -41,11 +44,13 @@ public final class Driver {
   private final Ledger ledger; // null for a system without counters
   private final Books books; // null for a system without accounts
   private Entries entries = new Entries(1);
+  private ServiceLoads services; // null until a work needs them; the runs likewise
+  private Runs runs;
 
   Driver(Client client) {
     this.client = client;
-    this.ledger = client instanceof Counters counters ? new Ledger(counters) : null;
-    this.books = client instanceof Accounts accounts ? new Books(accounts) : null;
+    this.ledger = client instanceof Counters counters ? new Ledger(counters::increment, counters::stored) : null;
+    this.books = client instanceof Accounts accounts ? new Books(accounts::transfer, accounts::balances) : null;
   }
 
   /** Runs it and ends the process. */
@@ -71,8 +76,10 @@ public final class Driver {
   private void writeOnce() throws Exception {
     if (client instanceof Store) {
       fill(1, 1);
-    } else {
+    } else if (client instanceof Counters) {
       ledger().account(Counters.ORDINARY + 0).increment().get();
+    } else {
+      runs().run().get();
     }
   }
 
@@ -83,9 +90,9 @@ public final class Driver {
         case "settle" -> settle();
         case "keys" -> keys(Integer.parseInt(words[1]));
         case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+        case "prepare" -> prepare(Work.parse(words[1]));
         case "load" -> load(Work.parse(words[1]), Double.parseDouble(words[2]), words[3]).toLine();
-        case "check" -> Long.toString(ledger().check());
-        case "audit" -> audit(Duration.ofSeconds(Long.parseLong(words[1])));
+        case "check" -> check(Work.parse(words[1]), Duration.ofSeconds(Long.parseLong(words[2])));
         case "followers" -> client.followers().stream().map(String::valueOf).collect(Collectors.joining(" "));
         default -> throw new IllegalArgumentException("no such command");
       };
@@ -104,14 +111,37 @@ public final class Driver {
     return DONE;
   }
 
-  private String audit(Duration patience) throws Exception {
-    books().check(patience);
+  private String prepare(Work work) throws Exception {
+    switch (work.operation()) {
+      case CART -> services().fillCarts(work.partitions());
+      case COUNT -> services().fillCounters(work.partitions());
+      default -> throw new IllegalArgumentException(work + " has nothing to prepare");
+    }
+    return DONE;
+  }
+
+  private String check(Work work, Duration patience) throws Exception {
+    return switch (work.operation()) {
+      case TURN -> Long.toString(ledger().check());
+      case TRANSFER -> audit(books(), patience);
+      case CART -> Long.toString(services().pieces().check());
+      case COUNT -> Long.toString(services().counts().check());
+      case PAY -> audit(services().payments(), patience);
+      case WORKFLOW -> Long.toString(runs().check());
+      case PUT, GET, MIXED, CAS -> throw new IllegalArgumentException(work + " has no check");
+    };
+  }
+
+  private static String audit(Books books, Duration patience) throws Exception {
+    books.check(patience);
     return DONE;
   }
 
   private String fill(int count, int partitions) throws Exception {
     entries = new Entries(count);
-    new Filling(store(partitions), entries).run();
+    Store store = store(partitions);
+    SplittableRandom random = new SplittableRandom();
+    new Filling(count, entry -> store.put(entries.key(entry), entries.anyValue(random))).run();
     store(1).put(COUNTER, new byte[Long.BYTES]).get();
     return DONE;
   }
@@ -123,7 +153,11 @@ public final class Driver {
       case MIXED -> either(puts(store(work.partitions())), gets(store(work.partitions())));
       case CAS -> random -> count(store(1));
       case TURN -> turns(prefix, work.partitions());
-      case TRANSFER -> transfers(Accounts.PREFIX + prefix, work.partitions());
+      case TRANSFER -> transfers(books(), Accounts.PREFIX + prefix, work.partitions());
+      case CART -> services().carts(work.partitions());
+      case COUNT -> services().counters(work.partitions());
+      case PAY -> transfers(services().payments(), Services.ACCOUNT, work.partitions());
+      case WORKFLOW -> workflows(runs());
     };
     return work.fixedRate() ? new OpenLoop(load, work.amount(), Work.MAX_IN_FLIGHT).run(seconds)
         : new ClosedLoop(load, work.amount()).run(seconds);
@@ -156,8 +190,12 @@ public final class Driver {
     return random -> accounts.get(random.nextInt(counters)).increment();
   }
 
-  private Load transfers(String prefix, int count) {
-    List<Books.Account> accounts = IntStream.range(0, count).mapToObj(i -> books().account(prefix + i)).toList();
+  private static Load workflows(Runs runs) {
+    return random -> runs.run();
+  }
+
+  private static Load transfers(Books books, String prefix, int count) {
+    List<Books.Account> accounts = IntStream.range(0, count).mapToObj(i -> books.account(prefix + i)).toList();
     return random -> {
       int from = random.nextInt(count);
       return books.transfer(accounts.get(from), accounts.get((from + random.nextInt(1, count)) % count));
@@ -169,6 +207,20 @@ public final class Driver {
       return partitions == 1 ? store : store.spread(partitions);
     }
     throw new UnsupportedOperationException("the system is no store");
+  }
+
+  private ServiceLoads services() {
+    if (services == null) {
+      services = new ServiceLoads(client.services());
+    }
+    return services;
+  }
+
+  private Runs runs() {
+    if (runs == null) {
+      runs = new Runs(client.workflows());
+    }
+    return runs;
   }
 
   private Ledger ledger() {

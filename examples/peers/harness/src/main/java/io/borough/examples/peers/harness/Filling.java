@@ -2,11 +2,11 @@ package io.borough.examples.peers.harness;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 
 /** Writes every entry before they are read, each again until it is acknowledged. Thread: one, which waits. */
 final class Filling {
@@ -15,19 +15,19 @@ final class Filling {
   private static final long ANSWER_SECONDS = 10;
   private static final long PAUSE_MS = 100;
 
-  private final Store store;
-  private final Entries entries;
-  private final SplittableRandom random = new SplittableRandom();
+  private final int count;
+  private final IntFunction<CompletableFuture<?>> write;
 
-  Filling(Store store, Entries entries) {
-    this.store = store;
-    this.entries = entries;
+  /** Prepares to write the entries with the indexes below a count. */
+  Filling(int count, IntFunction<CompletableFuture<?>> write) {
+    this.count = count;
+    this.write = write;
   }
 
   void run() throws ExecutionException, InterruptedException {
-    for (int first = 0; first < entries.count(); first += OPEN) {
+    for (int first = 0; first < count; first += OPEN) {
       List<CompletableFuture<?>> wave = new ArrayList<>();
-      for (int entry = first; entry < Math.min(first + OPEN, entries.count()); entry++) {
+      for (int entry = first; entry < Math.min(first + OPEN, count); entry++) {
         wave.add(put(entry));
       }
       for (int i = 0; i < wave.size(); i++) {
@@ -38,7 +38,7 @@ final class Filling {
 
   private CompletableFuture<?> put(int entry) {
     try {
-      return store.put(entries.key(entry), entries.anyValue(random));
+      return write.apply(entry);
     } catch (RuntimeException e) { // a client may refuse at once
       return CompletableFuture.failedFuture(e);
     }

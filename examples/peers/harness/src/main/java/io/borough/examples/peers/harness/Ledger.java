@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Increments counters and remembers what each must hold, so that a system that loses or repeats increments does not
@@ -12,10 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread: any.
  */
 final class Ledger {
-  private final Counters counters;
+  private final Function<String, CompletableFuture<Long>> increment;
+  private final Stored counters;
   private final Map<String, Account> accounts = new ConcurrentHashMap<>();
 
-  Ledger(Counters counters) {
+  Ledger(Function<String, CompletableFuture<Long>> increment, Stored counters) {
+    this.increment = increment;
     this.counters = counters;
   }
 
@@ -32,7 +35,15 @@ final class Ledger {
    */
   long check() throws Exception {
     List<Expected> expected = accounts.values().stream().map(Account::expected).toList(); // before a late reply counts
-    List<Long> stored = counters.stored(expected.stream().map(Expected::name).toList());
+    long sum = 0;
+    for (int first = 0; first < expected.size(); first += Stored.MAX_NAMES) {
+      sum += checkedSum(expected.subList(first, Math.min(expected.size(), first + Stored.MAX_NAMES)));
+    }
+    return sum;
+  }
+
+  private long checkedSum(List<Expected> expected) throws Exception {
+    List<Long> stored = counters.read(expected.stream().map(Expected::name).toList());
     long sum = 0;
     for (int i = 0; i < expected.size(); i++) {
       expected.get(i).check(stored.get(i));
@@ -67,7 +78,7 @@ final class Ledger {
       synchronized (this) {
         sent++;
       }
-      return counters.increment(name).thenAccept(this::acknowledge);
+      return increment.apply(name).thenAccept(this::acknowledge);
     }
 
     private synchronized void acknowledge(long reply) {

@@ -56,7 +56,7 @@ class BalancesCheckTest {
   private static String audit(Accounts accounts, int patienceSeconds) {
     Driver driver = new Driver(accounts);
     driver.answer("load transfer/10000/s@3 0.01 count/");
-    return driver.answer("audit " + patienceSeconds);
+    return driver.answer("check transfer/1@2 " + patienceSeconds);
   }
 
   @Test

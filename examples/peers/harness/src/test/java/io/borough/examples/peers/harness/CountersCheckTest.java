@@ -53,7 +53,7 @@ class CountersCheckTest {
     Driver driver = new Driver(counters);
     driver.answer("load turn/10000/s@" + partitions + " 0.01 count/");
     driver.answer("load turn/10000/s@" + partitions + " 0.01 count/");
-    return driver.answer("check");
+    return driver.answer("check turn/1 0");
   }
 
   @Test
@@ -86,7 +86,7 @@ class CountersCheckTest {
     driver.answer("load turn/10000/s 0.01 count/");
     counters.counts.put("count/0", 99L);
 
-    String answer = driver.answer("check");
+    String answer = driver.answer("check turn/1 0");
     assertTrue(answer.contains("it holds 99 after 100 increments"), answer);
   }
 }

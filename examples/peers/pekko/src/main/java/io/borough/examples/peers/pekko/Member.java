@@ -45,6 +45,7 @@ final class Member {
         "pekko.remote.artery.canonical.port", port,
         "pekko.cluster.roles", List.of(role),
         "pekko.cluster.role." + SERVER + ".min-nr-of-members", servers.size(), // so that the shards are spread evenly
+        "pekko.cluster.sharding.number-of-shards", SHARDS,
         "pekko.cluster.seed-nodes", List.of("pekko://" + CLUSTER + "@" + servers.get(0)),
         "pekko-persistence-jdbc.shared-databases.slick.db.url", jdbcUrl + "&reWriteBatchedInserts=true"))
         .withFallback(ConfigFactory.load()));

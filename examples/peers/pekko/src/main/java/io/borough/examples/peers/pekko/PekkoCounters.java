@@ -2,6 +2,7 @@ package io.borough.examples.peers.pekko;
 
 import io.borough.examples.peers.harness.Accounts;
 import io.borough.examples.peers.harness.Counters;
+import io.borough.examples.peers.harness.Services;
 import io.borough.examples.peers.pekko.Messages.Counted;
 import io.borough.examples.peers.pekko.Messages.Increment;
 import io.borough.examples.peers.pekko.Messages.Transfer;
@@ -11,13 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 
 /**
@@ -25,8 +26,6 @@ import org.apache.pekko.cluster.sharding.ClusterSharding;
  * replies, which spares the temporary actor and the timer of an {@code ask}. A lost request is never answered.
  */
 final class PekkoCounters implements Counters, Accounts {
-  private static final long POLL_MS = 200;
-
   private final Map<Long, CompletableFuture<Long>> open = new ConcurrentHashMap<>(); // bounded by the loops
   private final AtomicLong lastId = new AtomicLong();
   private final Journal journal;
@@ -37,10 +36,8 @@ final class PekkoCounters implements Counters, Accounts {
 
   PekkoCounters(List<String> servers, Journal journal) throws SQLException, InterruptedException {
     this.journal = journal;
-    while (!journal.isDurable()) { // the runner limits the wait
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
-    }
-    system = Member.start("client", 0, servers, journal.jdbcUrl());
+    journal.database().awaitDurable();
+    system = Member.start("client", 0, servers, journal.database().jdbcUrl());
     ClusterSharding sharding = ClusterSharding.get(system);
     counters = sharding.startProxy(Member.COUNTER_TYPE, Optional.of(Member.SERVER), Member.EXTRACTOR);
     accounts = sharding.startProxy(Member.ACCOUNT_TYPE, Optional.of(Member.SERVER), Member.EXTRACTOR);
@@ -67,19 +64,17 @@ final class PekkoCounters implements Counters, Accounts {
 
   @Override
   public List<Long> stored(List<String> names) throws SQLException {
-    return durableJournal().events(names);
+    return journal.events(names);
   }
 
   @Override
   public List<Long> balances(List<String> names) throws SQLException {
-    return durableJournal().lastEvents(names);
+    return journal.lastEvents(names);
   }
 
-  private Journal durableJournal() throws SQLException {
-    if (!journal.isDurable()) {
-      throw new IllegalStateException("the database has lost a standby");
-    }
-    return journal;
+  @Override
+  public Services services() {
+    return new PekkoServices(Adapter.toTyped(system), journal);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.borough.examples.peers.pekko;
 
+import io.borough.examples.peers.harness.Database;
 import io.borough.examples.peers.harness.Driver;
 import java.util.List;
 
@@ -14,6 +15,6 @@ public final class PekkoDriver {
    */
   public static void main(String[] arguments) {
     Driver.serve(() -> new PekkoCounters(
-        List.of(arguments[0].split(",")), new Journal(arguments[1], Integer.parseInt(arguments[2]))));
+        List.of(arguments[0].split(",")), new Journal(new Database(arguments[1], Integer.parseInt(arguments[2])))));
   }
 }

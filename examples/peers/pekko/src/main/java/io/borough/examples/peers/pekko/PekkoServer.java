@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 
-/** A member that runs its share of the counters and accounts. */
+/** A member that runs its share of the counters, accounts and services. */
 public final class PekkoServer {
   private PekkoServer() {}
 
@@ -32,6 +33,7 @@ public final class PekkoServer {
         ClusterShardingSettings.create(system), Member.EXTRACTOR);
     ClusterSharding.get(system).start(Member.ACCOUNT_TYPE, Props.create(AccountEntity.class, AccountEntity::new),
         ClusterShardingSettings.create(system), Member.EXTRACTOR);
+    Regions.start(Adapter.toTyped(system));
     CountDownLatch up = new CountDownLatch(1);
     Cluster.get(system).registerOnMemberUp(up::countDown);
     up.await();

@@ -70,8 +70,8 @@ record Limit(double roundTripMs, double syncMs) {
   double msOf(Work work) {
     double commitMs = roundTripMs + syncMs;
     return work.fixedRate() || work.amount() > 1 ? Double.NaN : switch (work.operation()) {
-      case PUT, TURN -> roundTripMs + commitMs;
-      case TRANSFER -> roundTripMs + 2 * commitMs;
+      case PUT, TURN, CART, COUNT -> roundTripMs + commitMs;
+      case TRANSFER, PAY -> roundTripMs + 2 * commitMs;
       default -> Double.NaN;
     };
   }

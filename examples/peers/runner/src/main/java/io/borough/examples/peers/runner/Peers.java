@@ -72,7 +72,7 @@ public final class Peers {
     for (Setup setup : settings.setups()) {
       if (setup.kind() == Setup.Kind.ETCD) {
         Etcd.check(settings.etcd());
-      } else if (setup.kind().isPekko()) {
+      } else if (setup.kind().hasDatabase()) {
         Postgres.find(settings.postgres());
       } else if (setup.build() != null) {
         Jvm.librariesOf(setup.build());
@@ -89,6 +89,10 @@ public final class Peers {
       for (int partitions : partitionsToFill(setup)) {
         say("%s: writes %,d entries, partitions: %,d", setup.name(), settings.keys(), partitions);
         system.fill(settings.keys(), partitions);
+      }
+      for (Work work : settings.preparedBy(setup)) {
+        say("%s: writes the %,d actors of %s", setup.name(), work.partitions(), work);
+        system.prepare(work);
       }
     }
   }

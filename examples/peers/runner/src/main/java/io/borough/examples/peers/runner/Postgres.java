@@ -68,7 +68,7 @@ final class Postgres {
     return folders.stream().filter(folder -> Files.isExecutable(folder.resolve("initdb"))).findFirst()
         .orElseThrow(() -> new IllegalStateException((given == null ? DEBIAN : given) + " has no initdb: install "
             + "PostgreSQL (on Debian `apt-get install postgresql`), say where it is with --postgres FOLDER, or leave "
-            + "Pekko out with --systems"));
+            + "Pekko and DBOS out with --systems"));
   }
 
   private static List<Path> debianFolders() throws IOException {

@@ -1,6 +1,7 @@
 package io.borough.examples.peers.runner;
 
 import io.borough.examples.peers.harness.Result;
+import io.borough.examples.peers.harness.Work.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -77,7 +78,9 @@ final class Report {
           fraction(figures.driverCost()), fraction(median(cells.get(series), Cell::compilersPercent)),
           errors(cells.get(series)).toString());
     }
-    return table.text("CPU: seconds for 100,000 operations; the servers' is of all three, and of their database");
+    String cpu = "CPU: seconds for 100,000 operations; the servers' is of all three, and of their database";
+    return !settings.has(Operation.WORKFLOW) ? table.text(cpu)
+        : table.text(cpu, "DBOS runs its workflows in its driver: compare the sums of the servers' and driver's CPU");
   }
 
   private String lone() {
@@ -130,6 +133,7 @@ final class Report {
   Map<String, Object> toJson() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("keys", settings.keys());
+    json.put("storedCounters", settings.storedCounters());
     json.put("rounds", settings.rounds());
     json.put("seconds", settings.seconds());
     json.put(settings.warmUp().fixed() ? "warmUpSeconds" : "maxWarmUpSeconds", settings.warmUp().seconds());

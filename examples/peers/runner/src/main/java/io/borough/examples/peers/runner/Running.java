@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 final class Running {
   private static final long START_SECONDS = 120;
   private static final long FILL_SECONDS = 600;
+  private static final long PREPARE_SECONDS = 3_600; // for a million counters
   private static final long SPARE_SECONDS = 90; // for the last answers of a loop
   private static final long CREDIT_SECONDS = 60; // for the credits of transfers that have failed
 
@@ -28,8 +29,8 @@ final class Running {
     name = setup.name();
     Path folder = children.newFolder(name);
     long began = System.nanoTime();
-    Postgres postgres = !setup.kind().isPekko() ? null : new Postgres(Postgres.find(settings.postgres()), name, folder,
-        setup.kind() == Setup.Kind.PEKKO ? Plan.SERVERS - 1 : 0, children);
+    Postgres postgres = !setup.kind().hasDatabase() ? null
+        : new Postgres(Postgres.find(settings.postgres()), name, folder, setup.kind().standbys(), children);
     List<Child> database = postgres == null ? List.of() : postgres.start();
     Plan plan = Plan.of(setup, folder, settings, postgres);
     for (int i = 0; i < plan.servers().size(); i++) {
@@ -73,6 +74,11 @@ final class Running {
     ask("fill " + keys + " " + partitions, FILL_SECONDS);
   }
 
+  /** Writes every cart or counter of a work. */
+  void prepare(Work work) throws IOException, InterruptedException {
+    ask("prepare " + work, PREPARE_SECONDS);
+  }
+
   /** Runs a work, and checks nothing but that the servers are still up. */
   Cell load(Work work, double seconds, String counterPrefix) throws IOException, InterruptedException {
     double serversBefore = serverCpuSeconds();
@@ -88,14 +94,14 @@ final class Running {
   /**
    * Measures one round of a row.
    *
-   * @throws IllegalStateException when the counters or the balances do not match the requests afterwards
+   * @throws IllegalStateException when what is stored does not match the requests afterwards
    */
   Cell measure(Row row, String counterPrefix) throws IOException, InterruptedException {
     SlowFollower slow = new SlowFollower(row.slowFollower() ? followers() : List.of(), row.seconds());
     Cell cell = load(row.work(), row.seconds(), counterPrefix);
     slow.awaitEnd();
     if (row.work().needsActors()) {
-      ask(row.work().operation() == Work.Operation.TURN ? "check" : "audit " + CREDIT_SECONDS, FILL_SECONDS);
+      ask("check " + row.work() + " " + CREDIT_SECONDS, FILL_SECONDS);
     }
     return cell;
   }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param seconds how long a row takes in a round unless it says otherwise
  * @param warmUp how long each set of servers works before the first round
  * @param keys how many entries there are
+ * @param storedCounters whether every counter of the services is written before the warm-up
  * @param roundTripMs what is added to each round trip between processes; 0 for plain loopback
  * @param data where the folder of the servers' data is made: the disk that is measured
  * @param etcd the command that runs etcd
@@ -34,14 +35,14 @@ import java.util.stream.Stream;
  * @param warnings a sentence for each flag that has no effect
  */
 record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int rounds, double seconds,
-    WarmUp.Limit warmUp, int keys, double roundTripMs, Path data, String etcd, Path postgres, Path json,
-    List<String> warnings) {
+    WarmUp.Limit warmUp, int keys, boolean storedCounters, double roundTripMs, Path data, String etcd, Path postgres,
+    Path json, List<String> warnings) {
   static final String BOROUGH = "borough";
   static final String USAGE = """
       Measures systems side by side; all flags are optional:
-        --systems LIST    of borough,etcd,rheakv,imap,pekko,pekko-async,pekko-single,pekko-single-async;
-                          by default the first six, as far as they can do one of the works
-        --work LIST       each is put, get, mixed, cas, turn or transfer, followed by
+        --systems LIST    of borough,etcd,rheakv,imap,pekko,pekko-async,dbos,pekko-single,pekko-single-async,
+                          dbos-single; by default the first seven, as far as they can do one of the works
+        --work LIST       each is put, get, mixed, cas, turn, transfer, cart, count, pay or workflow, followed by
                             /64 for so many in flight, or /2000/s for arrivals at a fixed rate; and optionally
                             @1000 for so many partitions or actors instead of one,
                             +slow for a follower of Borough that is stopped half of the time,
@@ -57,6 +58,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
                           unless a work says otherwise. By default the heaviest puts and turns of --work, and with
                           --warmup none
         --keys COUNT      how many entries there are; 100000 by default
+        --counters WORD   stored, the default, writes every counter of a work count before the warm-up; new does not
         --shards COUNT    of every cluster of Borough; its default of 3 by default
         --borough FOLDER  a distribution or built checkout for the system "borough"; Maven's jars by default
         --before FOLDER   another one, measured as the system "before"
@@ -73,8 +75,8 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
   private static final String BEFORE = "before";
   private static final Set<String> FLAGS = Set.of("--systems", "--work", "--rounds", "--seconds", "--warmup", "--keys",
       "--shards", "--borough", "--before", "--add", "--jvm", "--data", "--etcd", "--postgres", "--json",
-      "--max-warmup", "--cold", "--round-trip");
-  private static final String SYSTEMS = "borough,etcd,rheakv,imap,pekko,pekko-async";
+      "--max-warmup", "--cold", "--round-trip", "--counters");
+  private static final String SYSTEMS = "borough,etcd,rheakv,imap,pekko,pekko-async,dbos";
   private static final String WORKS = "put/1,put/64,put/512,put/512@1000,get/1,get/64,get/512,mixed/64,"
       + "turn/1000/s@1000,turn/512@1000:1x60,turn/64:1x60,transfer/512@1000:1x60";
   private static final int COLD_SECONDS = 100;
@@ -108,9 +110,9 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
 
     // A default that nothing matches is left out; what the user has named must be measured.
     List<Contender> systems = offered.stream()
-        .filter(system -> asked.stream().anyMatch(system.setup()::supports)).toList();
+        .filter(system -> asked.stream().anyMatch(system::supports)).toList();
     List<Row> rows = asked.stream()
-        .filter(row -> offered.stream().anyMatch(system -> system.setup().supports(row))).toList();
+        .filter(row -> offered.stream().anyMatch(system -> system.supports(row))).toList();
     for (Contender system : offered) {
       if (!systems.contains(system) && (flags.containsKey("--systems") || !split(SYSTEMS).contains(system.name()))) {
         throw new IllegalArgumentException(system.name() + " can do none of the works");
@@ -127,7 +129,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
       }
     }
     return new Settings(systems, rows, coldRows(flags, rows, systems), rounds, seconds, warmUp(flags),
-        number(flags, "--keys", "100000", Integer::valueOf, 1),
+        number(flags, "--keys", "100000", Integer::valueOf, 1), storedCounters(flags),
         number(flags, "--round-trip", "0", Double::valueOf, 0),
         Path.of(flags.getOrDefault("--data", "target")),
         flags.getOrDefault("--etcd", "etcd"),
@@ -137,16 +139,34 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
 
   /** Returns the systems that can be measured with a row. */
   List<Contender> systemsOf(Row row) {
-    return systems.stream().filter(system -> system.setup().supports(row)).toList();
+    return systems.stream().filter(system -> system.supports(row)).toList();
   }
 
   List<Setup> setups() {
     return systems.stream().map(Contender::setup).distinct().toList();
   }
 
-  boolean hasTransfers() {
-    return Stream.concat(rows.stream(), coldRows.stream())
-        .anyMatch(row -> row.work().operation() == Operation.TRANSFER);
+  /** Returns whether a row has an operation. */
+  boolean has(Operation operation) {
+    return Stream.concat(rows.stream(), coldRows.stream()).anyMatch(row -> row.work().operation() == operation);
+  }
+
+  /** Returns the works whose carts or counters a setup writes before its warm-up: of each kind, that with the most. */
+  List<Work> preparedBy(Setup setup) {
+    return Stream.of(Operation.CART, Operation.COUNT).filter(operation -> operation == Operation.CART || storedCounters)
+        .flatMap(operation -> rows.stream()
+            .filter(row -> systemsOf(row).stream().anyMatch(system -> system.setup().equals(setup)))
+            .map(Row::work).filter(work -> work.operation() == operation)
+            .max(Comparator.comparingInt(Work::partitions)).stream())
+        .toList();
+  }
+
+  private static boolean storedCounters(Map<String, String> flags) {
+    String word = flags.getOrDefault("--counters", "stored");
+    if (!word.equals("stored") && !word.equals("new")) {
+      throw new IllegalArgumentException("--counters: " + word + " is neither stored nor new");
+    }
+    return word.equals("stored");
   }
 
   private static WarmUp.Limit warmUp(Map<String, String> flags) {
@@ -170,7 +190,7 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
       if (!COLD_OPERATIONS.contains(row.work().operation()) || row.slowFollower()) {
         throw new IllegalArgumentException("--cold: " + row.name() + " is none of plain puts, turns and transfers");
       }
-      if (systems.stream().noneMatch(system -> system.setup().supports(row))) {
+      if (systems.stream().noneMatch(system -> system.supports(row))) {
         throw new IllegalArgumentException("--cold: none of the systems can do " + row.name());
       }
     }
@@ -198,6 +218,8 @@ record Settings(List<Contender> systems, List<Row> rows, List<Row> coldRows, int
     know(known, new Setup("imap", Kind.IMAP, null, jvm));
     know(known, new Setup("pekko", Kind.PEKKO, null, jvm));
     know(known, new Setup("pekko-single", Kind.PEKKO_SINGLE, null, jvm));
+    know(known, new Setup("dbos", Kind.DBOS, null, jvm));
+    know(known, new Setup("dbos-single", Kind.DBOS_SINGLE, null, jvm));
     List<String> names = new ArrayList<>(split(flags.getOrDefault("--systems", SYSTEMS)));
     if (flags.containsKey("--before")) {
       know(known, new Setup(BEFORE, Kind.BOROUGH, path(flags.get("--before")), borough));

@@ -1,5 +1,6 @@
 package io.borough.examples.peers.runner;
 
+import io.borough.examples.peers.harness.Work.Operation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,10 +19,23 @@ record Setup(String name, Kind kind, Path build, List<String> flags) {
     /** With two standbys of its database. */
     PEKKO,
     /** With one copy of its database. */
-    PEKKO_SINGLE;
+    PEKKO_SINGLE,
+    /** With two standbys of its database. */
+    DBOS,
+    /** With one copy of its database. */
+    DBOS_SINGLE;
 
     boolean isPekko() {
       return this == PEKKO || this == PEKKO_SINGLE;
+    }
+
+    boolean hasDatabase() {
+      return isPekko() || this == DBOS || this == DBOS_SINGLE;
+    }
+
+    /** Returns how many standbys its database has. */
+    int standbys() {
+      return this == PEKKO || this == DBOS ? Plan.SERVERS - 1 : 0;
     }
   }
 
@@ -49,6 +63,12 @@ record Setup(String name, Kind kind, Path build, List<String> flags) {
 
   /** Returns whether it can be measured with a row. */
   boolean supports(Row row) {
-    return kind == Kind.BOROUGH || !row.slowFollower() && row.work().needsActors() == kind.isPekko();
+    boolean workflow = row.work().operation() == Operation.WORKFLOW;
+    return switch (kind) {
+      case BOROUGH -> true;
+      case ETCD, RHEAKV, IMAP -> !row.slowFollower() && !row.work().needsActors();
+      case PEKKO, PEKKO_SINGLE -> row.work().needsActors() && !workflow;
+      case DBOS, DBOS_SINGLE -> workflow;
+    };
   }
 }

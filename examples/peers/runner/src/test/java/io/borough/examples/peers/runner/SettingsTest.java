@@ -27,6 +27,32 @@ class SettingsTest {
   }
 
   @Test
+  void servicesAreComparedWithPekkoAndWorkflowsWithDbos() {
+    assertEquals(List.of("borough", "pekko"), names(parse("--work cart/64,count/64@1000000,pay/64@2")));
+    assertEquals(List.of("borough", "dbos"), names(parse("--work workflow/64")));
+    assertEquals(List.of(2, 0), parse("--systems dbos,dbos-single --work workflow/1").setups().stream()
+        .map(setup -> setup.kind().standbys()).toList());
+  }
+
+  /** An older build, measured with --before, may have neither. */
+  @Test
+  void theDefaultWorksNeedNoServicesAndNoWorkflows() {
+    assertTrue(Settings.parse().rows().stream().map(Row::work)
+        .noneMatch(work -> work.needsServices() || work.operation() == Work.Operation.WORKFLOW));
+  }
+
+  @Test
+  void theMostCartsAndCountersAreWrittenBeforeTheWarmUp() {
+    String works = "--work cart/8@5,cart/1@9,count/8@1000000,pay/8@2,workflow/1";
+    Settings settings = parse(works);
+    Setup borough = settings.setups().get(0);
+
+    assertEquals(List.of(Work.parse("cart/1@9"), Work.parse("count/8@1000000")), settings.preparedBy(borough));
+    assertEquals(List.of(), settings.preparedBy(settings.setups().get(2)));
+    assertEquals(List.of(Work.parse("cart/1@9")), parse(works + " --counters new").preparedBy(borough));
+  }
+
+  @Test
   void bothKindsOfPekkosCountersShareTheirServers() {
     assertEquals(List.of("pekko", "pekko-single"),
         parse("--systems pekko,pekko-async,pekko-single").setups().stream().map(Setup::name).toList());
@@ -93,6 +119,9 @@ class SettingsTest {
         "--cold get/1", "none of plain puts",
         "--cold put/1+slow", "none of plain puts",
         "--systems etcd --cold turn/1", "can do turn/1",
+        "--systems pekko-async --work cart/1", "pekko-async can do none",
+        "--systems pekko --work turn/1,workflow/1", "can do workflow/1",
+        "--counters old", "neither stored nor new",
         "--work transfer/8", "two accounts"));
   }
 
