@@ -307,12 +307,20 @@ public sealed interface HandlerMessages extends RecordMessage {
    *
    * @param kind of the body, as {@code BodyCodec} numbers it
    * @param typeName of a body with a codec of its own, otherwise null
+   * @param treeBytes what a body of JSON takes when it is decoded. It is not sent: the constructor counts it, whatever
+   *     it is given, because every budget on a message's way asks for it
    */
-  record PayloadParts(int kind, String typeName, Buffer body, List<PayloadHeader> headers, List<StreamRef> streams)
-      implements WireMessage {
+  record PayloadParts(int kind, String typeName, Buffer body, List<PayloadHeader> headers, List<StreamRef> streams,
+      long treeBytes) implements WireMessage {
     public PayloadParts {
       headers = List.copyOf(headers);
       streams = List.copyOf(streams);
+      boolean isJson = kind == BodyCodec.KIND_JSON_OBJECT || kind == BodyCodec.KIND_JSON_ARRAY;
+      treeBytes = isJson ? BodyCodec.treeBytes(body) : 0;
+    }
+
+    public PayloadParts(int kind, String typeName, Buffer body, List<PayloadHeader> headers, List<StreamRef> streams) {
+      this(kind, typeName, body, headers, streams, 0);
     }
 
     @Override
@@ -323,10 +331,7 @@ public sealed interface HandlerMessages extends RecordMessage {
 
     @Override
     public int heldBytes() {
-      long bytes = body.length() + (long) (headers.size() + streams.size()) * StorageMessages.ITEM_BYTES;
-      if (kind == BodyCodec.KIND_JSON_OBJECT || kind == BodyCodec.KIND_JSON_ARRAY) {
-        bytes += BodyCodec.treeBytes(body);
-      }
+      long bytes = body.length() + treeBytes + (long) (headers.size() + streams.size()) * StorageMessages.ITEM_BYTES;
       for (PayloadHeader header : headers) {
         bytes += header.name().length() + header.value().length();
       }
