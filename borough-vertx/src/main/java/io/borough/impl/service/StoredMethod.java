@@ -116,7 +116,7 @@ public record StoredMethod(String name, int required, boolean internal) {
 
   /** HTTP callers send an empty object to a method without parameters, and go on when it has gained one. */
   private boolean meansNoArguments(Object body) {
-    return required == 0 && (body instanceof JsonText text ? text.tree() : body) instanceof JsonObject object
-        && object.isEmpty();
+    return required == 0 && (body instanceof JsonText text ? text.isObject() && text.size() == 0
+        : body instanceof JsonObject object && object.isEmpty());
   }
 }
