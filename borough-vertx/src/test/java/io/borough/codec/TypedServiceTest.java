@@ -180,6 +180,10 @@ class TypedServiceTest {
     default Future<Price> free() {
       return price(new Price(new BigDecimal("0.00"), 0));
     }
+
+    default int countOf(int first, String... others) {
+      return first + others.length;
+    }
   }
 
   /** Also closes something, as actors may. */
@@ -239,6 +243,8 @@ class TypedServiceTest {
   @Test
   void defaultMethodsRunWhereTheyAreCalled() {
     assertThat(await(service(Ledger.class, new LedgerActor()).free()).euros()).isEqualTo("0.00");
+    assertThat(service(Ledger.class, new LedgerActor()).countOf(1, "a", "b")).isEqualTo(3);
+    assertThat(service(Ledger.class, new LedgerActor()).countOf(5)).isEqualTo(5);
   }
 
   /** Map.of has another order in each process, and a request that is sent again must have the same bytes. */

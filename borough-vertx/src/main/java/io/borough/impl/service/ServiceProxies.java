@@ -8,10 +8,14 @@ import io.borough.error.HandlerException;
 import io.borough.error.RejectedException;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
+import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -21,6 +25,14 @@ public final class ServiceProxies {
   public interface Sender {
     Future<Payload> request(String partition, Payload request, RequestOptions options);
   }
+
+  /** The default methods of each interface, each with a receiver and an array as parameters. Finding one is slow. */
+  private static final ClassValue<Map<Method, MethodHandle>> DEFAULTS = new ClassValue<>() {
+    @Override
+    protected Map<Method, MethodHandle> computeValue(Class<?> type) {
+      return new ConcurrentHashMap<>(2);
+    }
+  };
 
   private ServiceProxies() {}
 
@@ -58,8 +70,15 @@ public final class ServiceProxies {
   /** Calls a default method also of an interface that is not public, which {@link InvocationHandler} refuses. */
   private static Object callDefault(Object proxy, Method method, Object[] arguments) throws Throwable {
     Class<?> declaring = method.getDeclaringClass();
-    return MethodHandles.privateLookupIn(declaring, MethodHandles.lookup()).unreflectSpecial(method, declaring)
-        .bindTo(proxy).invokeWithArguments(arguments == null ? new Object[0] : arguments);
+    MethodHandle handle = DEFAULTS.get(declaring).get(method);
+    if (handle == null) {
+      handle = MethodHandles.privateLookupIn(declaring, MethodHandles.lookup()).unreflectSpecial(method, declaring)
+          .asFixedArity().asSpreader(Object[].class, method.getParameterCount())
+          .asType(MethodType.methodType(Object.class, Object.class, Object[].class));
+      DEFAULTS.get(declaring).put(method, handle);
+    }
+    Object[] all = arguments == null ? new Object[0] : arguments;
+    return (Object) handle.invokeExact(proxy, all);
   }
 
   /** Sends a call, and does not wait for it. Nobody may change the options afterwards. */
