@@ -5,8 +5,10 @@ import io.borough.codec.StateCodecs;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.codec.KeptValue;
 import io.borough.impl.service.ServiceCallContext;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Function;
 
 /**
  * What a {@link Value} and a {@link Table} have in common: finds the call that uses them, and names them in failures.
@@ -48,13 +50,56 @@ record Declaration(PartitionActor actor, String description, Buffer key, ReadTur
     throw new IllegalStateException(description + " is read in a turn that no node has made");
   }
 
+  /** Returns what {@link #decode} would, from the kept form of a value's bytes; or null when they must be decoded. */
+  <T> T build(Codec<T> codec, Buffer stored) {
+    KeptValue.Source<T> source = sourceOf(codec);
+    if (source == null || !(reading() instanceof KeptValue.Holder holder)) {
+      return null;
+    }
+    KeptValue kept = holder.kept(key);
+    if (kept == null || !source.owns(kept)) {
+      kept = source.parse(stored);
+      if (kept == null) {
+        return null;
+      }
+      holder.keep(key, stored, kept);
+    }
+    T built = source.build(kept);
+    if (built != null) {
+      noteDecoding(key, codec, stored);
+    }
+    return built;
+  }
+
+  /** Writes a value, and keeps the form in which its codec has read it back. */
+  <T> void set(Codec<T> codec, T value) {
+    Turn turn = writing();
+    KeptValue.Source<T> source = sourceOf(codec);
+    KeptValue[] parsed = new KeptValue[1];
+    Buffer bytes = source == null ? encode(codec, value, "value")
+        : encodeBy(each -> source.encode(each, kept -> parsed[0] = kept), value, "value");
+    turn.put(key, bytes);
+    if (parsed[0] != null && turn instanceof KeptValue.Holder holder) {
+      holder.keep(key, bytes, parsed[0]);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // a codec keeps the values that it decodes
+  private static <T> KeptValue.Source<T> sourceOf(Codec<T> codec) {
+    return codec instanceof KeptValue.Source<?> source ? (KeptValue.Source<T>) source : null;
+  }
+
   /** Encodes a key or a value; the role says which. */
   <T> Buffer encode(Codec<T> codec, T object, String role) {
+    return encodeBy(codec::encode, object, role);
+  }
+
+  private <T> Buffer encodeBy(Function<T, Buffer> encoder, T object, String role) {
     if (object == null) {
       throw invalid(description + " takes no null as a " + role, null);
     }
     try {
-      return codec.encode(object);
+      return encoder.apply(object);
     } catch (RuntimeException e) { // also anything that a user's codec throws
       throw invalid(description + " cannot encode a " + role + ": " + Failures.messageOf(e), e);
     }

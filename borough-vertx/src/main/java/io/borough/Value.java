@@ -39,7 +39,7 @@ public final class Value<T> {
   }
 
   /**
-   * Returns the value, with the turn's own writes. Each call decodes a new object, so that changing the object changes
+   * Returns the value, with the turn's own writes. Each call returns a new object, so that changing the object changes
    * nothing until it is {@link #set}.
    *
    * @return the stored value; the initial one, which may be null, when none is stored
@@ -48,6 +48,10 @@ public final class Value<T> {
    */
   public T get() {
     Buffer stored = declared.loaded();
+    T built = stored == null ? null : declared.build(codec, stored);
+    if (built != null) {
+      return built;
+    }
     Buffer bytes = stored != null ? stored : initial;
     return bytes == null ? null : declared.decode(codec, bytes.copy());
   }
@@ -59,7 +63,7 @@ public final class Value<T> {
    * @throws io.borough.error.RejectedException as {@link Turn#put(Buffer, Buffer)} does
    */
   public void set(T value) {
-    declared.writing().put(declared.key(), declared.encode(codec, value, "value"));
+    declared.set(codec, value);
   }
 
   /**

@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import io.borough.impl.codec.DecimalsAsText;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.OptionalTypes;
+import io.borough.impl.codec.PartsReader;
 import io.borough.impl.codec.StrictScalars;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -51,6 +52,7 @@ final class JacksonObjects {
   private static final LRUMap<Usage, JsonSerializer<Object>> SERIALIZERS = new LRUMap<>(64, 2_000);
 
   private static final LRUMap<Type, Readers> READERS = new LRUMap<>(64, 2_000);
+  private static final LRUMap<Type, PartsReader> PARTS = new LRUMap<>(64, 2_000);
   private static final LRUMap<Type, Writers> WRITERS = new LRUMap<>(64, 2_000);
 
   /** The readers of a type. They are kept, because making one copies the mapper's settings several times. */
@@ -169,6 +171,17 @@ final class JacksonObjects {
   /** Reads a stored value, with the few checks of {@link StrictScalars#forStored}. */
   static <T> T fromStored(Buffer text, Type type) {
     return decode(Readers.of(type).stored, text);
+  }
+
+  /** Returns what reads stored values in two steps, with the results of {@link #fromStored}. */
+  static PartsReader partsReader(Type type) {
+    PartsReader known = PARTS.get(type);
+    if (known == null || !known.reads(type, JsonMappers.current())) {
+      Readers readers = Readers.of(type);
+      known = new PartsReader(readers.mapper, readers.stored, type);
+      PARTS.put(type, known);
+    }
+    return known;
   }
 
   /** Reads the text of one JSON value. */

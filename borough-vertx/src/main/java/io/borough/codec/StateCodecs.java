@@ -4,7 +4,6 @@ import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /**
  * The JSON codecs of declared state, which refuse at once what they could write and never read. For actors'
@@ -45,7 +44,7 @@ public final class StateCodecs {
    */
   public static <T> Codec<T> of(Class<T> type) {
     CHECKED.get(type);
-    return json(type, JacksonObjects::toStored);
+    return new StateJson<>(type, JacksonObjects::toStored);
   }
 
   /**
@@ -105,7 +104,7 @@ public final class StateCodecs {
   /** Returns a codec that writes values as their declared type, which decides on the type ids of elements. */
   static <T> Codec<T> generic(Class<?> reference, Type type) {
     GENERIC.get(reference).computeIfAbsent(type, StateCodecs::check);
-    return json(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)));
+    return new StateJson<>(type, value -> Buffer.buffer(JacksonObjects.toSent(value, type, false)));
   }
 
   private static boolean check(Type type) {
@@ -114,17 +113,5 @@ public final class StateCodecs {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(type.getTypeName() + " cannot be read from JSON: " + e.getMessage(), e);
     }
-  }
-
-  private static <T> Codec<T> json(Type type, Function<T, Buffer> write) {
-    ReadBack readBack = ReadBack.of(type);
-    return Codecs.json(type, value -> {
-      Buffer text = write.apply(value);
-      if (text.length() == 4 && text.toString().equals("null")) {
-        throw new IllegalArgumentException("JSON null has no value");
-      }
-      readBack.require(value, text.length(), () -> JacksonObjects.fromStored(text, type));
-      return text;
-    }, text -> JacksonObjects.fromStored(text, type));
   }
 }

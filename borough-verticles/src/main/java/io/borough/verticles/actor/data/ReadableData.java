@@ -22,6 +22,7 @@ import io.borough.impl.client.partition.Overlay;
 import io.borough.impl.client.scan.FailedScan;
 import io.borough.impl.client.scan.ScanIterator;
 import io.borough.impl.client.scan.ScanList;
+import io.borough.impl.codec.KeptValue;
 import io.borough.impl.intercept.CallTarget;
 import io.borough.impl.intercept.ServedCall;
 import io.borough.impl.message.HandlerMessages.HandlerRequest;
@@ -58,7 +59,8 @@ import java.util.stream.LongStream;
  *
  * <p>Thread: the actor's context.
  */
-public class ReadableData extends ReceivedCall implements TurnCalls.Source, ActorCalls.LoadedValues, ContextOfCall {
+public class ReadableData extends ReceivedCall
+    implements TurnCalls.Source, ActorCalls.LoadedValues, KeptValue.Holder, ContextOfCall {
   /** The most turns that wait for one another. */
   static final int MAX_CALL_DEPTH = 32;
 
@@ -309,6 +311,18 @@ public class ReadableData extends ReceivedCall implements TurnCalls.Source, Acto
       throw new IllegalStateException("the actor of partition " + partition.name() + " has not declared " + key);
     }
     return cache.declared(key);
+  }
+
+  @Override
+  public KeptValue kept(Buffer key) {
+    return cache.kept(key);
+  }
+
+  @Override
+  public void keep(Buffer key, Buffer bytes, KeptValue parsed) {
+    if (!hasEnded()) { // the weight of an idle actor must not change
+      cache.keep(key, bytes, parsed);
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.borough.KeyRange;
 import io.borough.ReadTurn;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.codec.KeptValue;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.actor.memory.ActorWeight;
@@ -43,6 +44,7 @@ public final class ValueCache {
   private final ActorWeight weight; // null for none
   private Map<Buffer, Buffer> cached = Collections.emptyMap(); // null for an absent key
   private Map<Buffer, Buffer> declared = Map.of(); // likewise; none of these keys is cached
+  private Map<Buffer, KeptValue> kept = Collections.emptyMap(); // the parsed forms of declared values
   private long bytes;
   private long writes; // so far
   private boolean open;
@@ -95,6 +97,7 @@ public final class ValueCache {
 
   private synchronized void setDeclared(List<Buffer> keys, List<Buffer> stored) {
     declared = new HashMap<>();
+    kept = Collections.emptyMap();
     for (int i = 0; i < keys.size(); i++) {
       evict(keys.get(i));
       declared.put(keys.get(i), stored.get(i));
@@ -106,8 +109,23 @@ public final class ValueCache {
 
   private void putDeclared(Buffer key, Buffer value) {
     Buffer former = declared.put(key, value);
+    KeptValue outdated = kept.isEmpty() ? null : kept.remove(key);
     if (weight != null) {
-      weight.addValueBytes(weightOf(value) - weightOf(former));
+      weight.addValueBytes(weightOf(value) - weightOf(former) - (outdated == null ? 0 : outdated.heldBytes()));
+    }
+  }
+
+  /** Returns the parsed form of a declared value's present bytes, or null. */
+  synchronized KeptValue kept(Buffer key) {
+    return kept.get(key);
+  }
+
+  /** Keeps the parsed form of a declared value, unless the value has other bytes by now. It counts as state. */
+  synchronized void keep(Buffer key, Buffer value, KeptValue parsed) {
+    if (weight != null && value.equals(declared.get(key))) {
+      kept = kept instanceof HashMap<Buffer, KeptValue> ? kept : new HashMap<>(2);
+      KeptValue former = kept.put(key, parsed);
+      weight.addValueBytes(parsed.heldBytes() - (former == null ? 0 : former.heldBytes()));
     }
   }
 
