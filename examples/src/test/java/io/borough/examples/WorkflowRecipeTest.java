@@ -18,6 +18,7 @@ import io.borough.workflows.Workflow;
 import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.borough.workflows.WorkflowState;
+import io.borough.workflows.Workflows;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -122,10 +123,11 @@ class WorkflowRecipeTest {
     party.start(new Plan("barn", "busy")).await();
     party.watch().onSuccess(statuses -> statuses.handler(status -> show.accept(status.state())));
     party.confirm(40).await();
+    String summary = Workflows.result(borough, Party.class, "party/17").await();
     // end
 
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> seen.contains(WorkflowState.SUCCEEDED));
-    assertThat(party.status().await().result()).isEqualTo("40 guests in the barn");
+    assertThat(summary).isEqualTo("40 guests in the barn").isEqualTo(party.status().await().result());
     assertThat(BOOKED.values()).containsExactlyInAnyOrder("barn", "jukebox");
   }
 

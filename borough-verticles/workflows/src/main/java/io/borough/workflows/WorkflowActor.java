@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import io.borough.Answer;
 import io.borough.KeyRange;
+import io.borough.Payload;
 import io.borough.ReadTurn;
 import io.borough.ScanOptions;
 import io.borough.ServiceActor;
@@ -95,6 +96,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   private final Table<String, Buffer> steps;
   private final Map<Signal<?>, Table<String, ?>> signals = new HashMap<>();
   private final Subscribers<WorkflowStatus<R>> watchers = new Subscribers<>(WATCHER_BYTES);
+  private final Subscribers<WorkflowStatus<R>> awaiters = new Subscribers<>(WATCHER_BYTES); // of the end alone
 
   // Null without a run. A turn that changes it also writes, so the actor is evicted if that turn has no effect.
   private transient Run<I, R> run;
@@ -261,13 +263,19 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   public Future<ReadStream<WorkflowStatus<R>>> watch() {
     return refusing(() -> {
       WorkflowStatus<R> status = currentStatus();
-      Subscribers<WorkflowStatus<R>> group = status.state().hasEnded() ? new Subscribers<>(WATCHER_BYTES) : watchers;
+      Subscribers<WorkflowStatus<R>> group =
+          status.state().hasEnded() ? new Subscribers<>(WATCHER_BYTES) : awaitsResult() ? awaiters : watchers;
       ReadStream<WorkflowStatus<R>> stream = group.add(List.of(status), Integer.MAX_VALUE);
-      if (group != watchers) {
+      if (status.state().hasEnded()) {
         group.end();
       }
       return stream;
     });
+  }
+
+  private boolean awaitsResult() {
+    Payload request = state().payload();
+    return request != null && request.headers().contains(AwaitedResult.HEADER);
   }
 
   private WorkflowStatus<R> currentStatus() {
@@ -410,7 +418,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       throw BoroughException.unwrap(e) instanceof HandlerException refusal
           ? new IllegalStateException("advanced() cannot refuse an event", refusal) : e;
     }
-    if (watchers.count() > 0) {
+    if (watchers.count() > 0 || awaiters.count() > 0 && status.state().hasEnded()) {
       turn.onCommit(revision -> publish(status));
     }
     return null;
@@ -459,6 +467,8 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     watchers.publish(status);
     if (status.state().hasEnded()) {
       watchers.end();
+      awaiters.publish(status);
+      awaiters.end();
     }
   }
 }

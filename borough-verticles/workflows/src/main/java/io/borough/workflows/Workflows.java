@@ -6,6 +6,7 @@ import io.borough.Payload;
 import io.borough.ViewFunction;
 import io.borough.ViewRow;
 import io.borough.codec.Codec;
+import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -20,9 +21,49 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** Checks changed code against runs, settles their steps, and finds them by their state. Thread: any. */
+/** Awaits runs, checks changed code against them, settles their steps, and finds them by their state. Thread: any. */
 public final class Workflows {
   private Workflows() {}
+
+  /**
+   * Awaits the result of a run that has been started.
+   *
+   * <pre>{@code
+   * Future<Receipt> receipt = Workflows.result(borough, Checkout.class, "checkout/17");
+   * }</pre>
+   *
+   * <p>The wait has no deadline. It outlasts fail-overs, outages and a {@link WorkflowState#BLOCKED blocked} run. It
+   * holds one stream of {@link Workflow#watch} until the run ends, which carries only the first status and the last.
+   * When the calling verticle is undeployed, the wait is dropped and the future never completes.
+   *
+   * @param borough a started node or client
+   * @param workflow the interface that is deployed for the partition
+   * @param partition the run's partition
+   * @param <R> the result
+   * @return completes on the caller's context with what the workflow's method has returned. A failed or cancelled run
+   *     fails it, once it is undone, with a {@link io.borough.error.HandlerException} of its {@link
+   *     WorkflowStatus#failure}: a refusal, 409 {@code CANCELLED} or 504 {@code DEADLINE_PASSED}. It fails with 404
+   *     {@code NO_RUN} when the run was not started or has been cleared, and otherwise as a {@link
+   *     io.borough.Subscription} does
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the interface cannot be a service
+   */
+  public static <R> Future<R> result(Borough borough, Class<? extends Workflow<?, R>> workflow, String partition) {
+    return result(borough,
+        borough.service(workflow, partition, new RequestOptions().addHeader(AwaitedResult.HEADER, "true")));
+  }
+
+  /**
+   * Awaits a result through a service that the caller has, as with a principal in its options. The stream carries every
+   * status; otherwise as {@link #result(Borough, Class, String)}.
+   *
+   * @param borough a started node or client
+   * @param run the service of the run's partition
+   * @param <R> the result
+   * @return the result
+   */
+  public static <R> Future<R> result(Borough borough, Workflow<?, R> run) {
+    return AwaitedResult.of(Objects.requireNonNull(borough, "borough"), Objects.requireNonNull(run, "run"));
+  }
 
   /**
    * Replays all open runs of a cluster with this process's code, and writes nothing. Call it from a client with the new
