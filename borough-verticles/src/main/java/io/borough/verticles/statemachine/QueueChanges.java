@@ -1,5 +1,6 @@
 package io.borough.verticles.statemachine;
 
+import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import java.util.List;
@@ -8,7 +9,8 @@ import java.util.Map;
 /**
  * What one entry has done to the queues of tasks.
  *
- * @param added the first new position of each queue that has grown
+ * @param started the first tasks that the entry has started and has not changed again, in the order of their positions
+ * @param added the first position of each queue that has grown by other tasks
  * @param removed the tasks without a stored outcome that the entry has ended, cancelled, dropped or replaced
  */
-public record QueueChanges(Map<String, TaskPosition> added, List<StoredTask> removed) {}
+public record QueueChanges(List<DueTask> started, Map<String, TaskPosition> added, List<StoredTask> removed) {}

@@ -12,6 +12,7 @@ import io.borough.impl.command.TaskChange.NoteFailure;
 import io.borough.impl.command.TaskChange.Start;
 import io.borough.impl.command.TaskChange.StoreOutcome;
 import io.borough.impl.command.TaskCondition;
+import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.DueTasks;
 import io.borough.impl.message.TaskMessages.DueTasksRequest;
 import io.borough.impl.message.TaskMessages.FindTask;
@@ -21,6 +22,7 @@ import io.borough.testing.UnitTest;
 import io.borough.verticles.attempt.TaskOutcome;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.entry.CommandResult.Status;
+import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.TaskTotals;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -173,6 +175,24 @@ class TaskStoreTest extends OpenStore {
       }));
       assertThat(found).as(record).isNotNull();
     }
+  }
+
+  /** The leader begins a reported task without a read, and reads a queue only from its reported position on. */
+  @Test
+  void anEntryReportsItsRemainingNewTasksUpToABoundAndThePositionOfTheOthers() {
+    List<QueueChanges> reports = new ArrayList<>();
+    store.onTasks(reports::add);
+
+    apply(1, Command.of("gone", new Start("k", "n", Buffer.buffer("x"))), Command.of("gone", new Cancel("k")), START,
+        Command.of("large", new Start("k", "n", Buffer.buffer(new byte[128 << 10]))),
+        Command.of("last", new Start("k", "n", Buffer.buffer())));
+
+    List<DueTask> stored =
+        TaskQueries.due(store, new DueTasksRequest(SHARD, "n", TaskPosition.FIRST, Long.MAX_VALUE, 9)).tasks();
+    assertThat(stored).map(due -> due.task().partition()).containsExactly("p", "large", "last");
+    assertThat(reports).hasSize(1);
+    assertThat(reports.get(0).started()).containsExactly(stored.get(0));
+    assertThat(reports.get(0).added()).isEqualTo(Map.of("n", stored.get(1).task().position()));
   }
 
   /** The inputs are empty, so only the names can end the page. */

@@ -59,6 +59,11 @@ final class QueueCursor {
     return first.equals(TaskPosition.FIRST) ? 0 : Math.max(0, Math.min(longestWaitMs, led.tasksMs() - first.atMs()));
   }
 
+  /** Returns whether a new task may begin now, and comes before all that the cursor has not passed. */
+  boolean isNext(TaskPosition position) {
+    return !reading && !next.min(position).equals(next) && position.atMs() <= led.tasksMs() && led.mayBegin();
+  }
+
   /** Returns whether a page should be read now. */
   boolean isDue() {
     return !reading && !next.equals(TaskPosition.END) && led.mayBegin()

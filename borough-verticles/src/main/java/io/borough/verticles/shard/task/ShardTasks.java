@@ -2,6 +2,7 @@ package io.borough.verticles.shard.task;
 
 import io.borough.TaskInfo;
 import io.borough.impl.message.TaskMessages;
+import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
 import io.borough.impl.topology.Arc;
@@ -52,9 +53,10 @@ final class ShardTasks implements TermDriver.Work {
   /** Runs on the store's thread. Only the removal of a task that blocks is worth a hand-over. */
   private void changed(QueueChanges changes, Executor eventLoop) {
     List<StoredTask> removed = changes.removed().stream().filter(task -> functions.blocks().test(task.name())).toList();
-    if (!removed.isEmpty() || !changes.added().isEmpty()) {
+    if (!removed.isEmpty() || !changes.started().isEmpty() || !changes.added().isEmpty()) {
       eventLoop.execute(() -> {
         removed.forEach(task -> attemptsOf(task.name()).removed(task));
+        changes.started().forEach(this::started);
         changes.added().forEach(this::added);
       });
     }
@@ -87,6 +89,13 @@ final class ShardTasks implements TermDriver.Work {
         .filter(Objects::nonNull).forEach(TaskAttempts::poll);
     if (!totals.isEmpty() || !names.isEmpty()) { // a shard that has had no task is not read
       outcomes.poll();
+    }
+  }
+
+  private void started(DueTask task) {
+    TaskAttempts attempts = attemptsOf(task.task().name());
+    if (attempts != null) {
+      attempts.started(task);
     }
   }
 

@@ -11,6 +11,7 @@ import io.borough.impl.command.TaskChange;
 import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.impl.probe.Probes;
 import io.borough.options.TaskOptions;
 import io.borough.verticles.attempt.TaskAttempt;
 import io.borough.verticles.attempt.TaskOutcome;
@@ -76,6 +77,23 @@ final class TaskAttempts implements TaskSlots.Taker {
   void proceed() {
     if (cursor.isDue()) {
       slots.await(this);
+    }
+  }
+
+  /**
+   * Begins the attempt of a new task without a read, unless the task has to wait for a slot or for earlier tasks. A
+   * read may have found the task already, but its attempt is still open then: it ends by a later entry.
+   */
+  void started(DueTask due) {
+    if (isRunning(due.task())) {
+      return;
+    }
+    if (cursor.isNext(due.task().position()) && slots.beginUnoffered()) {
+      Probes.reached("a new task begins without a read");
+      attempt(due);
+    } else {
+      cursor.include(due.task().position());
+      proceed();
     }
   }
 

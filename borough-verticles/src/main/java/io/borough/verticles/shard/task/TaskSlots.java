@@ -158,6 +158,15 @@ final class TaskSlots {
     return true;
   }
 
+  /**
+   * Does as {@link #begin} for a queue without an offer. It gets only a slot that no other queue has or waits for, and
+   * none under a limit for the cluster.
+   */
+  boolean beginUnoffered() {
+    return waiting.isEmpty() && restraint() == Restraint.NONE && limits.rate() == 0 && limits.running() == 0
+        && running + offered < size && begin();
+  }
+
   /** Ends an offer, after its queue has begun what attempts it could. */
   void giveBack(int slots) {
     offered -= slots;

@@ -4,8 +4,10 @@ import static io.borough.impl.invariant.Invariants.broken;
 
 import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
+import io.borough.impl.message.TaskMessages.DueTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskPosition;
+import io.borough.impl.probe.Probes;
 import io.borough.verticles.entry.CommandResult;
 import io.borough.verticles.statemachine.QueueChanges;
 import io.borough.verticles.statemachine.TaskTotals;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +31,8 @@ import org.rocksdb.RocksDBException;
  * it. One thread.
  */
 final class TaskApplier {
+  private static final int MAX_STARTED_BYTES = 128 << 10; // of the new tasks that an entry reports with their inputs
+
   private final RocksDB db;
   private final RawWriteBatch batch;
   private final long timersMs;
@@ -36,6 +41,8 @@ final class TaskApplier {
   private final Set<String> counted = new HashSet<>(); // the queues whose totals have changed
   private final Map<String, TaskPosition> added = new HashMap<>();
   private final List<StoredTask> removed = new ArrayList<>();
+  private final Map<TaskPosition, DueTask> started = new LinkedHashMap<>();
+  private long startedBytes; // also of those beyond the bound
   private byte[] prefix; // of the current command
   private long revision;
   private int place; // of the command's next numbered change
@@ -86,8 +93,13 @@ final class TaskApplier {
     StoredTask task = find(key);
     if (change instanceof TaskChange.Start start) {
       TaskPosition position = nextPosition(0);
-      replace(key, task, new StoredTask(KeyLayout.partition(prefix), start.key(), start.name(), position.number(),
-          timersMs, false, 0, null, position, start.cause()));
+      StoredTask next = new StoredTask(KeyLayout.partition(prefix), start.key(), start.name(), position.number(),
+          timersMs, false, 0, null, position, start.cause());
+      startedBytes += next.heapBytes() + start.input().length();
+      if (startedBytes <= Probes.limit("the bytes of an entry's reported tasks", MAX_STARTED_BYTES, 1_000)) {
+        started.put(position, new DueTask(next, start.input()));
+      }
+      replace(key, task, next);
       write(TaskLayout.content(key), TaskLayout.contentValue(revision, start.input()), task == null);
     } else if (task != null) {
       change(key, task, change);
@@ -144,6 +156,7 @@ final class TaskApplier {
     if (former != null) {
       records.set(TaskLayout.pointer(former.queue(), former.position()), null);
       addToTotals(former, -1);
+      started.remove(former.position());
       if (!former.ended() && (next == null || next.started() != former.started())) {
         removed.add(former);
       }
@@ -151,7 +164,9 @@ final class TaskApplier {
     if (next != null) {
       records.add(TaskLayout.pointer(next.queue(), next.position()), key);
       addToTotals(next, 1);
-      added.merge(next.queue(), next.position(), TaskPosition::min);
+      if (!started.containsKey(next.position())) {
+        added.merge(next.queue(), next.position(), TaskPosition::min);
+      }
     } else {
       records.set(TaskLayout.content(key), null);
     }
@@ -204,7 +219,7 @@ final class TaskApplier {
   }
 
   QueueChanges changes() {
-    return new QueueChanges(added, removed);
+    return new QueueChanges(List.copyOf(started.values()), added, removed);
   }
 
   /** Returns whether a task is started anew, ends, or fails once more. Nothing else replaces a task. */

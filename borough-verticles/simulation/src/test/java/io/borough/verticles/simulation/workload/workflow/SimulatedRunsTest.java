@@ -124,8 +124,8 @@ class SimulatedRunsTest {
     assertThat(run.micros).isLessThan(5_000);
     assertThat(run.frames).isLessThanOrEqualTo(9);
 
-    assertThat(run.handOvers).isLessThanOrEqualTo(99);
-    assertThat(run.reads).isLessThanOrEqualTo(65);
+    assertThat(run.handOvers).isLessThanOrEqualTo(87);
+    assertThat(run.reads).isLessThanOrEqualTo(56);
   }
 
   private Cost costOfRun(int number) {
