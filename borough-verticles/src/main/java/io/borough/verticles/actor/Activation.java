@@ -58,6 +58,7 @@ final class Activation {
   private Set<OutboundStream> streams = Collections.emptySet(); // open ones; most actors never need a set
   private volatile Context inherited; // has the locals with which the calls begin; null for none
   private int calls; // counted until they exceed the loading ones
+  private long lastRevision; // of the last write of its turns; 0 before the first, and while a write is pending
   private ActorEnd end; // null while the actor may be called
 
   /**
@@ -99,6 +100,14 @@ final class Activation {
         && Contexts.localOfType(activation, ReadableData.class) == null) {
       inherited = activation;
     }
+  }
+
+  long lastRevision() {
+    return lastRevision;
+  }
+
+  void setLastRevision(long revision) {
+    lastRevision = revision;
   }
 
   boolean isOf(PartitionActor other) {

@@ -195,8 +195,16 @@ final class ActorTurns {
 
   private TriggeredTurn turnOf(ActorCall call, Trigger trigger) {
     return trigger instanceof TimerBatch.Item timer ? new TimerTurn(call, timer, data)
-        : trigger instanceof EndedTask task ? new TaskTurn(call, task.inbound())
+        : trigger instanceof EndedTask task ? new TaskTurn(call, task.inbound(), this::lastRevision)
         : new MessageTurn(call, (MessageBatch.Item) trigger, shared.options());
+  }
+
+  /**
+   * Returns the revision of the partition's last write, or 0 if that is unknown. This holds once a turn is in the
+   * pipeline, because an actor that has missed a direct write or a term has ended then.
+   */
+  private long lastRevision() {
+    return hasActor() ? active.lastRevision() : 0;
   }
 
   private Future<Void> runTrigger(ActorCall call, TriggeredTurn turn) {
@@ -400,10 +408,17 @@ final class ActorTurns {
     call.observer().committing(write);
     long number = pipeline.proposed(write, nextMs, nextMs != 0 && queue.peekExclusive() != null);
     data.proposed(write);
+    Activation writer = active;
+    if (writer != null) {
+      writer.setLastRevision(0);
+    }
     write.onComplete(applied -> {
       pipeline.writeEnded(open, number, applied);
       if (applied.succeeded()) {
         data.applied(applied.result().revision());
+        if (writer != null && number == pipeline.writesSent()) {
+          writer.setLastRevision(applied.result().revision());
+        }
       } else {
         judge(workOf(call), Outcome.WRITE_FAILED, true);
       }

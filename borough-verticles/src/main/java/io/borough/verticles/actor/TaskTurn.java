@@ -12,11 +12,13 @@ import io.borough.error.Failures;
 import io.borough.impl.client.request.StoredTimer;
 import io.borough.impl.command.Cause;
 import io.borough.impl.command.Command;
+import io.borough.impl.command.TaskChange;
 import io.borough.impl.command.TaskCondition;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.TaskMessages.EndTask;
 import io.borough.impl.message.TaskMessages.StoredTask;
 import io.borough.impl.message.TaskMessages.TaskTurnEnded;
+import io.borough.impl.probe.Probes;
 import io.borough.impl.topology.NamePattern;
 import io.borough.impl.transport.Inbound;
 import io.borough.verticles.actor.data.PartitionData;
@@ -27,6 +29,7 @@ import io.borough.verticles.actor.queue.TurnRequest;
 import io.borough.verticles.attempt.TaskOutcome;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.LongSupplier;
 
 /**
  * The turn of a task's outcome. Its write removes the task, and has as its condition that the task is the one that has
@@ -40,6 +43,7 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   private final ActorCall call;
   private final Inbound<EndTask> inbound;
   private final StoredTask task;
+  private final LongSupplier lastRevision;
   private Buffer outcome; // null when the task has changed since it was read
   private TaskResult result; // null until the actor is called
   private TurnData turn; // likewise
@@ -48,8 +52,14 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
   private Payload callback; // the request that the outcome makes; null for none
   private Command changes; // null before the actor has succeeded
 
-  TaskTurn(ActorCall call, Inbound<EndTask> inbound) {
+  /**
+   * Creates the turn.
+   *
+   * @param lastRevision returns the revision of the partition's last write, or 0 if that is unknown
+   */
+  TaskTurn(ActorCall call, Inbound<EndTask> inbound, LongSupplier lastRevision) {
     this.call = call;
+    this.lastRevision = lastRevision;
     this.inbound = inbound;
     this.task = inbound.message().task();
   }
@@ -61,16 +71,28 @@ final class TaskTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public Future<Boolean> begin(OpenPipeline pipeline) {
-    return pipeline.storedTask(task.key(), call.request()).map(found -> {
-      if (isCurrent(found.task())) {
-        outcome = found.task().ended() ? found.outcome() : inbound.message().outcome();
-      }
+    return currentOutcome(pipeline).map(found -> {
+      outcome = found;
       if (outcome != null && NamePattern.isOfSchedule(task.partition(), task.name())
           && task.key().endsWith(":00Z") && !NamePattern.isOfSchedule(call.pattern())) { // the key of a run is its time
         throw TriggeredTurn.lacking(task.name());
       }
       return outcome != null;
     });
+  }
+
+  /**
+   * Returns the outcome, or null when the task has changed. A task that the partition's last write has started needs no
+   * read: the leader's own writes may store its outcome or a failure, but never remove it.
+   */
+  private Future<Buffer> currentOutcome(OpenPipeline pipeline) {
+    Buffer unstored = inbound.message().outcome();
+    if (unstored != null && task.started() / TaskChange.MAX_NUMBERED == lastRevision.getAsLong()) {
+      Probes.reached("the turn of a task's outcome needs no read");
+      return Future.succeededFuture(unstored);
+    }
+    return pipeline.storedTask(task.key(), call.request())
+        .map(found -> !isCurrent(found.task()) ? null : found.task().ended() ? found.outcome() : unstored);
   }
 
   /** Returns whether the store has the task, and no further failure of this turn, whose pause would be cut short. */

@@ -144,7 +144,7 @@ class HandOversTest {
   @Test
   void aLoneTask() {
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(TASK))))
-        .isEqualTo(new Cost(21, 2, 2, 8, 13));
+        .isEqualTo(new Cost(17, 2, 2, 8, 12));
   }
 
   private static Stream<String> accounts() {

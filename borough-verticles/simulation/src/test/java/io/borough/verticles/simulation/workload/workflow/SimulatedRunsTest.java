@@ -124,8 +124,8 @@ class SimulatedRunsTest {
     assertThat(run.micros).isLessThan(5_000);
     assertThat(run.frames).isLessThanOrEqualTo(9);
 
-    assertThat(run.handOvers).isLessThanOrEqualTo(87);
-    assertThat(run.reads).isLessThanOrEqualTo(56);
+    assertThat(run.handOvers).isLessThanOrEqualTo(75);
+    assertThat(run.reads).isLessThanOrEqualTo(53);
   }
 
   private Cost costOfRun(int number) {
