@@ -27,7 +27,8 @@ final class AttemptThread {
   private final Executor threads;
   private final Context owner;
   private final Promise<Void> free = Promise.promise();
-  private boolean submitted; // guarded by this, as are the next two
+  private boolean submitted; // guarded by this, as are the next three
+  private boolean returned;
   private boolean over;
   private Thread running; // null before and after the function's call
 
@@ -37,7 +38,7 @@ final class AttemptThread {
     this.owner = owner;
   }
 
-  /** Completes on the owner's context when the function has returned, or will never be called. */
+  /** Completes on the owner's context after {@link #end}, once the function has returned or will never be called. */
   Future<Void> free() {
     return free.future();
   }
@@ -78,12 +79,18 @@ final class AttemptThread {
     } catch (Throwable thrown) { // user code; any failure is stored with the task
       return Future.failedFuture(thrown);
     } finally {
-      synchronized (this) {
-        running = null;
-      }
+      boolean hasEnded = leave();
       Thread.interrupted();
-      release();
+      if (hasEnded) { // otherwise the end releases the thread, and the owner is woken only once
+        release();
+      }
     }
+  }
+
+  private synchronized boolean leave() {
+    running = null;
+    returned = true;
+    return over;
   }
 
   private synchronized boolean enter() {
@@ -99,7 +106,7 @@ final class AttemptThread {
     over = true;
     if (running != null) {
       running.interrupt();
-    } else if (!submitted) {
+    } else if (!submitted || returned) {
       release();
     }
   }

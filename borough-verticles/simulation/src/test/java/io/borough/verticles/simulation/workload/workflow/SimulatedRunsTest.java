@@ -124,7 +124,7 @@ class SimulatedRunsTest {
     assertThat(run.micros).isLessThan(5_000);
     assertThat(run.frames).isLessThanOrEqualTo(9);
 
-    assertThat(run.handOvers).isLessThanOrEqualTo(75);
+    assertThat(run.handOvers).isLessThanOrEqualTo(72);
     assertThat(run.reads).isLessThanOrEqualTo(53);
   }
 
