@@ -1,13 +1,12 @@
 package io.borough.verticles.bench;
 
 import io.borough.Borough;
+import io.borough.error.HandlerException;
 import io.borough.verticles.bench.service.OrderSteps;
 import io.borough.verticles.bench.service.OrderWorkflow;
-import io.borough.workflows.WorkflowState;
-import io.borough.workflows.WorkflowStatus;
+import io.borough.workflows.Workflows;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Runs workflows until their results. Only this class and the workflow need {@code borough-workflows}, which is an
@@ -29,18 +28,19 @@ final class WorkflowRuns {
         "--actor", OrderWorkflow.PREFIX + "*=" + OrderWorkflow.Actor.class.getName());
   }
 
-  /** Starts a run in a new partition, and watches it until it has ended. */
+  /** Starts a run in a new partition, and awaits its result. */
   Future<Void> run() {
     long number = ++started;
-    OrderWorkflow order = borough.service(OrderWorkflow.class, OrderWorkflow.PREFIX + number);
-    return order.start(number).compose(stored -> order.watch())
-        .compose(statuses -> statuses.collect(Collectors.toList()))
-        .map(statuses -> {
-          WorkflowStatus<Long> last = statuses.get(statuses.size() - 1);
-          if (last.state() != WorkflowState.SUCCEEDED || last.result() != number * 1_000 + 123) {
-            throw new WrongResultException("run " + number + " has ended as " + last);
+    String partition = OrderWorkflow.PREFIX + number;
+    return borough.service(OrderWorkflow.class, partition).start(number)
+        .compose(stored -> Workflows.result(borough, OrderWorkflow.class, partition).transform(ended -> {
+          boolean isWrong = ended.succeeded() ? !Long.valueOf(number * 1_000 + 123).equals(ended.result())
+              : ended.cause() instanceof HandlerException;
+          if (isWrong) {
+            throw new WrongResultException(
+                "run " + number + " has ended with " + (ended.succeeded() ? ended.result() : ended.cause()));
           }
-          return null;
-        });
+          return ended.succeeded() ? Future.succeededFuture() : Future.failedFuture(ended.cause());
+        }));
   }
 }
