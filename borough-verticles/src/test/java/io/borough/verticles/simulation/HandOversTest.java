@@ -10,12 +10,14 @@ import io.borough.Turn;
 import io.borough.Value;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.ActorOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
 import io.borough.verticles.simulation.cluster.SimulatedNode;
 import io.borough.verticles.storage.StoreCounts;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -38,6 +40,7 @@ class HandOversTest {
   private static final int BURST = 100;
   private static final Duration REST = Duration.ofMillis(113); // no multiple of a period of the nodes
   private static final String TASK = "echo";
+  private static final String ROW = "row";
 
   @RegisterExtension
   final Scenario scenario = new Scenario();
@@ -46,6 +49,7 @@ class HandOversTest {
   private SimulatedNode client;
   private List<ShardId> shards;
   private int credits;
+  private int ids;
 
   /**
    * The cost of one round. The first two counts end with its result, and the others include the tidying after it.
@@ -58,7 +62,7 @@ class HandOversTest {
    */
   private record Cost(long handOvers, long frames, long entries, long writes, long reads) {}
 
-  /** Changes its balance in each turn. A request may name a task or the receiver of a message. */
+  /** Changes its balance in each turn. A request may name a task, a read or the receiver of a message. */
   private final class Account extends PartitionActor {
     private final Value<Long> balance = declareValue("balance", Long.class, 0L);
 
@@ -70,6 +74,8 @@ class HandOversTest {
         turn.onCommit(revision -> credits++);
       } else if (TASK.equals(next)) {
         turn.startTask("task-" + balance.get(), TASK, Payload.of(null));
+      } else if (ROW.equals(next)) {
+        return turn.get(Buffer.buffer("row-" + balance.get())).mapEmpty();
       } else if (next != null) {
         turn.send(next, Payload.of(null));
       }
@@ -106,6 +112,18 @@ class HandOversTest {
   }
 
   @Test
+  void aLoneTurnThatReadsTheStore() {
+    assertThat(cost(0, borough -> borough.request("account-0", Payload.of(ROW))))
+        .isEqualTo(new Cost(8, 2, 1, 4, 1));
+  }
+
+  @Test
+  void aLoneTurnWithARequestId() {
+    assertThat(cost(0, borough -> borough.request("account-0", Payload.of(null), withNewId())))
+        .isEqualTo(new Cost(8, 2, 1, 4, 2));
+  }
+
+  @Test
   void aBurstOfTurnsInAHundredPartitionsOfOneShard() {
     List<String> partitions = accounts().filter(each -> cluster.shardOf(each).equals(shards.get(0))).limit(BURST)
         .toList();
@@ -121,7 +139,7 @@ class HandOversTest {
         .findFirst().orElseThrow();
 
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(receiver))))
-        .isEqualTo(new Cost(20, 3, 3, 11, 4));
+        .isEqualTo(new Cost(16, 3, 3, 11, 4));
   }
 
   /** A leader that read its messages from the store would write them first, and so lose what the journal saves. */
@@ -145,6 +163,10 @@ class HandOversTest {
   void aLoneTask() {
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(TASK))))
         .isEqualTo(new Cost(17, 2, 2, 8, 12));
+  }
+
+  private RequestOptions withNewId() {
+    return new RequestOptions().setRequestId("id-" + ids++);
   }
 
   private static Stream<String> accounts() {
