@@ -192,6 +192,7 @@ public final class EntryApplier {
     for (EncodedCommand command : commands) {
       results.add(staged.add(command, holdsMessages));
     }
+    staged.endCommands();
     return results;
   }
 

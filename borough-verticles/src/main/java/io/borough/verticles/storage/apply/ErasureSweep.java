@@ -5,6 +5,7 @@ import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace.Effect;
+import io.borough.verticles.storage.format.SharedPointer;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -48,7 +49,8 @@ final class ErasureSweep {
   }
 
   /**
-   * Adds the step's changes to the batch. A position is a group: the pointers of one space, time and partition.
+   * Adds the step's changes to the batch. A position is a group: the pointers of one space, time and partition,
+   * or one {@link SharedPointer}.
    *
    * @param from what the step before has returned, or null
    * @return where the next step begins, or null after the last one
@@ -81,10 +83,13 @@ final class ErasureSweep {
             return group;
           }
         }
-        byte[] key = kind.pointedTo(pointer);
-        Long erasedAt = revisions.get(KeyLayout.partition(key));
-        if (erasedAt != null) {
-          examine(kind, key, kind.pointerMs(pointer), erasedAt);
+        if (SharedPointer.isKey(pointer)) {
+          for (byte[] reply : SharedPointer.replies(pointers.value())) {
+            work++;
+            examine(kind, reply, kind.pointerMs(pointer), true);
+          }
+        } else {
+          examine(kind, kind.pointedTo(pointer), kind.pointerMs(pointer), false);
         }
       }
       pointers.status(); // throws after a failure, which looks like the end
@@ -92,13 +97,19 @@ final class ErasureSweep {
     return null;
   }
 
-  private void examine(Expiring kind, byte[] key, long pointerMs, long erasedAt) throws RocksDBException {
+  private void examine(Expiring kind, byte[] key, long pointerMs, boolean isShared) throws RocksDBException {
+    Long erasedAt = revisions.get(KeyLayout.partition(key));
+    if (erasedAt == null) {
+      return;
+    }
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
     int length = db.get(key, header);
     work += LOOKUP_WORK + (key.length + Math.max(0, length)) / BYTES_PER_WORK;
     if (length == RocksDB.NOT_FOUND || KeyLayout.expiresMs(header) != pointerMs) {
-      indexOf(kind).removePointer(batch, key, pointerMs);
-      changed = true;
+      if (!isShared) { // a shared pointer stays for its other replies
+        indexOf(kind).removePointer(batch, key, pointerMs);
+        changed = true;
+      }
     } else if (kind.records().onErasure() == Effect.EMPTIED && length > header.length
         && KeyLayout.revision(header) < erasedAt) {
       Probes.reached("a sweep empties a stored reply");
