@@ -143,10 +143,6 @@ final class OpenPipeline {
     return replicas.request(asked, Math.max(1, request.inbound().remainingMs()));
   }
 
-  private <R extends WireMessage> Future<R> read(TurnRequest request, WireMessage asked) {
-    return replicas.read(asked, Math.max(1, request.inbound().remainingMs()));
-  }
-
   TurnBegun start() {
     return start;
   }
@@ -202,7 +198,7 @@ final class OpenPipeline {
           .recover(cause -> Future.failedFuture(failureOf(partition, cause)))
           .map(applied -> StoredReply.replay(request.message(), waiting.reply().reply(), applied.revision()));
     }
-    return this.<ReadReply>read(request, new StoredReplyRequest(leader.shard(), partition, id))
+    return OpenPipeline.<ReadReply>ask(replicas, request, new StoredReplyRequest(leader.shard(), partition, id))
         .map(reply -> {
           ReadResult found = reply.found().get(0);
           return found.value() == null ? null
@@ -385,7 +381,7 @@ final class OpenPipeline {
       return Future.succeededFuture(marks.get(sender));
     }
     List<String> senders = coming.get().stream().filter(each -> !marks.containsKey(each)).toList();
-    Future<Marks> stored = read(request, new MarksRequest(leader.shard(), partition, senders));
+    Future<Marks> stored = ask(replicas, request, new MarksRequest(leader.shard(), partition, senders));
     return stored.map(read -> {
       for (int i = 0; i < senders.size(); i++) {
         assert !marks.containsKey(senders.get(i)) || broken("a stored mark replaces that of a pending write");

@@ -50,26 +50,18 @@ final class OutboxQueries {
     }
     byte[] prefix = KeyLayout.prefix(request.receiver());
     Marks marks = store.onCurrent(current -> current.use("read marks", db -> {
-      List<byte[]> stored = new ArrayList<>();
+      List<Long> numbers = new ArrayList<>();
+      List<Long> floors = new ArrayList<>();
       for (String sender : request.senders()) {
-        stored.add(db.get(OutboxLayout.mark(prefix, sender)));
+        long mark = OutboxLayout.numberOf(db.get(OutboxLayout.mark(prefix, sender))); // before the floor is read
+        long floor = store.memory().floors().floors().numberOf(sender, request.receiver());
+        numbers.add(Math.max(mark, floor - 1));
+        floors.add(floor);
       }
-      return withFloors(store, request, stored);
+      return new Marks(numbers, floors);
     }));
     store.ensureHeld(prefix);
     return marks;
-  }
-
-  /** Raises stored marks to their floors. The floors are read last, because a floor replaces the marks below it. */
-  static Marks withFloors(RocksStore store, MarksRequest request, List<byte[]> stored) {
-    List<Long> numbers = new ArrayList<>(stored.size());
-    List<Long> floors = new ArrayList<>(stored.size());
-    for (int i = 0; i < stored.size(); i++) {
-      long floor = store.memory().floors().floors().numberOf(request.senders().get(i), request.receiver());
-      numbers.add(Math.max(OutboxLayout.numberOf(stored.get(i)), floor - 1));
-      floors.add(floor);
-    }
-    return new Marks(numbers, floors);
   }
 
   static Batches batches(RocksStore store, BatchesRequest request) {

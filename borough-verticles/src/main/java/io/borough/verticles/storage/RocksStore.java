@@ -45,7 +45,6 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.ReplyRecord;
 import io.borough.verticles.storage.format.SharedReplies;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
-import io.borough.verticles.storage.rocks.InPlaceGets;
 import io.borough.verticles.storage.rocks.MultiGet;
 import io.borough.verticles.storage.rocks.ReadBounds;
 import io.borough.verticles.storage.rocks.RocksFailures;
@@ -82,7 +81,6 @@ final class RocksStore implements ShardStore {
 
   private final ShardId shard;
   private final MultiGet gets = new MultiGet();
-  private final InPlaceGets.Misses misses = new InPlaceGets.Misses();
   private final StoreFolder folder;
   private final RocksSettings settings;
   private final SessionTable.Bounds sessionBounds;
@@ -351,15 +349,10 @@ final class RocksStore implements ShardStore {
    * @throws io.borough.error.UnavailableException {@code PARTITION_MOVED}
    */
   void ensureHeld(byte[] stored) {
-    if (!holds(stored)) {
+    Arc held = memory().arc();
+    if (held != null && !KeyLayout.isWithin(held, stored)) {
       throw ErrorCode.PARTITION_MOVED.failure("the partition does not belong to shard " + shard);
     }
-  }
-
-  /** Returns whether {@link #ensureHeld(byte[])} would pass. */
-  boolean holds(byte[] stored) {
-    Arc held = memory().arc();
-    return held == null || KeyLayout.isWithin(held, stored);
   }
 
   /** Checks that the shard holds all that a feed reads. */
@@ -697,11 +690,6 @@ final class RocksStore implements ShardStore {
       byte[] shared = db.get(SharedReplies.key(index));
       return shared == null ? null : SharedReplies.read(shared).find(request);
     }));
-  }
-
-  /** Reads stored values as {@link InPlaceGets#read} does. Returns null also when the store has failed. */
-  List<byte[]> getInPlace(List<byte[]> keys) {
-    return failure != null ? null : settings.inPlace().read(database, keys, misses);
   }
 
   /** Reads the keys of different callers, each at a moment of its own. */

@@ -201,7 +201,6 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     metrics.register("borough.storage.damaged.total", "Times that a file of a store was found damaged or unreadable",
         tables()::damaged);
     settings.applied().registerMetrics(metrics);
-    settings.inPlace().registerMetrics(metrics);
     feeds.registerMetrics(metrics);
   }
 

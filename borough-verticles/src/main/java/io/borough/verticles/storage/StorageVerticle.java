@@ -66,8 +66,7 @@ import java.util.function.Consumer;
  * <p>Thread: one event loop, which alone accesses the fields and never blocks. Workers of its own do the reading, up to
  * {@value ReadBounds#READS_A_TASK} reads of one shard in a task. Scans have workers of their own, because a page may
  * pass over millions of deleted entries, for which no read should wait. One more worker does the compactions, and one
- * verifies files in the background. Replies are sent from the workers. The reads of turns come here only when
- * {@link InPlaceQueries} has no answer.
+ * verifies files in the background. Replies are sent from the workers.
  */
 public final class StorageVerticle extends VerticleBase {
   /**
@@ -84,7 +83,6 @@ public final class StorageVerticle extends VerticleBase {
   private final RocksStores stores;
   private final StorageOptions options;
   private final StoreQueries requests;
-  private final InPlaceQueries inPlace;
   private final long firstScrubMs;
   private final Map<ShardId, List<Inbound<ReadRequest>>> gathered = new LinkedHashMap<>(); // of the batch, by shard
   private final List<Inbound<MarksRequest>> gatheredMarks = new ArrayList<>(); // likewise, of all shards
@@ -117,7 +115,6 @@ public final class StorageVerticle extends VerticleBase {
     this.stores = stores;
     this.options = options;
     this.requests = new StoreQueries(stores, bounds);
-    this.inPlace = new InPlaceQueries(stores, bounds);
   }
 
   @Override
@@ -173,7 +170,6 @@ public final class StorageVerticle extends VerticleBase {
         .on(StoredTasksRequest.class, byScanner(requests::storedTasks))
         .on(PropertyRequest.class, byReader(requests::property))
         .on(CompactRequest.class, this::compact)
-        .inPlace(inPlace::answer)
         .onBatchEnd(this::readGathered);
   }
 

@@ -114,13 +114,13 @@ class HandOversTest {
   @Test
   void aLoneTurnThatReadsTheStore() {
     assertThat(cost(0, borough -> borough.request("account-0", Payload.of(ROW))))
-        .isEqualTo(new Cost(8, 2, 1, 4, 1));
+        .isEqualTo(new Cost(13, 2, 1, 4, 1));
   }
 
   @Test
   void aLoneTurnWithARequestId() {
     assertThat(cost(0, borough -> borough.request("account-0", Payload.of(null), withNewId())))
-        .isEqualTo(new Cost(8, 2, 1, 4, 2));
+        .isEqualTo(new Cost(16, 2, 1, 4, 2));
   }
 
   @Test
@@ -150,7 +150,7 @@ class HandOversTest {
         .findFirst().orElseThrow();
 
     assertThat(cost(1, borough -> borough.request("account-0", Payload.of(receiver))))
-        .isEqualTo(new Cost(16, 3, 3, 11, 4));
+        .isEqualTo(new Cost(20, 3, 3, 11, 4));
   }
 
   /** A leader that read its messages from the store would write them first, and so lose what the journal saves. */

@@ -57,7 +57,6 @@ final class Leaks {
       "NodeUploads", "Uploader", "(Backup|Moment)Coordinator.failures", "TableVerifier", "Store(Compactor|Scrubber)",
       "TableSample", "MomentCoordinator.attempts",
       // Estimates, gauges and tables of a fixed size.
-      "InPlaceGets", "Misses",
       "RecentReads", "ReplyForecast", "WritePipeline.peakPending", "CommandBatcher.(riderSweeps|allowedLevel)",
       "DiskSpaceGuard", "RaftMetrics.(led|held)", "TurnMetrics.ends", "WriteShares.classes",
       "ShardService.(polls|duties)",

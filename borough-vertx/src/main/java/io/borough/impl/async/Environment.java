@@ -63,11 +63,6 @@ public interface Environment {
     return true;
   }
 
-  /** Returns whether RocksDB's cache decides which reads need the disk. Its content depends on RocksDB's threads. */
-  default boolean followsStoreCache() {
-    return true;
-  }
-
   /** Does what {@link Future#timeout} does, which uses a thread of Netty for a future without a context. */
   default <T> Future<T> timeout(Future<T> future, long timeoutMs) {
     return future.timeout(timeoutMs, TimeUnit.MILLISECONDS);

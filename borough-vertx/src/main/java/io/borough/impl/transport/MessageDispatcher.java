@@ -11,7 +11,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Gives each message of one service to the handler that was registered for the message's class.
@@ -28,7 +27,6 @@ public final class MessageDispatcher {
   private final Handler<Inbound<?>>[] handlers; // by the message type's ordinal; null where there is none
   private Supplier<BoroughException> refusal = () -> null;
   private Runnable batchEnd = () -> { };
-  private UnaryOperator<WireMessage> inPlace = message -> null;
 
   /** A dispatcher without handlers. */
   @SuppressWarnings("unchecked") // an array cannot be of a generic type
@@ -90,20 +88,6 @@ public final class MessageDispatcher {
   public MessageDispatcher refusing(Supplier<BoroughException> why) {
     refusal = why;
     return this;
-  }
-
-  /**
-   * Registers what answers {@link Messenger#askInPlace}. Unlike a handler it runs on the thread that asks, so it must
-   * not wait. It returns null for a message that needs its handler.
-   */
-  public MessageDispatcher inPlace(UnaryOperator<WireMessage> answer) {
-    inPlace = answer;
-    return this;
-  }
-
-  /** Returns the reply that the service can give without waiting, or null. Thread: any. */
-  public WireMessage answerInPlace(WireMessage message) {
-    return inPlace.apply(message);
   }
 
   /** Passes each message of a batch to its handler. */

@@ -50,16 +50,6 @@ public interface Messenger {
     return request(busId, message, timeoutMs);
   }
 
-  /**
-   * Asks a service of this node for a reply that it can give on the calling thread, without waiting.
-   *
-   * @return the reply, or null when the message must be sent by {@link #request}, which also reports any failure
-   * @see MessageDispatcher#inPlace
-   */
-  default <R extends WireMessage> R askInPlace(Service service, WireMessage message) {
-    return null;
-  }
-
   /** Sends a one-way message, at most once, in order with everything else that the same thread sends to that node. */
   void send(BusId busId, WireMessage message);
 

@@ -3,7 +3,6 @@ package io.borough.verticles.actor.data;
 import io.borough.error.BoroughException;
 import io.borough.impl.message.DeadlockMessages.HeldWriteReply;
 import io.borough.impl.message.DeadlockMessages.HeldWriteRequest;
-import io.borough.impl.message.Service;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
 import io.vertx.core.Future;
@@ -28,17 +27,6 @@ public final class LocalReplicas {
       return Future.failedFuture(notRunning);
     }
     return current.request(current.busId(), message, timeoutMs);
-  }
-
-  /** Sends a request to the stores. Its future is complete at once if they have the answer in memory. */
-  public <R extends WireMessage> Future<R> read(WireMessage message, long timeoutMs) {
-    R found;
-    try {
-      found = messenger.get().askInPlace(Service.STORAGE, message);
-    } catch (BoroughException notRunning) {
-      return Future.failedFuture(notRunning);
-    }
-    return found == null ? request(message, timeoutMs) : Future.succeededFuture(found);
   }
 
   /** Asks about a direct write that may wait for a turn. */

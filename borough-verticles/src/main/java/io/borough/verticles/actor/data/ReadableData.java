@@ -65,7 +65,7 @@ public class ReadableData extends ReceivedCall
   static final int MAX_CALL_DEPTH = 32;
 
   private static final long READ_MS = 10_000; // of one read of this node's own disk
-  /** Of so many reads from memory one completes later, because a loop of completed futures fills the stack. */
+  /** Of so many reads from the cache one completes later, because a loop of completed futures fills the stack. */
   private static final int HITS_PER_TASK = 64;
 
   private final ClusterClient cluster;
@@ -408,18 +408,8 @@ public class ReadableData extends ReceivedCall
   }
 
   final Future<Buffer> readApplied(Buffer key) {
-    return readReplica(List.of(key)).map(reply -> reply.found().get(0).value());
-  }
-
-  private Future<ReadReply> readReplica(List<Buffer> keys) {
-    ReadReply found = partition.readInPlace(leader.shard(), keys);
-    return found != null ? fromMemory(found) : whileHeld(partition.readOwnReplica(leader.shard(), keys, READ_MS));
-  }
-
-  private <T> Future<T> fromMemory(T found) {
-    return ++hits % Probes.limit("the cached reads of a task", HITS_PER_TASK, 1) != 0
-        ? CallerContext.succeeded(partition.vertx(), found)
-        : CallerContext.later(CallerContext.of(partition.vertx()), Future.succeededFuture(found));
+    return whileHeld(partition.readOwnReplica(leader.shard(), List.of(key), READ_MS))
+        .map(reply -> reply.found().get(0).value());
   }
 
   /** Returns whether a read has failed because the partition has left its shard. */
@@ -497,11 +487,13 @@ public class ReadableData extends ReceivedCall
     ValueCache values = cache;
     List<Buffer> cached = values.find(keys, partition.limits().maxBatchBytes());
     if (cached != null) {
-      return fromMemory(cached);
+      return ++hits % Probes.limit("the cached reads of a task", HITS_PER_TASK, 1) != 0
+          ? CallerContext.succeeded(partition.vertx(), cached)
+          : CallerContext.later(CallerContext.of(partition.vertx()), Future.succeededFuture(cached));
     }
     long writesBefore = values.writes();
     List<Buffer> asked = keys.stream().map(Buffer::copy).toList(); // the actor may change its own buffers
-    Future<ReadReply> read = weighed(readReplica(asked));
+    Future<ReadReply> read = weighed(whileHeld(partition.readOwnReplica(leader.shard(), asked, READ_MS)));
     return screened(read, reply -> reply.found().stream().mapToLong(ReadResult::revision)).map(reply -> {
       values.fill(asked, reply.found(), writesBefore);
       return reply.found().stream().map(ReadResult::value).toList();

@@ -228,18 +228,6 @@ public final class GuardedRocksDb {
     }
   }
 
-  /** Calls the database as {@link #use} does, but never waits for a close. Returns null once a close has begun. */
-  <T> T tryUse(Access<T> access) throws RocksDBException {
-    if (!lock.readLock().tryLock()) {
-      return null;
-    }
-    try {
-      return closed ? null : access.in(db);
-    } finally {
-      lock.readLock().unlock();
-    }
-  }
-
   private BoroughException wasClosed() {
     return ErrorCode.NOT_LEADER.failure("this node's replica was closed");
   }

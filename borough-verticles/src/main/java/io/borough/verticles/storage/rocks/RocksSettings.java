@@ -73,7 +73,6 @@ public final class RocksSettings implements AutoCloseable {
   private final Options paused;
   private final WriteOptions writes;
   private final ReadOptions uncached;
-  private final InPlaceGets inPlace;
   private final TableVerifier tables;
   private final AppliedCounts applied = new AppliedCounts();
   private final CompactionRoom room;
@@ -137,7 +136,6 @@ public final class RocksSettings implements AutoCloseable {
     paused = new Options(existing).setDisableAutoCompactions(true);
     writes = new WriteOptions().setDisableWAL(true);
     uncached = new ReadOptions().setFillCache(false);
-    inPlace = new InPlaceGets(ticker.environment());
     tables = new TableVerifier(ticker);
     room = new CompactionRoom(options.getMinFreeBytes());
     this.ticker = ticker;
@@ -186,11 +184,6 @@ public final class RocksSettings implements AutoCloseable {
     return uncached;
   }
 
-  /** Returns what reads any database without the disk. */
-  public InPlaceGets inPlace() {
-    return inPlace;
-  }
-
   /** Returns the verifier of every database's tables. */
   public TableVerifier tables() {
     return tables;
@@ -222,7 +215,6 @@ public final class RocksSettings implements AutoCloseable {
   @Override
   public void close() {
     tables.close();
-    inPlace.close();
     uncached.close();
     writes.close();
     paused.close();

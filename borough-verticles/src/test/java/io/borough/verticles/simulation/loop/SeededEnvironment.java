@@ -74,11 +74,6 @@ record SeededEnvironment(Life life, RandomGenerator random) implements Environme
   }
 
   @Override
-  public boolean followsStoreCache() {
-    return false;
-  }
-
-  @Override
   public void park(long nanos) {
     life.world().stall(nanos);
   }

@@ -30,7 +30,6 @@ import io.borough.impl.message.RaftMessages.ClockLagReply;
 import io.borough.impl.message.RaftMessages.ClockLagRequest;
 import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.RaftMessages.WriteRequest;
-import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ExportOpen;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
@@ -200,11 +199,6 @@ public final class PartitionCalls {
   public Future<ReadReply> readOwnReplica(ShardId shard, List<Buffer> keys, long deadlineMs) {
     Messenger messenger = node.parts().messenger();
     return messenger.request(messenger.busId(), new ReadRequest(shard, true, name, keys), deadlineMs);
-  }
-
-  /** Does as {@link #readOwnReplica} on the calling thread, or returns null when the read needs a reader's thread. */
-  public ReadReply readInPlace(ShardId shard, List<Buffer> keys) {
-    return node.parts().messenger().askInPlace(Service.STORAGE, new ReadRequest(shard, true, name, keys));
   }
 
   private static Entry entry(Buffer key, ReadResult found) {

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -59,7 +58,6 @@ public final class FrameMessenger implements Messenger {
   private final PendingCalls pending;
   private final PeerConnections connections;
   private final Map<Service, ServiceInbox> inboxes = new EnumMap<>(Service.class);
-  private final Map<Service, MessageDispatcher> dispatchers = new ConcurrentHashMap<>(); // the last of each service
   private volatile boolean stopped;
   private volatile boolean keepsRules; // false only for a messenger that is not a node's
   private Future<Void> closing; // guarded by this
@@ -250,19 +248,7 @@ public final class FrameMessenger implements Messenger {
 
   @Override
   public Future<Void> handle(MessageDispatcher dispatcher) {
-    return inboxes.get(dispatcher.service()).open(dispatcher::dispatch)
-        .andThen(opened -> {
-          if (opened.succeeded()) {
-            dispatchers.put(dispatcher.service(), dispatcher);
-          }
-        });
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // the caller knows the reply class of its message
-  public <R extends WireMessage> R askInPlace(Service service, WireMessage message) {
-    MessageDispatcher dispatcher = stopped ? null : dispatchers.get(service);
-    return dispatcher == null ? null : (R) dispatcher.answerInPlace(message);
+    return inboxes.get(dispatcher.service()).open(dispatcher::dispatch);
   }
 
   @Override
