@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** A node's process, with this process's Java, class path and JVM flags. Thread: one at a time. */
-final class BenchNode {
+public final class BenchNode {
   private static final long ANSWER_SECONDS = 180; // a dozen nodes may share two cores
   private static final long STOP_SECONDS = 20;
   private static final int LOG_LINES = 10;
@@ -38,7 +38,7 @@ final class BenchNode {
   }
 
   /** Starts a program: a main class and its arguments. */
-  BenchNode(Path folder, List<String> program) throws IOException {
+  public BenchNode(Path folder, List<String> program) throws IOException {
     this.folder = Files.createDirectories(folder);
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -78,7 +78,7 @@ final class BenchNode {
   }
 
   /** Returns the node's next line of JSON, which it prints when an event has happened. */
-  JsonObject awaitAnswer(String event) {
+  public JsonObject awaitAnswer(String event) {
     CompletableFuture<String> line = new CompletableFuture<>();
     Thread reader = new Thread(() -> {
       try {
@@ -158,7 +158,7 @@ final class BenchNode {
     return URI.create("http://127.0.0.1:" + ready.getInteger("httpPort") + path);
   }
 
-  ProcessHandle handle() {
+  public ProcessHandle handle() {
     return process.toHandle();
   }
 
@@ -167,7 +167,7 @@ final class BenchNode {
   }
 
   /** Waits for the end of the process and kills it after a timeout. */
-  void end() {
+  public void end() {
     try {
       if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
         kill();
@@ -177,7 +177,7 @@ final class BenchNode {
     }
   }
 
-  void kill() {
+  public void kill() {
     process.destroyForcibly();
   }
 }

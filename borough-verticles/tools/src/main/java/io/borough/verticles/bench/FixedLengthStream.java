@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /** A stream of a fixed number of bytes that reuses its chunks. Thread: the driver's event loop. */
-final class FixedLengthStream extends PullStream<Buffer, ReadStream<Buffer>> {
+public final class FixedLengthStream extends PullStream<Buffer, ReadStream<Buffer>> {
   private static final int CHUNK_BYTES = 64 * 1024;
   private static final Buffer CHUNK = Buffer.buffer(new byte[CHUNK_BYTES]);
 
@@ -28,7 +28,7 @@ final class FixedLengthStream extends PullStream<Buffer, ReadStream<Buffer>> {
   }
 
   /** Creates a stream that gives the chunks in turn. */
-  FixedLengthStream(int bytes, List<Buffer> chunks, LongConsumer delivered) {
+  public FixedLengthStream(int bytes, List<Buffer> chunks, LongConsumer delivered) {
     super(Vertx.currentContext());
     this.chunks = chunks;
     this.left = bytes;

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** The results of one measurement. Thread: the driver's event loop while it is recorded. */
-final class Measurement {
+public final class Measurement {
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final int DIGITS = 3;
 
@@ -17,11 +17,11 @@ final class Measurement {
   private long units;
   private double seconds;
 
-  void done(long tookNanos) {
+  public void done(long tookNanos) {
     nanos.recordValue(Math.min(HIGHEST_NANOS, tookNanos));
   }
 
-  void count(long count) {
+  public void count(long count) {
     units += count;
   }
 
@@ -35,7 +35,7 @@ final class Measurement {
     units = 0;
   }
 
-  void tookSeconds(double seconds) {
+  public void tookSeconds(double seconds) {
     this.seconds = seconds;
   }
 
@@ -49,7 +49,7 @@ final class Measurement {
     return operations() + errors();
   }
 
-  long units() {
+  public long units() {
     return units;
   }
 
@@ -57,7 +57,7 @@ final class Measurement {
     return seconds;
   }
 
-  double unitsPerSecond() {
+  public double unitsPerSecond() {
     return seconds == 0 ? 0 : units / seconds;
   }
 
@@ -65,7 +65,7 @@ final class Measurement {
     return errors.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  double percentileMs(double percentile) {
+  public double percentileMs(double percentile) {
     return nanos.getValueAtPercentile(percentile) / 1e6;
   }
 

@@ -13,8 +13,8 @@ import java.util.List;
  * @param cpuSeconds the CPU time of all processes since their start
  * @param rssBytes the resident memory of all processes; 0 if the system does not provide it
  */
-record ProcessUsage(double cpuSeconds, long rssBytes) {
-  static ProcessUsage of(Collection<ProcessHandle> processes) {
+public record ProcessUsage(double cpuSeconds, long rssBytes) {
+  public static ProcessUsage of(Collection<ProcessHandle> processes) {
     double cpu = 0;
     long rss = 0;
     for (ProcessHandle process : processes) {
@@ -35,7 +35,7 @@ record ProcessUsage(double cpuSeconds, long rssBytes) {
     }
   }
 
-  double cpuSecondsSince(ProcessUsage before) {
+  public double cpuSecondsSince(ProcessUsage before) {
     return cpuSeconds - before.cpuSeconds;
   }
 }

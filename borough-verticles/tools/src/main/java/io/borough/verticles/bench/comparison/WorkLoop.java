@@ -1,5 +1,7 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
+import io.borough.verticles.bench.Measurement;
+import io.borough.verticles.bench.ProcessUsage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -9,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Has one side of a {@link Comparison} repeat a work, and checks each result. Unlike a {@link LoadGenerator} it counts
+ * Has one side of a {@link Comparison} repeat a work, and checks each result. Unlike a {@code LoadGenerator} it counts
  * only whole operations and waits for the last one, so bytes that are still in a buffer count for nothing.
  *
  * <p>Thread: one that may block; the operations run on the context.

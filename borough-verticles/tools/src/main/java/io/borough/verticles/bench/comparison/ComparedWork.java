@@ -1,4 +1,4 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
 /** A work that both Borough and plain Vert.x can do. */
 public enum ComparedWork {

@@ -1,4 +1,4 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,4 +1,4 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
 import io.borough.Borough;
 import io.borough.Payload;

@@ -1,8 +1,9 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.borough.testing.UnitTest;
+import io.borough.verticles.bench.FixedLengthStream;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

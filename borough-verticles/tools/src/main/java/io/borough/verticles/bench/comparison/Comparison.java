@@ -1,9 +1,10 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
 import io.borough.Borough;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.options.Transport;
+import io.borough.verticles.bench.BenchNode;
 import io.borough.verticles.bus.LoopbackVertx;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.net.FreePorts;

@@ -1,6 +1,7 @@
-package io.borough.verticles.bench;
+package io.borough.verticles.bench.comparison;
 
 import io.borough.impl.wire.NettyBuffers;
+import io.borough.verticles.bench.FixedLengthStream;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
