@@ -4,6 +4,7 @@ import static io.borough.testing.Futures.await;
 import static io.borough.verticles.gateway.StatusHttpTest.eventually;
 import static io.borough.verticles.gateway.StatusHttpTest.items;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.borough.Borough;
 import io.borough.PartitionActor;
@@ -16,6 +17,7 @@ import io.borough.impl.async.Ticker;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
+import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.NodeProvider;
 import io.borough.verticles.net.HostResolver;
@@ -28,30 +30,36 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real node finds and names its threads. No test can count on getting a whole processor, so the node's machine says
- * that the chosen threads never wait, and the test advances the ticker to make that last.
+ * A real node finds and names its threads. Only the long test counts on getting a whole processor. In the other test
+ * the node's machine says that the chosen threads never wait, and the test advances the ticker to make that last.
  */
 @NodeTest
 class BusyThreadsHttpTest {
   private static final Payload BODY = Payload.of("body");
+  private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
 
   private final AtomicLong skippedMs = new AtomicLong();
   private final Ticker ticker = () -> System.nanoTime() + skippedMs.get() * 1_000_000;
   private volatile LongPredicate isBusy = thread -> false;
+  private volatile boolean stopping;
   private Borough node;
   private int port;
 
-  private void start(Path folder) {
+  private void start(Path folder, UnaryOperator<ProcessorTimes> readings) {
     BoroughOptions options = new BoroughOptions().setHost("127.0.0.1").setTransport(Transport.SOCKETS).setShards(1)
         .setPort(0).setHttpPort(0).setDataDir(folder.toString()).setRequestTimeoutMs(60_000);
     options.getRaft().setFsync(false).setPollMs(50);
@@ -59,7 +67,7 @@ class BusyThreadsHttpTest {
     Machine machine = (Machine) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Machine.class},
         (proxy, method, arguments) -> {
           Object result = method.invoke(real, arguments);
-          return result instanceof ProcessorTimes times ? withBusyThreads(times) : result;
+          return result instanceof ProcessorTimes times ? readings.apply(times) : result;
         });
     node = NodeProvider.dataNode(null, options, machine, ticker, NodeClock.SYSTEM);
     await(node.start());
@@ -74,11 +82,18 @@ class BusyThreadsHttpTest {
 
   @AfterEach
   void stop() {
-    await(node.stop());
+    stopping = true;
+    if (node != null) {
+      await(node.stop());
+    }
   }
 
   private List<String> messagesLater() {
     skippedMs.addAndGet(10_000);
+    return messages();
+  }
+
+  private List<String> messages() {
     return items(eventually(() -> new JsonObject(RawHttp.ask(port, "GET", "/status").text()),
         status -> items(status, "nodes").get(0).containsKey("time")), "attention").stream()
         .filter(item -> item.getString("kind").equals("BUSY_THREAD")).map(item -> item.getString("message")).toList();
@@ -91,7 +106,7 @@ class BusyThreadsHttpTest {
 
   @Test
   void aBusyThreadIsNamedWithItsRemedyUntilItRests(@TempDir Path folder) {
-    start(folder);
+    start(folder, this::withBusyThreads);
     AtomicLong ofActors = new AtomicLong();
     await(node.deployActor("cart/*", () -> new PartitionActor() {
       @Override
@@ -125,5 +140,40 @@ class BusyThreadsHttpTest {
     List<String> others = List.of("the functions of sum/*", "the handlers of echo/*", "the node's shards",
         "the writes of shard 1", "borough split");
     eventually(() -> String.join(" ", messagesLater()), all -> others.stream().allMatch(all::contains));
+  }
+
+  /** Needs half a minute in which other processes leave one and a half processors free. */
+  @Test
+  @LongTest
+  void anActorsThreadThatReallySpinsIsNamedWithItsOption(@TempDir Path folder) {
+    assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "a second processor must be idle");
+    start(folder, UnaryOperator.identity());
+    await(node.deployActor("cart/*", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        long beganNanos = System.nanoTime();
+        while (System.nanoTime() - beganNanos < TURN_NANOS) {
+          Thread.onSpinWait();
+        }
+        return Future.succeededFuture(BODY);
+      }
+    }, new ActorOptions()));
+
+    AtomicReference<Throwable> failure = new AtomicReference<>();
+    for (int cart = 0; cart < 4; cart++) { // several callers, so that the thread never waits for a request
+      keepCalling("cart/" + cart, failure);
+    }
+    List<String> messages = Awaitility.await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1))
+        .until(this::messages, all -> !all.isEmpty() || failure.get() != null);
+
+    assertThat(failure.get()).isNull();
+    assertThat(messages).singleElement().asString()
+        .contains(node.nodeId(), "the actors of cart/*", "ActorOptions.setInstances", "--actor-instances");
+  }
+
+  private void keepCalling(String partition, AtomicReference<Throwable> failure) {
+    if (!stopping) {
+      node.request(partition, BODY).onSuccess(reply -> keepCalling(partition, failure)).onFailure(failure::set);
+    }
   }
 }
