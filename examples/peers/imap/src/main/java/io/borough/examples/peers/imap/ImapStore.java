@@ -18,6 +18,7 @@ final class ImapStore implements Store {
     ClientConfig config = new ClientConfig();
     config.setClusterName(ImapServer.CLUSTER);
     config.getNetworkConfig().setAddresses(members);
+    config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false); // it would ask clouds' metadata services
     client = HazelcastClient.newHazelcastClient(config);
     map = client.getMap(ImapServer.MAP);
   }
