@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * While none is free it is read on standby, since a download that has begun cannot be refused any more. Such scans have
  * a limit of their own, beyond which the oldest is closed.
  *
- * <p>Any thread; every method may wait for a page that is being read.
+ * <p>Any thread; a method that reads or closes a scan may wait for a page that is being read.
  */
 final class ScanRegistry {
   private static final long MAX_AGE_NANOS = TimeUnit.DAYS.toNanos(1); // what is deleted meanwhile stays on the disk
@@ -171,6 +171,11 @@ final class ScanRegistry {
         "the scan was closed: paused for too long, open for a day, or its database was closed");
   }
 
+  /** Frees the place of a reader's own scan without waiting. The caller must close the scan that is returned. */
+  Optional<SnapshotCursor> withdraw(long id, BusId reader) {
+    return isOfAnother(id, reader) ? Optional.empty() : remove(id);
+  }
+
   /** Closes a scan. Does nothing when it is closed already. */
   void close(long id) {
     remove(id).ifPresent(SnapshotCursor::close);
@@ -210,10 +215,6 @@ final class ScanRegistry {
 
   boolean isEmpty() {
     return open.isEmpty();
-  }
-
-  boolean isOpen(long id) {
-    return open.containsKey(id);
   }
 
   /** Returns the number of open scans, without those on standby. */

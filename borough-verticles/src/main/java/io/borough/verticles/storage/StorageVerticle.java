@@ -230,13 +230,17 @@ public final class StorageVerticle extends VerticleBase {
     }
   }
 
-  /** Closes a scan. Never refused as overload, because it frees resources. */
+  /**
+   * Closes a scan. Never refused as overload, because it frees resources. Its place is free at once, so that the same
+   * reader's next scan finds it, whichever worker runs first.
+   */
   private void closeScan(Inbound<ScanClose> inbound) {
-    if (stores.scans().isOpen(inbound.message().scanId())) {
-      run(scanners, List.of(inbound), () -> requests.closeScan(inbound));
-    } else {
-      inbound.reply(new Ack());
-    }
+    stores.scans().withdraw(inbound.message().scanId(), inbound.from()).ifPresentOrElse(
+        scan -> run(scanners, List.of(inbound), () -> {
+          scan.close();
+          inbound.reply(new Ack());
+        }),
+        () -> inbound.reply(new Ack()));
   }
 
   private void closeIdle() {

@@ -34,7 +34,6 @@ import io.borough.impl.message.StorageMessages.PropertyRequest;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
-import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -343,13 +342,6 @@ final class StoreQueries {
   }
 
   /** Closes a scan, even after the request's deadline, because the scan holds resources of this node. */
-  void closeScan(Inbound<ScanClose> inbound) {
-    if (!stores.scans().isOfAnother(inbound.message().scanId(), inbound.from())) {
-      stores.scans().close(inbound.message().scanId());
-    }
-    inbound.reply(new Ack());
-  }
-
   void size(Inbound<SizeRequest> inbound) {
     answer(inbound, size -> {
       RocksStore store = store(size.shard());

@@ -265,6 +265,24 @@ class StorageVerticleTest {
     assertFails(ErrorCode.SCAN_EXPIRED, messenger.ask(new ScanNext(idle.scanId(), null)).get(0));
   }
 
+  /** Otherwise the reader's next scan could overtake the close on another worker, and find no place. */
+  @Test
+  void aClosedScanFreesItsPlaceWithoutAWorker() throws Exception {
+    ScanPage open = (ScanPage) ask(StoreFixture.scan(SHARD, "p", bytes(""), null, false, -1, 1, true));
+    CountDownLatch slow = new CountDownLatch(1);
+    try {
+      for (int i = 0; i < options.getWorkerThreads(); i++) {
+        Asked unknown = new Asked(new ScanNext(-1, null), 30_000);
+        unknown.answer().onComplete(onWorker -> hold(slow));
+        messenger.forward(Service.STORAGE, List.of(unknown));
+      }
+      messenger.ask(new ScanClose(open.scanId()));
+      await().until(() -> stores.scans().count() == 0);
+    } finally {
+      slow.countDown();
+    }
+  }
+
   @Test
   void sizesPropertiesAndCompactionsAreServed() throws Exception {
     Random random = new Random(1);
