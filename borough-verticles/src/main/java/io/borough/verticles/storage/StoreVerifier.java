@@ -15,7 +15,6 @@ import io.borough.verticles.storage.format.AppliedState;
 import io.borough.verticles.storage.format.JournalLayout;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
-import io.borough.verticles.storage.format.SharedPointer;
 import io.borough.verticles.storage.rocks.GuardedRocksDb;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import io.borough.verticles.storage.rocks.RocksLibrary;
@@ -116,11 +115,6 @@ public final class StoreVerifier {
           long records = RangeIterator.forEach(db, space.prefix(), each -> {
             if (space.isByPartition()) {
               verifyRecord(each.key(), KeyLayout.revision(each.value()), revision);
-            }
-            if (space == KeySpace.REPLY_POINTER && SharedPointer.isKey(each.key())) {
-              require(SharedPointer.replies(each.value()).stream()
-                  .allMatch(key -> KeyLayout.namesPartition(key) && key[0] == KeySpace.REPLY.id()),
-                  "a pointer to stored replies has a key that no reply has");
             }
             if (bound != null) {
               verifyPlace(space, each.key(), bound);

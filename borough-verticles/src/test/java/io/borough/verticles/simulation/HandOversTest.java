@@ -133,17 +133,6 @@ class HandOversTest {
         .isEqualTo(new Cost(22, 3, 2, 106, 0));
   }
 
-  /** Each turn writes its value and its reply, and the replies of an entry share their pointers. */
-  @Test
-  void aBurstOfTurnsWithRequestIdsWritesAboutTwoRecordsForEach() {
-    List<String> partitions = accounts().filter(each -> cluster.shardOf(each).equals(shards.get(0))).limit(BURST)
-        .toList();
-
-    assertThat(cost(0, borough -> Future.all(
-        partitions.stream().map(each -> borough.request(each, Payload.of(null), withNewId())).toList())).writes())
-        .isEqualTo(205);
-  }
-
   @Test
   void aLoneTransferToAnotherNode() {
     String receiver = accounts().limit(BURST).filter(each -> cluster.leaderOf(each) != cluster.leaderOf("account-0"))

@@ -23,7 +23,6 @@ import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeySpace;
 import io.borough.verticles.storage.format.KeySpace.Effect;
 import io.borough.verticles.storage.format.ReplyRecord;
-import io.borough.verticles.storage.format.SharedPointer;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -66,7 +65,6 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   private final long formerRevision; // the last one before the entry
   private final NavigableMap<byte[], Long> watched = new TreeMap<>(Arrays::compareUnsigned); // revisions so far
   private Set<ByteBuffer> storedReplies; // the keys of the entry's own; null when no command depends on a reply
-  private ReplyPointers replyPointers; // null when no reply of the entry may share its pointer
   private RangeChecks ranges; // null when no command of the entry has a condition on a range
   private OutboxApplier outboxes; // null when no command of the entry concerns messages
   private TaskApplier tasks; // null when no command of the entry concerns tasks
@@ -274,13 +272,6 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
     return new CommandResult(CommandResult.Status.APPLIED, revision);
   }
 
-  /** Adds what the entry's commands share, after the last of them. */
-  void endCommands() {
-    if (replyPointers != null) {
-      replyPointers.finish();
-    }
-  }
-
   /**
    * Removes expired entries, under one revision, and stored replies. Returns that revision, or 0 when no entry was
    * removed.
@@ -422,12 +413,7 @@ final class CommandApplier implements EncodedCommand.Visitor<RocksDBException> {
   public void storeReply(int requestId, int requestIdLength, int reply, int replyLength, long keepMs) {
     long expiresMs = timeMs + Math.min(keepMs, MAX_TTL_MS);
     byte[] stored = KeyLayout.reply(prefix, part(requestId, requestIdLength));
-    if (current.entryLevel() >= FeatureLevel.LEVEL_13 && replyLength <= SharedPointer.MAX_REPLY_BYTES) {
-      replyPointers = replyPointers == null ? new ReplyPointers(replies, batch) : replyPointers;
-      replyPointers.add(stored, expiresMs, revision);
-    } else {
-      replies.add(batch, stored, expiresMs);
-    }
+    replies.add(batch, stored, expiresMs);
     put(stored, expiresMs, current.bytes(), reply, replyLength);
     if (storedReplies != null) {
       storedReplies.add(ByteBuffer.wrap(stored));

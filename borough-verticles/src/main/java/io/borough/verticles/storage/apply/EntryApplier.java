@@ -192,7 +192,6 @@ public final class EntryApplier {
     for (EncodedCommand command : commands) {
       results.add(staged.add(command, holdsMessages));
     }
-    staged.endCommands();
     return results;
   }
 

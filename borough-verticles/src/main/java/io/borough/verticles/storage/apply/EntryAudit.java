@@ -10,9 +10,7 @@ import io.borough.verticles.entry.LogEntry;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace;
-import io.borough.verticles.storage.format.SharedPointer;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +32,6 @@ final class EntryAudit implements RawWriteBatch.Reader {
   private final NavigableMap<byte[], Long> written; // the revisions that the batch gives to the same keys
   private final RangeChecks ranges; // null when no command has a condition on a range
   private final Set<ByteBuffer> pointers = new HashSet<>(); // those that the batch has put and not deleted again
-  private final List<ByteBuffer> ofReplies = new ArrayList<>(); // the pointers that replies need, which may come later
 
   EntryAudit(long formerRevision, long revision, Arc arc, NavigableMap<byte[], Long> watched, RangeChecks ranges) {
     this.formerRevision = formerRevision;
@@ -59,25 +56,14 @@ final class EntryAudit implements RawWriteBatch.Reader {
     assert anyApplied || batch.count() == 0 || broken("an entry is refused, but changes " + batch.count() + " records");
     if (kind == LogEntry.Kind.COMMANDS || kind == LogEntry.Kind.EXPIRE) {
       batch.readBack(KeyLayout.EXPIRING_HEADER_BYTES, this);
-      assert pointers.containsAll(ofReplies) || broken("an entry stores a reply that would never expire");
       assert written.equals(watched) || broken("an entry changes a key without telling the key's conditions");
     }
     return true;
   }
 
   @Override
-  public boolean readsWhole(byte[] key) {
-    return SharedPointer.isKey(key);
-  }
-
-  @Override
   public void put(byte[] key, byte[] header) {
-    if (SharedPointer.isKey(key)) {
-      long expiresMs = Expiring.REPLIES.pointerMs(key);
-      assert pointers.add(ByteBuffer.wrap(key)) || broken("an entry overwrites a pointer to replies");
-      SharedPointer.replies(header)
-          .forEach(reply -> pointers.add(ByteBuffer.wrap(Expiring.REPLIES.pointer(expiresMs, reply))));
-    } else if (isIn(KeySpace.ENTRY_POINTER, key) || isIn(KeySpace.REPLY_POINTER, key)) {
+    if (isIn(KeySpace.ENTRY_POINTER, key) || isIn(KeySpace.REPLY_POINTER, key)) {
       pointers.add(ByteBuffer.wrap(key));
     } else if (isIn(KeySpace.ENTRY, key)) {
       checkRecord(key, header);
@@ -86,7 +72,7 @@ final class EntryAudit implements RawWriteBatch.Reader {
       written.replace(key, KeyLayout.revision(header));
     } else if (isIn(KeySpace.REPLY, key)) {
       checkRecord(key, header);
-      ofReplies.add(ByteBuffer.wrap(Expiring.REPLIES.pointer(KeyLayout.expiresMs(header), key)));
+      checkPointer(Expiring.REPLIES, key, KeyLayout.expiresMs(header));
     } else if (isIn(KeySpace.TIMER, key)) { // a timer by cron may keep its former pointer
       checkRecord(key, header);
     }

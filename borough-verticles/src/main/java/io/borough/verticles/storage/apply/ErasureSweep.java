@@ -5,7 +5,6 @@ import io.borough.impl.probe.Probes;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
 import io.borough.verticles.storage.format.KeySpace.Effect;
-import io.borough.verticles.storage.format.SharedPointer;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -49,8 +48,7 @@ final class ErasureSweep {
   }
 
   /**
-   * Adds the step's changes to the batch. A position is a group: the pointers of one space, time and partition,
-   * or one {@link SharedPointer}.
+   * Adds the step's changes to the batch. A position is a group: the pointers of one space, time and partition.
    *
    * @param from what the step before has returned, or null
    * @return where the next step begins, or null after the last one
@@ -83,13 +81,10 @@ final class ErasureSweep {
             return group;
           }
         }
-        if (SharedPointer.isKey(pointer)) {
-          for (byte[] reply : SharedPointer.replies(pointers.value())) {
-            work++;
-            examine(kind, reply, kind.pointerMs(pointer), true);
-          }
-        } else {
-          examine(kind, kind.pointedTo(pointer), kind.pointerMs(pointer), false);
+        byte[] key = kind.pointedTo(pointer);
+        Long erasedAt = revisions.get(KeyLayout.partition(key));
+        if (erasedAt != null) {
+          examine(kind, key, kind.pointerMs(pointer), erasedAt);
         }
       }
       pointers.status(); // throws after a failure, which looks like the end
@@ -97,19 +92,13 @@ final class ErasureSweep {
     return null;
   }
 
-  private void examine(Expiring kind, byte[] key, long pointerMs, boolean isShared) throws RocksDBException {
-    Long erasedAt = revisions.get(KeyLayout.partition(key));
-    if (erasedAt == null) {
-      return;
-    }
+  private void examine(Expiring kind, byte[] key, long pointerMs, long erasedAt) throws RocksDBException {
     byte[] header = new byte[KeyLayout.EXPIRING_HEADER_BYTES];
     int length = db.get(key, header);
     work += LOOKUP_WORK + (key.length + Math.max(0, length)) / BYTES_PER_WORK;
     if (length == RocksDB.NOT_FOUND || KeyLayout.expiresMs(header) != pointerMs) {
-      if (!isShared) { // a shared pointer stays for its other replies
-        indexOf(kind).removePointer(batch, key, pointerMs);
-        changed = true;
-      }
+      indexOf(kind).removePointer(batch, key, pointerMs);
+      changed = true;
     } else if (kind.records().onErasure() == Effect.EMPTIED && length > header.length
         && KeyLayout.revision(header) < erasedAt) {
       Probes.reached("a sweep empties a stored reply");

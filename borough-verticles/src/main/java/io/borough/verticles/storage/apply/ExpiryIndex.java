@@ -7,10 +7,8 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.feed.FeedRecord;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
-import io.borough.verticles.storage.format.SharedPointer;
 import io.borough.verticles.storage.rocks.RangeIterator;
 import java.util.Arrays;
-import java.util.List;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -133,13 +131,8 @@ public final class ExpiryIndex {
    * @param isAnchor whether the entry's expiry also removes the keys that begin with its key
    */
   void add(RawWriteBatch changes, byte[] key, long expiresMs, boolean isAnchor) {
-    addPointer(changes, kind.pointer(expiresMs, key), isAnchor ? ANCHOR : NOTHING);
-  }
-
-  /** Adds a pointer by its own key and value. */
-  void addPointer(RawWriteBatch changes, byte[] pointer, byte[] value) {
-    long expiresMs = kind.pointerMs(pointer);
-    changes.put(pointer, value);
+    byte[] pointer = kind.pointer(expiresMs, key);
+    changes.put(pointer, isAnchor ? ANCHOR : NOTHING);
     if (added != null) {
       added.stage(pointer);
     }
@@ -158,8 +151,7 @@ public final class ExpiryIndex {
    *
    * @param anchored clears the keys that begin with the key of an anchor
    * @param upToMs the log's clock
-   * @param limit how many pointers it follows at most; fewer when their values are large. A {@link SharedPointer}
-   *     counts for each of its replies, and is followed as a whole
+   * @param limit how many pointers it follows at most; fewer when their values are large
    * @param mayBeStale false when no entry is overwritten before its expiry, so that none has to be read
    * @param recorded is told each entry that is removed; null for none
    * @return how many entries it removes
@@ -178,12 +170,7 @@ public final class ExpiryIndex {
         }
         last = pointer;
         byte[] key = kind.pointedTo(pointer);
-        if (SharedPointer.isKey(pointer)) { // its replies are never overwritten
-          List<byte[]> replies = SharedPointer.replies(pointers.value());
-          replies.forEach(changes::delete);
-          removed += replies.size();
-          followed += replies.size() - 1;
-        } else if (!mayBeStale || expiryOf(db, key) == expiresMs) {
+        if (!mayBeStale || expiryOf(db, key) == expiresMs) {
           boolean isAnchor = isAnchor(pointers.value());
           if (recorded != null) {
             recorded.expired(key, isAnchor);

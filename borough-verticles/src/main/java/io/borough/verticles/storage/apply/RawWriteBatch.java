@@ -46,11 +46,6 @@ final class RawWriteBatch {
     void delete(byte[] key);
 
     void deleteRange(byte[] first, byte[] end);
-
-    /** Returns whether {@link #put} gets the whole value of a key in place of its header. */
-    default boolean readsWhole(byte[] key) {
-      return false;
-    }
   }
 
   /** Creates an empty batch with this initial capacity in bytes. */
@@ -168,7 +163,7 @@ final class RawWriteBatch {
       byte type = rest.get();
       byte[] key = readKeyOrValue(rest, length);
       switch (type) {
-        case PUT -> reader.put(key, readKeyOrValue(rest, reader.readsWhole(key) ? length : headerBytes));
+        case PUT -> reader.put(key, readKeyOrValue(rest, headerBytes));
         case DELETE -> reader.delete(key);
         default -> reader.deleteRange(key, readKeyOrValue(rest, length));
       }

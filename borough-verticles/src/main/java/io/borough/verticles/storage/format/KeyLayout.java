@@ -41,7 +41,6 @@ import java.util.concurrent.TimeUnit;
  *                                     or 01 when the entry is an anchor; since feature level 9
  * 13 | int64 when it runs next | NAME | id of a timer      -> nothing
  * 14 | int64 when it is forgotten | NAME | id of a request -> nothing
- * 14 | int64 when they are forgotten | int64 revision      -> {@link SharedPointer}; since feature level 13
  * </pre>
  *
  * <p>{@link KeySpace} says what becomes of the records of each space. Spaces 01 to 10 hold the truth. Spaces 12 to 15

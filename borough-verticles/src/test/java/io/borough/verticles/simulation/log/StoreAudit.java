@@ -9,14 +9,10 @@ import io.borough.verticles.statemachine.ShardStore;
 import io.borough.verticles.storage.StoreVerifier;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.borough.verticles.storage.format.KeyLayout.Expiring;
-import io.borough.verticles.storage.format.SharedPointer;
 import io.borough.verticles.storage.rocks.RangeIterator;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -46,19 +42,10 @@ public final class StoreAudit {
     assertThat(problems).as("the problems of %s", what).isEmpty();
     try (Options options = new Options().setMaxFileOpeningThreads(1);
         RocksDB db = RocksDB.openReadOnly(options, checkpoint.toString())) {
-      Set<ByteBuffer> shared = new HashSet<>(); // the pointers that shared ones stand for
-      RangeIterator.forEach(db, Expiring.REPLIES.pointers().prefix(), each -> {
-        if (SharedPointer.isKey(each.key())) {
-          long expiresMs = Expiring.REPLIES.pointerMs(each.key());
-          SharedPointer.replies(each.value())
-              .forEach(reply -> shared.add(ByteBuffer.wrap(Expiring.REPLIES.pointer(expiresMs, reply))));
-        }
-      });
       for (Expiring kind : Expiring.values()) {
         RangeIterator.forEach(db, kind.records().prefix(), each -> {
           long expiresMs = KeyLayout.expiresMs(each.value());
-          byte[] pointer = kind.pointer(expiresMs, each.key());
-          if (expiresMs > 0 && db.get(pointer) == null && !shared.contains(ByteBuffer.wrap(pointer))) {
+          if (expiresMs > 0 && db.get(kind.pointer(expiresMs, each.key())) == null) {
             throw new AssertionError(what + " has " + kind + " of " + KeyLayout.partition(each.key())
                 + " that its index by time lacks");
           }

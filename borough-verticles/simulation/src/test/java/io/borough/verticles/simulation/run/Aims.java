@@ -96,7 +96,6 @@ final class Aims {
       entry("an id is refused for its stream alone", List.of("workload Repeats")),
       entry("an interleaved snapshot continues within an arc", HELD_BUILD),
       entry("one run of a periodic timer makes up for several", List.of("workload Timers", "fault OUTAGE")),
-      entry("stored replies share a pointer", List.of("workload Repeats")),
       entry("the backup of the log begins anew", List.of(BACKUPS, "workload Histories", "a gap in the log")));
 
   private Aims() {}
