@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -39,10 +40,14 @@ public final class ServiceCall<R> {
   private Payload encoded; // null until the arguments are needed
 
   private ServiceCall(RecordedCall recorded) {
+    this(recorded, null);
+  }
+
+  private ServiceCall(RecordedCall recorded, Type otherResult) {
     ActorCalls.ServedMethod served = recorded.method();
     this.recorded = recorded;
     this.method = served.name();
-    this.result = RecordedTask.boxed(served.result());
+    this.result = otherResult != null ? otherResult : RecordedTask.boxed(served.result());
   }
 
   /**
@@ -120,6 +125,18 @@ public final class ServiceCall<R> {
     }
   }
 
+  /**
+   * Describes this call as one whose result arrives apart from its reply, as that of a workflow's start does.
+   *
+   * @param parameter a type parameter of a parent of the service's interface, whose argument {@link #readResult} reads
+   * @param <T> that argument
+   * @return the new description
+   * @throws IllegalArgumentException when the interface gives the parameter no argument
+   */
+  public <T> ServiceCall<T> withResultOf(TypeVariable<?> parameter) {
+    return new ServiceCall<>(recorded, recorded.service().argumentOf(parameter));
+  }
+
   /** {@return the method's {@link MethodName stored name}} */
   public String method() {
     return method;
@@ -162,7 +179,8 @@ public final class ServiceCall<R> {
     }
   }
 
-  private Payload request() {
+  /** {@return the call as a new payload, which can get further headers before it is sent} */
+  public Payload request() {
     if (encoded == null) {
       encoded = recorded.request(0);
     }

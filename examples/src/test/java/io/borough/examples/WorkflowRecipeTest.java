@@ -21,20 +21,23 @@ import io.borough.workflows.WorkflowState;
 import io.borough.workflows.Workflows;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the party of docs/guide/workflows.md. */
+/** Runs the code of docs/guide/workflows.md and docs/guide/composing-workflows.md. */
 @NodeTest
 @BoroughTest(nodes = 1, strict = true, callSeconds = 60)
 class WorkflowRecipeTest {
   private static final Map<String, String> BOOKED = new ConcurrentHashMap<>(); // by the ids of the tasks
+  private static final Signal<String> NOTICE = Signal.of("notice", String.class);
 
   /** The input of a party. */
   public record Plan(String hall, String band) {}
@@ -42,6 +45,8 @@ class WorkflowRecipeTest {
   /** The tasks of a party. */
   public interface Agency {
     String book(String what);
+
+    void hire(String band, String reference);
 
     void release(String booking);
   }
@@ -55,6 +60,14 @@ class WorkflowRecipeTest {
       }
       BOOKED.put(taskId, what);
       return taskId;
+    }
+
+    @Override
+    public void hire(String band, String reference) {
+      if (band.equals("unreachable")) {
+        throw new IllegalStateException("the agency does not answer");
+      }
+      BOOKED.put(reference, band);
     }
 
     @Override
@@ -100,8 +113,108 @@ class WorkflowRecipeTest {
   }
   // end
 
+  // snippet: workflow-give-up
+  static String entertain(Flow flow, String band) {
+    String reference = flow.id();
+    try {
+      flow.runBlockingTask("hire", Agency.class, agency -> agency.hire(band, reference))
+          .giveUpAfter(Duration.ofMinutes(5)).undo(agency -> agency.release(reference)).await();
+      return band;
+    } catch (HandlerException refusal) { // the agency has refused, or the reason is Step.GAVE_UP
+      return "jukebox";
+    }
+  }
+  // end
+
+  // snippet: workflow-children
+  static Integer tour(Flow flow, Tour tour) {
+    List<Step<String>> concerts = new ArrayList<>();
+    for (String band : tour.bands()) {
+      concerts.add(flow.child("concert", Concert.class, "concert/" + flow.id() + "-" + concerts.size(), band));
+      if (concerts.size() % 50 == 0) {
+        flow.awaitAll(concerts); // a run has at most 100 open steps
+      }
+    }
+    return (int) concerts.stream().map(Step::await).filter(music -> !music.equals("jukebox")).count();
+  }
+  // end
+
+  // snippet: workflow-all
+  static String outing(Flow flow, Plan plan) {
+    Step<String> hall = PartyActor.book(flow, "hall", plan.hall());
+    Step<String> band = PartyActor.book(flow, "band", plan.band());
+    try {
+      flow.awaitAll(hall, band);
+      return "a concert";
+    } catch (HandlerException refusal) {
+      PartyActor.book(flow, "park", "park").await();
+      return "a picnic";
+    }
+  }
+  // end
+
+  // snippet: workflow-rounds
+  static Integer rent(Flow flow, Integer month) {
+    flow.callBlockingTask("book", Agency.class, agency -> agency.book("month " + month)).await();
+    Step<String> notice = flow.signal(NOTICE);
+    if (flow.first("notice-or-month", notice, flow.sleep("month", Duration.ofDays(30))) == notice) {
+      return month;
+    }
+    return flow.continueWith(month + 1);
+  }
+  // end
+
+  record Tour(List<String> bands) {}
+
+  interface Concert extends Workflow<String, String> {}
+
+  static final class ConcertActor extends WorkflowActor<String, String> implements Concert {
+    ConcertActor() {
+      super(WorkflowDeclaration.of(String.class, String.class, WorkflowRecipeTest::entertain));
+    }
+  }
+
+  interface Touring extends Workflow<Tour, Integer> {}
+
+  static final class TouringActor extends WorkflowActor<Tour, Integer> implements Touring {
+    TouringActor() {
+      super(WorkflowDeclaration.of(Tour.class, Integer.class, WorkflowRecipeTest::tour));
+    }
+  }
+
+  interface Outing extends Workflow<Plan, String> {}
+
+  static final class OutingActor extends WorkflowActor<Plan, String> implements Outing {
+    OutingActor() {
+      super(WorkflowDeclaration.of(Plan.class, String.class, WorkflowRecipeTest::outing));
+    }
+  }
+
+  interface Rent extends Workflow<Integer, Integer> {
+    Future<Void> quit();
+  }
+
+  static final class RentActor extends WorkflowActor<Integer, Integer> implements Rent {
+    RentActor() {
+      super(WorkflowDeclaration.of(Integer.class, Integer.class, WorkflowRecipeTest::rent).signals(NOTICE));
+    }
+
+    @Override
+    public Future<Void> quit() {
+      return deliver(NOTICE, "now");
+    }
+  }
+
   @Deploy
   static Future<?> deploy(Borough node) {
+    return Future.all(deployParties(node),
+        node.deployService("concert/*", Concert.class, ConcertActor::new, new ActorOptions()),
+        node.deployService("tour/*", Touring.class, TouringActor::new, new ActorOptions()),
+        node.deployService("outing/*", Outing.class, OutingActor::new, new ActorOptions()),
+        node.deployService("rent/*", Rent.class, RentActor::new, new ActorOptions()));
+  }
+
+  private static Future<?> deployParties(Borough node) {
     // snippet: workflow-deploy
     node.tasks(Agency.class, task -> new FakeAgency(task.id()), new TaskOptions());
     return node.deployService("party/*", Party.class, PartyActor::new, new ActorOptions());
@@ -143,5 +256,41 @@ class WorkflowRecipeTest {
 
     assertThat(party.status().await().failure().reason()).isEqualTo("UNCONFIRMED");
     assertThat(BOOKED).isEmpty();
+  }
+
+  @Test
+  void aJukeboxPlaysWhenTheAgencyDoesNotAnswer(Borough borough, TestClock clock) {
+    Concert concert = borough.service(Concert.class, "concert/1");
+    concert.start("unreachable").await();
+    clock.advance(Duration.ofMinutes(5));
+    assertThat(Workflows.result(borough, concert).await()).isEqualTo("jukebox");
+  }
+
+  @Test
+  void aTourHasMoreConcertsThanARunHasOpenSteps(Borough borough) {
+    List<String> bands = IntStream.range(0, 101).mapToObj(i -> "band " + i).toList();
+    Touring tour = borough.service(Touring.class, "tour/1");
+    tour.start(new Tour(bands)).await();
+    assertThat(Workflows.result(borough, tour).await()).isEqualTo(101);
+    assertThat(BOOKED.values()).containsExactlyInAnyOrderElementsOf(bands);
+  }
+
+  @Test
+  void twoRefusalsMakeOnePicnic(Borough borough) {
+    Outing outing = borough.service(Outing.class, "outing/1");
+    outing.start(new Plan("busy", "busy")).await();
+    assertThat(Workflows.result(borough, outing).await()).isEqualTo("a picnic");
+    assertThat(BOOKED.values()).containsExactly("park");
+  }
+
+  @Test
+  void aRentContinuesUntilItsNotice(Borough borough, BoroughCluster cluster, TestClock clock) {
+    Rent rent = borough.service(Rent.class, "rent/1");
+    rent.start(1).await();
+    cluster.awaitDrained();
+    clock.advance(Duration.ofDays(30));
+    rent.quit().await();
+    assertThat(Workflows.result(borough, rent).await()).isEqualTo(2);
+    assertThat(BOOKED.values()).containsExactlyInAnyOrder("month 1", "month 2");
   }
 }

@@ -31,6 +31,10 @@ record StoredStep(String name, String receiver, String method, boolean hasStored
   /** Reads a row of {@link #STEPS}. Its undo is left out, since a replay makes a new one if that no longer fits. */
   static Optional<StoredStep> in(Buffer row) {
     JsonObject step = parse(row);
+    if ("CHILD".equals(step.getValue("kind")) && step.getValue("result") != null) {
+      // The schema has the type of a child's result only within that of its status.
+      step.put("method", "status").put("result", JsonObject.of("result", step.getValue("result")));
+    }
     String method = step.getString("task", step.getString("method"));
     return method == null || step.getValue("result") == null ? Optional.empty()
         : Optional.of(new StoredStep(step.getString("name"), step.getString("partition"), method,

@@ -1,6 +1,7 @@
 package io.borough.workflows;
 
 import io.borough.ServiceCall;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -60,6 +61,23 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
 
   boolean isReusable() {
     return source != null;
+  }
+
+  /**
+   * Has a value of an unknown type encoded as an argument, which is an object or an array of one value. A codec of
+   * {@code Object} would warn that it cannot read the value back, and so fail a test in the strict mode.
+   */
+  private interface Encoder {
+    Future<Void> encode(Object value);
+  }
+
+  static <T> ServiceCall<Void> callWith(T value) {
+    return ServiceCall.of(Encoder.class, encoder -> encoder.encode(value));
+  }
+
+  /** Returns a digest that ignores the order of maps and sets. */
+  static <T> String digestOfValue(T value) {
+    return digestOf(callWith(value).normalizedArguments().toString());
   }
 
   /** Returns 32 hexadecimal digits. */

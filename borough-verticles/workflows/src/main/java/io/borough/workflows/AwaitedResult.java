@@ -37,7 +37,7 @@ final class AwaitedResult<R> {
   /** The stream ends by itself after the run's last status. */
   private void take(WorkflowStatus<R> status) {
     id = id == null ? status.id() : id;
-    if (!id.equals(status.id())) {
+    if (!RunRow.areRoundsOfOneRun(id, status.id())) {
       statuses.close();
       fail(new WorkflowFailure(null, 404, "NO_RUN", "the awaited run has been cleared, and another has begun", null));
     } else if (status.state() == WorkflowState.SUCCEEDED) {

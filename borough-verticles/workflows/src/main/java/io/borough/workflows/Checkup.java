@@ -35,13 +35,23 @@ final class Checkup {
 
   /** Returns the time until the next checkup. Its moment follows from the steps, so events do not postpone it. */
   static Duration delay(Run<?, ?> run, Instant now) {
+    if (run.isBetweenRounds()) {
+      return Duration.ZERO;
+    }
+    List<StepRow> working = working(run);
+    // Children live long, and each checkup reads them all, so only the oldest causes checkups.
+    Stream<StepRow> watched = Stream.concat(working.stream().filter(step -> step.kind != Kind.CHILD),
+        working.stream().filter(step -> step.kind == Kind.CHILD).limit(1));
     Instant due = Stream.concat(nextTimer(run).stream().map(time -> time.plus(AFTER_TIMER)),
-        working(run).stream().map(step -> nextLook(step.began, now)))
+        watched.map(step -> nextLook(step.began, now)))
         .min(Comparator.naturalOrder()).orElse(now.plus(YEAR));
     return Duration.ofMillis(Math.max(1, Math.min(Duration.between(now, due).toMillis(), YEAR.toMillis())));
   }
 
   private static Optional<Instant> nextTimer(Run<?, ?> run) {
+    if (run.isBetweenRounds()) {
+      return Optional.of(run.row.started);
+    }
     return Stream.concat(Stream.of(run.row.deadline), run.open().stream().map(step -> step.until))
         .filter(Objects::nonNull).min(Comparator.naturalOrder());
   }
@@ -53,13 +63,13 @@ final class Checkup {
     return now.plusMillis(pauseMs - ageMs % pauseMs);
   }
 
-  /** Returns the steps that should have a task or a message. */
+  /** Returns the steps that should have a task, a message or a child. */
   static List<StepRow> working(Run<?, ?> run) {
     return run.open().stream().filter(step -> step.hasEffect() && step.state == State.OPEN).toList();
   }
 
   /**
-   * Returns the steps that have neither a task nor a message. What cannot be read is left to the next checkup.
+   * Returns the steps that have no task, message or child. What cannot be read is left to the next checkup.
    *
    * @param turn keeps the steps from ending meanwhile
    * @param written the run's value in that turn. The lists lack the work of earlier turns until the store has it too
@@ -89,12 +99,26 @@ final class Checkup {
     });
   }
 
-  /** A question leaves its outbox only after its answer has entered the receiver's, so this order misses neither. */
+  /**
+   * A message leaves its outbox only after it has started its child, or after its answer has entered the receiver's
+   * outbox, as a child's outcome does too. So this order of reads misses none of them.
+   */
   private static Future<?> removeWithMessage(List<StepRow> steps, ReadTurn turn) {
     List<String> receivers = steps.stream().map(step -> step.partition).filter(Objects::nonNull).distinct().toList();
     return Future.all(receivers.stream().map(receiver -> hasMessage(turn, turn.partition(), receiver)
-        .compose(asks -> asks ? Future.succeededFuture(true) : hasMessage(turn, receiver, turn.partition()))
+        .compose(asks -> asks ? Future.succeededFuture(true) : hasChild(steps, turn, receiver))
+        .compose(found -> found ? Future.succeededFuture(true) : hasMessage(turn, receiver, turn.partition()))
         .otherwise(true).map(found -> found && steps.removeIf(step -> receiver.equals(step.partition)))).toList());
+  }
+
+  private static Future<Boolean> hasChild(List<StepRow> steps, ReadTurn turn, String receiver) {
+    List<RunRow.Parent> awaiting =
+        steps.stream().filter(step -> step.kind == Kind.CHILD && step.partition.equals(receiver))
+            .map(step -> new RunRow.Parent(turn.partition(), step.number, step.revision)).toList();
+    return awaiting.isEmpty() ? Future.succeededFuture(false)
+        : turn.otherPartition(receiver).get(Buffer.buffer(RunRow.KEY)).map(stored -> Optional.ofNullable(stored)
+            .map(RunRow::read).filter(child -> !child.reported).map(child -> child.parent).filter(awaiting::contains)
+            .isPresent());
   }
 
   private static Future<Boolean> hasMessage(ReadTurn turn, String sender, String receiver) {

@@ -5,6 +5,7 @@ import io.borough.BlockingRun;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -32,7 +33,8 @@ public sealed interface Flow permits Replay {
    * Begins a {@link io.borough.Turn#callTask task}, which takes effect <b>at least once</b>. Its {@link
    * io.borough.Task#id id} follows from the run and the step's name, and in a loop also from the arguments. So it is
    * the same in all attempts and after a restore. A task that is cancelled, or ends with {@code TOO_MANY_FAILURES} or
-   * {@code UNUSABLE_RESULT}, may have had its effect, and blocks the run until it is {@link Workflows#settle settled}.
+   * {@code UNUSABLE_RESULT}, may have had its effect, and blocks the run until it is {@link Workflows#retry retried} or
+   * {@link Workflows#settle settled}, unless it may {@link UndoableStep#giveUpAfter give up}.
    *
    * @param name the step's name
    * @param tasks an interface that the nodes have registered. The step stores its simple name
@@ -82,6 +84,23 @@ public sealed interface Flow permits Replay {
   <S, R> UndoableStep<S, R> call(String name, Class<S> service, String partition, Function<S, Future<R>> call);
 
   /**
+   * Starts a run of a workflow as a step, which ends with that child's result or failure. When this run stops, it
+   * cancels its open children and awaits their undos. A child that has succeeded is final, unless the step names an
+   * undo, which calls a method of the child's service. Needs feature level 13.
+   *
+   * @param name the step's name
+   * @param workflow the interface that is deployed for the partition
+   * @param partition of the child, such as {@code "part/" + flow.id() + "-" + n}. If it has a run, the step is refused
+   *     with 409 {@code OTHER_RUN}; only an ended child of this run's partition is replaced
+   * @param input at most 64 KiB as JSON
+   * @param <I> the child's input
+   * @param <R> its result
+   * @param <W> its interface
+   * @return the step
+   */
+  <I, R, W extends Workflow<I, R>> UndoableStep<W, R> child(String name, Class<W> workflow, String partition, I input);
+
+  /**
    * Begins a sleep.
    *
    * @param name the step's name
@@ -110,6 +129,59 @@ public sealed interface Flow permits Replay {
   <T> Step<Optional<T>> signal(Signal<T> signal, Duration timeout);
 
   /**
+   * Awaits the ends of several steps, so that one {@code catch} handles the refusals of all. Their own {@link
+   * Step#await} then returns or throws at once.
+   *
+   * @param steps of this run
+   * @throws io.borough.error.HandlerException the refusal of the first refused step in the list
+   */
+  void awaitAll(List<? extends Step<?>> steps);
+
+  /**
+   * Does as {@link #awaitAll(List)}.
+   *
+   * @param steps of this run
+   */
+  default void awaitAll(Step<?>... steps) {
+    awaitAll(List.of(steps));
+  }
+
+  /**
+   * Awaits the first of several steps to end, by a success or a refusal. The run stores that winner as a step of its
+   * own. Open sleeps and waits for signals that lose are cancelled, and must not be used again. Tasks, calls and
+   * children that lose go on, and their refusals do not fail the run. Needs feature level 13.
+   *
+   * @param name the name of this step
+   * @param steps one or more of this run. If several have ended already, the earliest wins, or else the first listed
+   * @param <T> their type
+   * @return the winner, whose {@link Step#await} returns or throws at once
+   */
+  <T extends Step<?>> T first(String name, List<T> steps);
+
+  /**
+   * Does as {@link #first(String, List)}.
+   *
+   * @param name the name of this step
+   * @param steps one or more of this run
+   * @return the winner
+   */
+  default Step<?> first(String name, Step<?>... steps) {
+    return first(name, List.of(steps));
+  }
+
+  /**
+   * Ends the method as a return does, and then begins a new <i>round</i> of the run in place of a result. The steps so
+   * far are final, and are removed. The round has a new {@link #id}, the newest version and its own deadline, and keeps
+   * the signals that wait. Needs feature level 13.
+   *
+   * @param input of the next round, at most 256 KiB as JSON. Any other type than the workflow's input blocks the run
+   * @param <I> the workflow's input
+   * @param <R> its result
+   * @return never, since it leaves the method as an open step's await does. Write {@code return flow.continueWith(x)}
+   */
+  <I, R> R continueWith(I input);
+
+  /**
    * Makes all earlier steps final, so that they are never undone. From then on the run refuses a cancellation, and has
    * no deadline. It first awaits the earlier tasks and calls that the method has not awaited.
    *
@@ -121,7 +193,7 @@ public sealed interface Flow permits Replay {
   /** {@return the latest end of the steps that were awaited so far, or else the time of the run's start} */
   Instant now();
 
-  /** {@return 32 hexadecimal digits that are fixed at the start, and that no other run has} */
+  /** {@return 32 hexadecimal digits that are fixed at the start, and that no other run or round has} */
   String id();
 
   /** {@return the highest {@link WorkflowDeclaration#versions version} of the code that has started the run} */

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -67,6 +68,14 @@ final class Inbox {
   long waitingBytes() {
     return queues.values().stream().flatMap(each -> each.values.tailMap(each.taken, false).values().stream())
         .mapToLong(waiting -> SIGNAL_BYTES + waiting.length()).sum();
+  }
+
+  /** Returns the entries of the signals that no step has taken, numbered from 1 for a new round. */
+  SortedMap<String, Buffer> waitingEntries() {
+    SortedMap<String, Buffer> entries = new TreeMap<>();
+    queues.forEach((name, queue) -> queue.values.tailMap(queue.taken, false)
+        .forEach((number, value) -> entries.put(KEYS + name + "/" + StepRow.keyOf(number - queue.taken), value)));
+    return entries;
   }
 
   /** Returns the number of the oldest signal that waits, or 0. */

@@ -47,7 +47,7 @@ final class Replay<I, R> implements Flow {
   static final int MAX_STEPS = 1_000;
   static final int MAX_OPEN_STEPS = 100;
   private static final int MAX_OUTCOME_BYTES = 1 << 20;
-  private static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
+  static final int MAX_ARGUMENT_BYTES = 2 << 20; // of one turn: half of what it may write by default
   private static final String CHANGE_WARNING = "a workflow's step has begun with other arguments than the method has"
       + " for it now, and its run goes on with the stored outcome. " + StepMatcher.CAUSES
       + ". Workflows.check names such runs, and the declaration's blockOnChangedArguments() blocks them";
@@ -101,7 +101,9 @@ final class Replay<I, R> implements Flow {
   private WorkflowFailure failure;
   private boolean returned;
   private R result;
+  private I nextInput;
   private NewStep undo;
+  private boolean undoNeedsResult; // of a step that has given up, and so has none
 
   private Replay(Run<I, R> run, StepRow undoing, Set<StepRow> describing) {
     this.run = run;
@@ -124,7 +126,12 @@ final class Replay<I, R> implements Flow {
    */
   Replay<I, R> withNextUndo() {
     StepRow next = blockage == null ? nextToUndo() : null;
-    return next == null ? this : new Replay<>(run, next, Set.of()).callMethod();
+    return next == null ? this : undoing(run, next);
+  }
+
+  /** Finds the {@link #undo} of one step. Only that and the blockage count then. */
+  static <I, R> Replay<I, R> undoing(Run<I, R> run, StepRow step) {
+    return new Replay<>(run, step, Set.of()).callMethod();
   }
 
   /** Calls the method, and runs the functions of some undos. Only {@link #described} and the doubts count then. */
@@ -183,6 +190,11 @@ final class Replay<I, R> implements Flow {
     return result;
   }
 
+  /** Returns the input with which a method that {@link #hasReturned} continues, or null. */
+  I nextInput() {
+    return nextInput;
+  }
+
   /** Returns the undo that {@link #withNextUndo} has found, or null when nothing is left to undo. */
   NewStep undo() {
     return undo;
@@ -191,6 +203,11 @@ final class Replay<I, R> implements Flow {
   /** Returns the call that the method has for an open or uncertain step, or null when it has not met the step. */
   ServiceCall<?> callOf(StepRow step) {
     return uncommitted.stream().filter(each -> each.row == step).findFirst().map(each -> each.call).orElse(null);
+  }
+
+  /** Returns whether {@link #callOf} may differ from the call with which the step has begun. */
+  boolean hasOtherCallFor(StepRow step) {
+    return matcher.isDoubtful(step) || matcher.hasChanged(step);
   }
 
   private Replay<I, R> callMethod() {
@@ -214,10 +231,13 @@ final class Replay<I, R> implements Flow {
       block(FAULTY_CODE, null, "the method has thrown " + describe(thrown));
     }
     boolean fits = hasMetAllStepsAndUndos();
-    if (fits && run.hasStopped() && (undoing == null || undo != null)) {
+    if (undoing != null && undoing.state == State.GAVE_UP ? undo != null || undoNeedsResult
+        : fits && run.hasStopped() && (undoing == null || undo != null)) {
       blockage = null; // what the method does after its stored steps does not concern their undos
     } else if (blockage == null && !suspended) {
       end((HandlerException) thrown);
+    } else if (blockage == null && nextInput != null) {
+      end(null);
     }
     return this;
   }
@@ -256,28 +276,31 @@ final class Replay<I, R> implements Flow {
       return;
     }
     for (Call<?, ?> each : uncommitted) {
-      if (!each.awaited && each.row.state == State.REFUSED) {
+      if (!each.awaited && !each.hasLost && each.row.hasFailed()) {
         failure = WorkflowFailure.of(each.row.name, each.row.failure.toException());
         return;
       }
     }
     returned = true;
     if (result != null && run.declaration.result != null) {
-      checkResult(run.declaration.result);
+      asStored("the result", run.declaration.result, result);
     }
   }
 
-  private void checkResult(WorkflowDeclaration.Stored<R> value) {
+  /** Returns a value as it is read back, or blocks the run and returns null. */
+  private <T> T asStored(String what, WorkflowDeclaration.Stored<T> declared, T value) {
     try {
-      Buffer json = value.codec().encode(result);
-      value.codec().decode(json);
-      if (json.length() > Run.MAX_VALUE_BYTES) {
-        block(BOUND_PASSED, null, "the result has " + json.length() + " bytes, of at most " + Run.MAX_VALUE_BYTES
-            + ". " + LARGE_DATA);
+      Buffer json = declared.codec().encode(value);
+      T read = declared.codec().decode(json);
+      if (json.length() <= Run.MAX_VALUE_BYTES) {
+        return read;
       }
-    } catch (RuntimeException e) { // whatever Jackson or a method of the result throws
-      block(FAULTY_CODE, null, "the result cannot be stored: " + e.getMessage());
+      block(BOUND_PASSED, null, what + " has " + json.length() + " bytes, of at most " + Run.MAX_VALUE_BYTES + ". "
+          + LARGE_DATA);
+    } catch (RuntimeException e) { // whatever Jackson or a method of the value throws
+      block(FAULTY_CODE, null, what + " cannot be stored: " + e.getMessage());
     }
+    return null;
   }
 
   private StepRow nextToUndo() {
@@ -311,6 +334,13 @@ final class Replay<I, R> implements Flow {
   public <S, T> UndoableStep<S, T> call(String name, Class<S> service, String partition,
       Function<S, Future<T>> function) {
     return call(name, Kind.CALL, service, partition, record(name, service, function));
+  }
+
+  @Override
+  public <C, T, W extends Workflow<C, T>> UndoableStep<W, T> child(String name, Class<W> workflow, String partition,
+      C input) {
+    ServiceCall<Void> start = record(name, workflow, child -> child.start(input));
+    return call(name, Kind.CHILD, workflow, partition, start.withResultOf(Workflow.class.getTypeParameters()[1]));
   }
 
   /** The method must not catch the refusal of a function, and take it for the failure of the step. */
@@ -387,10 +417,57 @@ final class Replay<I, R> implements Flow {
   }
 
   @Override
+  public void awaitAll(List<? extends Step<?>> steps) {
+    requireRunning();
+    steps.forEach(step -> reach(rowOf(step)));
+    steps.forEach(step -> ((Begun) step).awaited = true);
+    steps.stream().map(Replay::rowOf).filter(row -> !row.hasFailed()).forEach(this::pass);
+    steps.stream().map(Replay::rowOf).filter(StepRow::hasFailed).findFirst().ifPresent(this::pass);
+  }
+
+  @Override
+  public <T extends Step<?>> T first(String name, List<T> steps) {
+    StepRow row = meet(name, Kind.FIRST, null, null, null);
+    List<Integer> rivals = steps.stream().map(step -> rowOf(step).number).toList();
+    if (isNew(row)) {
+      if (steps.isEmpty()) {
+        throw halt(FAULTY_CODE, row.name, row + " has no steps");
+      }
+      steps.forEach(step -> requireNotLost(rowOf(step)));
+      row.rivals = rivals;
+    } else if (row.state == State.OPEN ? !Set.copyOf(rivals).equals(Set.copyOf(row.rivals))
+        : row.winner != 0 && !rivals.contains(row.winner)) {
+      throw halt(CHANGED_CODE, row.name, row + " has begun with other steps than the method gives it now");
+    }
+    reach(row);
+    steps.forEach(step -> ((Begun) step).hasLost = rowOf(step).number != row.winner);
+    return steps.get(rivals.indexOf(row.winner));
+  }
+
+  private static StepRow rowOf(Step<?> step) {
+    return ((Begun) step).row;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // its class is checked, and reading it back checks the rest
+  public <N, T> T continueWith(N input) {
+    requireRunning();
+    Class<?> type = run.declaration.input.type();
+    if (!type.isInstance(input)) {
+      throw halt(FAULTY_CODE, null, "the next input must be of " + type + ", and is "
+          + (input == null ? "null" : "of " + input.getClass()));
+    }
+    nextInput = asStored("the next input", run.declaration.input, (I) input);
+    throw suspend();
+  }
+
+  @Override
   public void commit(String name) {
     requireOwnThread();
     for (Call<?, ?> each : uncommitted) {
-      if (!each.awaited) {
+      if (each.hasLost) {
+        reach(each.row);
+      } else if (!each.awaited) {
         each.awaitEnd();
       }
     }
@@ -419,7 +496,8 @@ final class Replay<I, R> implements Flow {
     int use = usesOfNames.merge(given, 1, Integer::sum);
     String name = use == 1 ? given : given + "#" + use;
     String method = call == null ? null : methodOf(kind, type, call);
-    StepRow wanted = new StepRow(stored.size() + begun.size() + 1, name, kind, method, partition);
+    StepRow wanted = new StepRow(run.steps.size() + begun.size() + 1, name, kind, method, partition);
+    wanted.place = stored.size() + begun.size();
     wanted.task = kind == Kind.TASK ? run.storedNameOf(type, call) : null;
     Arguments arguments = call == null ? null
         : encode(wanted, () -> Arguments.of(call, partition, List.of(now, run.row.started), matcher.formerArguments()));
@@ -429,6 +507,9 @@ final class Replay<I, R> implements Flow {
     }
     StepMatcher.Match match = matcher.next(wanted, arguments);
     requireNo(match.blockage());
+    if (call != null && match.row().needsOperator()) {
+      encode(match.row(), call::arguments); // for a retry
+    }
     if (matcher.hasChanged(match.row())) {
       warn(CHANGED_ARGUMENTS.at(match.row().name, StepMatcher.otherArguments(match.row())
           + ". The run goes on with the stored step, unless the method repeats that step's name or call"));
@@ -440,7 +521,7 @@ final class Replay<I, R> implements Flow {
   }
 
   private StepRow begin(String givenName, StepRow row, ServiceCall<?> call, Arguments arguments) {
-    if (run.hasStopped() || !describing.isEmpty()) {
+    if (run.hasStopped() || undoing != null || !describing.isEmpty()) {
       throw suspend();
     } else if (isInParallelStream()) {
       isParallel = true;
@@ -458,9 +539,10 @@ final class Replay<I, R> implements Flow {
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
     begun.add(newStep(row, call));
-    requireAtMost(MAX_STEPS, row.number, "steps. Give each step a batch of items, or start several runs", row);
-    requireAtMost(MAX_OPEN_STEPS,
-        run.open().size() + begun.stream().filter(each -> each.row.kind != Kind.COMMIT).count(),
+    requireAtMost(MAX_STEPS, row.place + 1, "steps. Give each step a batch of items, or use child or continueWith",
+        row);
+    requireAtMost(MAX_OPEN_STEPS, run.open().stream().filter(each -> !each.detached).count()
+        + begun.stream().filter(each -> each.row.kind != Kind.COMMIT && each.row.kind != Kind.FIRST).count(),
         "open steps. Await some steps before further ones begin", row);
     requireAtMost(MAX_OUTCOME_BYTES, run.outcomeBytes(), "bytes of outcomes. " + LARGE_DATA, row);
     requireAtMost(MAX_ARGUMENT_BYTES, run.unsentBytes() + begun.stream().mapToLong(NewStep::argumentBytes).sum(),
@@ -495,18 +577,30 @@ final class Replay<I, R> implements Flow {
   }
 
   private boolean isNew(StepRow row) {
-    return row.number > stored.size();
+    return row.place >= stored.size();
+  }
+
+  /** Returns when a step has an outcome, and otherwise suspends the method. */
+  private void reach(StepRow row) {
+    requireRunning();
+    awaits++;
+    if (!row.hasOutcome()) {
+      requireNotLost(row);
+      throw suspend();
+    }
+    now = row.ended.isAfter(now) ? row.ended : now;
+  }
+
+  private void requireNotLost(StepRow row) {
+    if (row.state == State.CANCELLED && !run.hasStopped()) {
+      throw halt(FAULTY_CODE, row.name, row + " has lost in first(), and will never end. Begin a new wait");
+    }
   }
 
   /** Returns when a step has succeeded. Otherwise it throws the step's refusal, or suspends the method. */
   private void pass(StepRow row) {
-    requireRunning();
-    awaits++;
-    if (row.state != State.SUCCEEDED && row.state != State.REFUSED) {
-      throw suspend();
-    }
-    now = row.ended.isAfter(now) ? row.ended : now;
-    if (row.state == State.REFUSED) {
+    reach(row);
+    if (row.hasFailed()) {
       lastRefused = row;
       lastRefusal = row.failure.toException();
       throw lastRefusal;
@@ -567,13 +661,23 @@ final class Replay<I, R> implements Flow {
     }
   }
 
+  /** A step in this call of the method. */
+  abstract static class Begun {
+    final StepRow row;
+    boolean awaited;
+    boolean hasLost; // in first(), so its refusal does not fail the run
+
+    Begun(StepRow row) {
+      this.row = row;
+    }
+  }
+
   /** A sleep, or a wait for a signal. */
-  final class Wait<T> implements Step<T> {
-    private final StepRow row;
+  final class Wait<T> extends Begun implements Step<T> {
     private final Function<StepRow, T> outcome;
 
     private Wait(StepRow row, Function<StepRow, T> outcome) {
-      this.row = row;
+      super(row);
       this.outcome = outcome;
     }
 
@@ -584,17 +688,15 @@ final class Replay<I, R> implements Flow {
     }
   }
 
-  /** A task or a call. */
-  final class Call<S, T> implements UndoableStep<S, T> {
-    private final StepRow row;
+  /** A task, a call or a child. */
+  final class Call<S, T> extends Begun implements UndoableStep<S, T> {
     private final Class<S> type;
     private final ServiceCall<T> call;
     private final int awaitsBefore = awaits;
-    private boolean awaited;
     private boolean hasUndo;
 
     private Call(StepRow row, Class<S> type, ServiceCall<T> call) {
-      this.row = row;
+      super(row);
       this.type = type;
       this.call = call;
     }
@@ -623,8 +725,25 @@ final class Replay<I, R> implements Flow {
     }
 
     @Override
+    public UndoableStep<S, T> giveUpAfter(Duration limit) {
+      requireOwnThread();
+      if (row.kind != Kind.TASK) {
+        throw halt(FAULTY_CODE, row.name, row + " cannot give up, since only a task can. Use first() with a sleep");
+      } else if (awaits != awaitsBefore || isNew(row) && (row.limit != null || limit.compareTo(Duration.ZERO) <= 0)) {
+        throw halt(FAULTY_CODE, row.name, row + " takes one limit of more than zero, before the next await");
+      } else if (isNew(row)) {
+        row.limit = limit;
+      }
+      return this;
+    }
+
+    @Override
     public Step<T> undo(Undo<S, T> function) {
       Objects.requireNonNull(function, "undo");
+      if (row == undoing && row.state == State.GAVE_UP) {
+        undoNeedsResult = true;
+        throw suspend();
+      }
       return nameUndo(target -> function.run(target, outcome()), row.state == State.SUCCEEDED);
     }
 
@@ -642,9 +761,10 @@ final class Replay<I, R> implements Flow {
       row.undoable |= isNew(row);
       if (row == undoing) {
         ServiceCall<?> chosen = chooseUndo(function);
-        StepRow undoRow = new StepRow(run.steps.size() + 1, row.name + "#undo", row.kind,
-            methodOf(row.kind, type, chosen), row.partition);
+        StepRow undoRow = new StepRow(run.steps.size() + 1, row.name + "#undo",
+            row.kind == Kind.CHILD ? Kind.CALL : row.kind, methodOf(row.kind, type, chosen), row.partition);
         undoRow.undoes = row.number;
+        undoRow.detached = row.state == State.GAVE_UP;
         undoRow.cause = row.cause == null ? null : row.cause + "#undo";
         undo = newStep(undoRow, chosen);
       } else if (describing.contains(row)) {

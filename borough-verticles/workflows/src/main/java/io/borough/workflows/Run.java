@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,21 +42,25 @@ final class Run<I, R> {
   final RunRow row;
   final List<StepRow> steps = new ArrayList<>();
   final Inbox inbox = new Inbox();
+  private final List<StepRow> stepsOfMethod = new ArrayList<>();
   private final List<StepRow> open = new ArrayList<>(); // the steps that need an outcome
   private Function<Class<?>, String> storedNames = tasks -> null;
   private InputOrder inputOrder; // null until it is needed
-  private int undoCount;
-  private Changes<R> changes = new Changes<>();
+  private int lastUndone = Integer.MAX_VALUE;
+  private Changes<I, R> changes = new Changes<>();
 
   /** What a turn has to write, besides the run's own row. */
-  static final class Changes<R> {
+  static final class Changes<I, R> {
     final Set<StepRow> rows = new LinkedHashSet<>();
     /** The steps whose task, message or timer is to be created. */
     final List<NewStep> begun = new ArrayList<>();
     /** The steps that have ended without their task or timer, which is to be cancelled. */
     final List<StepRow> abandoned = new ArrayList<>();
+    final List<StepRow> cancelledChildren = new ArrayList<>();
     boolean endsDeadline;
+    boolean reportsToParent;
     R result;
+    I nextInput; // of the round that is to replace this one
   }
 
   /**
@@ -63,7 +68,7 @@ final class Run<I, R> {
    *
    * @param check throws when the turn could not begin a step
    */
-  record Moment(Instant now, long revision, Consumer<NewStep> check) {}
+  record Moment(Instant now, long revision, int featureLevel, Consumer<NewStep> check) {}
 
   /** Takes a stored run. The entries have its steps and signals by their keys, and perhaps others. */
   Run(WorkflowDeclaration<I, R> declaration, Supplier<I> input, RunRow row, SortedMap<String, Buffer> entries) {
@@ -98,7 +103,13 @@ final class Run<I, R> {
 
   private void append(StepRow step) {
     steps.add(step);
-    undoCount += step.undoes == 0 ? 0 : 1;
+    if (step.undoes == 0) {
+      step.place = stepsOfMethod.size();
+      stepsOfMethod.add(step);
+    } else {
+      step(step.undoes).isUndoBegun = true;
+      lastUndone = step.detached ? lastUndone : step.undoes;
+    }
     if (step.needsOutcome()) {
       open.add(step);
     } else if (step.signal != 0) {
@@ -123,17 +134,21 @@ final class Run<I, R> {
     return inputOrder;
   }
 
+  StepRow step(int number) {
+    return steps.get(number - 1);
+  }
+
   List<StepRow> stepsOfMethod() {
-    return steps.subList(0, steps.size() - undoCount);
+    return stepsOfMethod;
   }
 
   List<StepRow> open() {
     return open;
   }
 
-  /** Returns the number of the step whose undo began last, or a number above those of all steps. */
+  /** Returns the number of the succeeded step whose undo began last, or a number above those of all steps. */
   int lastUndone() {
-    return undoCount == 0 ? Integer.MAX_VALUE : steps.get(steps.size() - 1).undoes;
+    return lastUndone;
   }
 
   long outcomeBytes() {
@@ -148,7 +163,8 @@ final class Run<I, R> {
   long heapBytes() {
     long bytes = RUN_BYTES + inbox.waitingBytes() + (inputOrder == null ? 0 : inputOrder.heapBytes());
     for (StepRow step : steps) {
-      bytes += STEP_BYTES + 2L * step.outcomeBytes + (step.undo == null ? 0 : step.undo.bytes());
+      bytes += STEP_BYTES + 2L * step.outcomeBytes + (step.undo == null ? 0 : step.undo.bytes())
+          + (step.report == null ? 0 : step.report.length());
     }
     return bytes;
   }
@@ -166,6 +182,19 @@ final class Run<I, R> {
   /** Returns whether the run has failed or was cancelled, and so begins only undos. */
   boolean hasStopped() {
     return row.failure != null;
+  }
+
+  boolean hasCommitted() {
+    return steps.stream().anyMatch(step -> step.kind == Kind.COMMIT);
+  }
+
+  /** Returns whether the method has continued, and the next round has not begun. */
+  boolean isBetweenRounds() {
+    return row.state == WorkflowState.RUNNING && open.isEmpty();
+  }
+
+  private boolean awaitsOnlyDetachedUndos() {
+    return open.stream().allMatch(step -> step.detached);
   }
 
   Buffer toBuffer() {
@@ -193,12 +222,51 @@ final class Run<I, R> {
     boolean uncertain = taskId != null
         && List.of(TaskResult.TOO_MANY_FAILURES, TaskResult.UNUSABLE_RESULT).contains(refusal.reason());
     step.taskId = uncertain ? taskId : step.taskId;
-    end(step, uncertain ? State.UNCERTAIN : State.REFUSED, now, null, WorkflowFailure.of(null, refusal));
+    if (uncertain) {
+      mayHaveHadEffect(step, WorkflowFailure.of(null, refusal), now);
+    } else {
+      end(step, State.REFUSED, now, null, WorkflowFailure.of(null, refusal));
+    }
   }
 
-  /** Takes the timer of a sleep or a timeout. A turn's time is an estimate, and may lie just before the timer's. */
+  /** Takes the refusal of a child's start. A retried step has kept its failure, and its child may have run before. */
+  void startRefused(StepRow step, HandlerException refusal, Instant now) {
+    if (step.failure == null) {
+      refused(step, refusal, null, now);
+    } else {
+      mayHaveHadEffect(step, new WorkflowFailure(null, 500, StepRow.WORK_LOST,
+          "its retry was refused with " + refusal.reason(), null), now);
+    }
+  }
+
+  private void mayHaveHadEffect(StepRow step, WorkflowFailure why, Instant now) {
+    if (step.mayGiveUp()) {
+      giveUp(step, "after " + why.reason() + ": " + why.message(), now);
+    } else {
+      end(step, State.UNCERTAIN, now, null, why);
+    }
+  }
+
+  private void giveUp(StepRow step, String when, Instant now) {
+    end(step, State.GAVE_UP, now, null,
+        WorkflowFailure.of(null, new HandlerException(504, Step.GAVE_UP, step + " has given up " + when)));
+  }
+
+  /** Keeps the first parts of a child's outcome. */
+  void keepReport(StepRow step, String report) {
+    step.report = report;
+    changes.rows.add(step);
+  }
+
+  /** Takes the timer of a step. A turn's time is an estimate, and may lie just before the timer's. */
   void timeIsUp(StepRow step, Instant now) {
-    end(step, State.SUCCEEDED, now.isBefore(step.until) ? step.until : now, null, null);
+    Instant ended = now.isBefore(step.until) ? step.until : now;
+    if (step.mayGiveUp()) {
+      abandon(step);
+      giveUp(step, "without a result by " + step.until, ended);
+    } else {
+      end(step, State.SUCCEEDED, ended, null, null);
+    }
   }
 
   /**
@@ -208,17 +276,30 @@ final class Run<I, R> {
    */
   boolean checkedUp(List<StepRow> lost, Instant now) {
     for (StepRow step : lost) {
-      end(step, State.UNCERTAIN, now, null, new WorkflowFailure(null, 500, StepRow.WORK_LOST, step.kind == Kind.TASK
-          ? "its task was cancelled or replaced, or an import or a rewind has not brought it back"
-          : "its answer has become a dead letter, or an import, a rewind or an erasure has left it no message", null));
+      String why = switch (step.kind) {
+        case TASK -> "its task was cancelled or replaced, or an import or a rewind has not brought it back";
+        case CHILD -> "an import, a rewind, a drop or an erasure has removed its child, or the child's outcome";
+        default -> "its answer has become a dead letter, or an import, a rewind or an erasure has left it no message";
+      };
+      mayHaveHadEffect(step, new WorkflowFailure(null, 500, StepRow.WORK_LOST, why, null), now);
     }
     return catchUp(now);
   }
 
   /** Ends the waits whose timers are late or gone, and returns whether the run must advance. */
   boolean catchUp(Instant now) {
-    open.stream().filter(step -> hasCome(step.until, now)).toList().forEach(step -> timeIsUp(step, now));
+    forEachOpen(open.stream().filter(step -> hasCome(step.until, now)).sorted(Comparator.comparing(step -> step.until))
+        .toList(), step -> timeIsUp(step, now));
     return !changes.rows.isEmpty() || hasCome(row.deadline, now);
+  }
+
+  /** Skips the steps that end meanwhile, as the losers of a race do. */
+  private static void forEachOpen(List<StepRow> candidates, Consumer<StepRow> action) {
+    for (StepRow step : List.copyOf(candidates)) {
+      if (step.state == State.OPEN) {
+        action.accept(step);
+      }
+    }
   }
 
   private static boolean hasCome(Instant time, Instant now) {
@@ -231,6 +312,35 @@ final class Run<I, R> {
       open.remove(step);
     }
     changes.rows.add(step);
+    if (step.hasOutcome() && !hasStopped()) {
+      decideRace(now);
+    }
+  }
+
+  /** Ends the step of {@link Flow#first} if one of its rivals has an outcome, and returns whether it did. */
+  private boolean decideRace(Instant now) {
+    StepRow race = open.stream().filter(step -> step.kind == Kind.FIRST).findFirst().orElse(null); // it is awaited
+    List<StepRow> rivals = race == null ? List.of() : race.rivals.stream().map(this::step).toList();
+    StepRow winner = rivals.stream().filter(StepRow::hasOutcome)
+        .reduce((earliest, next) -> next.ended.isBefore(earliest.ended) ? next : earliest).orElse(null);
+    if (winner != null) {
+      race.winner = winner.number;
+      race.rivals = List.of();
+      end(race, State.SUCCEEDED, winner.ended, null, null);
+      forEachOpen(rivals.stream().filter(step -> !step.hasEffect()).toList(), loser -> cancelStep(loser, now));
+    }
+    return winner != null;
+  }
+
+  private void cancelStep(StepRow step, Instant now) {
+    abandon(step);
+    end(step, State.CANCELLED, now, null, step.failure);
+  }
+
+  private void cancelChild(StepRow step) {
+    if (step.kind == Kind.CHILD) {
+      changes.cancelledChildren.add(step);
+    }
   }
 
   /** Keeps the task or timer of an open step from ending it. A message cannot be recalled; its answer is ignored. */
@@ -249,7 +359,7 @@ final class Run<I, R> {
     return inbox.add(name, value);
   }
 
-  private HandlerException ended() {
+  HandlerException ended() {
     return new HandlerException(409, "RUN_ENDED",
         row.state.hasEnded() ? "the run has ended as " + row.state : "the run is being undone");
   }
@@ -258,7 +368,7 @@ final class Run<I, R> {
   boolean cancel(Instant now) {
     if (row.state.hasEnded() && !row.cancelled) {
       throw ended();
-    } else if (steps.stream().anyMatch(step -> step.kind == Kind.COMMIT)) {
+    } else if (hasCommitted()) {
       throw new HandlerException(409, "RUN_COMMITTED", "the run has committed, and can no longer be cancelled");
     } else if (hasStopped()) {
       return false;
@@ -276,11 +386,43 @@ final class Run<I, R> {
   private void stop(WorkflowFailure failure, Instant now) {
     row.failure = failure;
     endDeadline();
-    for (StepRow step : List.copyOf(open)) {
+    forEachOpen(open, step -> {
       if (!step.hasEffect()) {
+        cancelStep(step, now);
+      } else if (step.mayGiveUp()) {
+        step.undoable &= !isUnsent(step);
         abandon(step);
-        end(step, State.CANCELLED, now, null, null);
+        giveUp(step, "because its run has stopped with " + failure.reason(), now);
+      } else {
+        cancelChild(step);
       }
+    });
+  }
+
+  /** Ends an open run at once, without undoing anything. */
+  void terminate(WorkflowFailure failure, Instant now) {
+    for (StepRow step : List.copyOf(open)) {
+      cancelChild(step);
+      cancelStep(step, now);
+    }
+    endDeadline();
+    row.failure = failure;
+    row.cancelled = false;
+    row.blockedBy = null;
+    row.ended = now;
+    row.state = WorkflowState.FAILED;
+  }
+
+  /** Begins the work of a step that needs an operator again. Its ids stay, because its name and its cause do. */
+  void reopen(NewStep again, Moment at) {
+    StepRow step = again.row();
+    step.end(State.OPEN, null, null, step.kind == Kind.CHILD ? step.failure : null);
+    step.began = at.now();
+    step.revision = at.revision();
+    changes.rows.add(step);
+    changes.begun.add(again);
+    if (hasStopped()) {
+      cancelChild(step);
     }
   }
 
@@ -306,6 +448,7 @@ final class Run<I, R> {
       step.settled = true;
       row.refusedSettlement = null;
       if (outcome.refusal != null) {
+        cancelChild(step);
         refused(step, outcome.refusal, null, now);
       } else {
         succeeded(step, step.hasEffect() ? outcome.result : null, now);
@@ -329,7 +472,7 @@ final class Run<I, R> {
   }
 
   /** Does all that the run can do after an event, and returns the changes since the last call. */
-  Changes<R> advance(Moment at) {
+  Changes<I, R> advance(Moment at) {
     if (row.ended == null) {
       proceed(at);
     }
@@ -341,7 +484,7 @@ final class Run<I, R> {
    *
    * @throws HandlerException the cause, when the run stays blocked as it was. Nothing has changed then
    */
-  Changes<R> retry(Moment at) {
+  Changes<I, R> retry(Moment at) {
     WorkflowFailure blockedBy = row.blockedBy;
     boolean hadStopped = hasStopped();
     proceed(at);
@@ -354,11 +497,21 @@ final class Run<I, R> {
     return takeChanges();
   }
 
-  private Changes<R> takeChanges() {
+  private Changes<I, R> takeChanges() {
     row.number++;
-    Changes<R> taken = changes;
+    if (row.ended != null) {
+      reportToParent();
+    }
+    Changes<I, R> taken = changes;
     changes = new Changes<>();
     return taken;
+  }
+
+  private void reportToParent() {
+    if (row.parent != null && !row.reported) {
+      row.reported = true;
+      changes.reportsToParent = true;
+    }
   }
 
   private void proceed(Moment at) {
@@ -366,14 +519,22 @@ final class Run<I, R> {
       deadlinePassed(at.now());
     }
     passSignals(at.now()); // also in a blocked run, where the timeout would otherwise overtake them
-    row.blockedBy = waitForOperator();
+    row.blockedBy = waitForOperator(false);
+    beginDetachedUndos(at);
     while (row.blockedBy == null && !hasStopped()) {
       if (!runMethod(at)) {
         break;
       }
     }
-    if (row.blockedBy == null && hasStopped() && open.isEmpty()) {
+    if (row.blockedBy == null && hasStopped() && awaitsOnlyDetachedUndos()) {
       undoNext(at);
+    }
+    if (row.blockedBy == null && awaitsOnlyDetachedUndos()) {
+      endDeadline(); // the method has ended, and a provider's outage must not undo what it has done instead
+      if (hasStopped()) {
+        reportToParent(); // whose undos must not wait for that provider either
+      }
+      row.blockedBy = waitForOperator(true);
     }
     if (row.ended != null) {
       endDeadline();
@@ -389,7 +550,7 @@ final class Run<I, R> {
   private boolean passSignals(Instant now) {
     boolean passed = false;
     for (StepRow step : List.copyOf(open)) {
-      step.signal = step.kind == Kind.SIGNAL ? inbox.next(step.givenName()) : 0;
+      step.signal = step.kind == Kind.SIGNAL && step.state == State.OPEN ? inbox.next(step.givenName()) : 0;
       if (step.signal != 0) {
         abandon(step);
         end(step, State.SUCCEEDED, now, null, null);
@@ -400,9 +561,9 @@ final class Run<I, R> {
     return passed;
   }
 
-  private WorkflowFailure waitForOperator() {
+  private WorkflowFailure waitForOperator(boolean detached) {
     for (StepRow step : open) {
-      if (step.needsOperator()) {
+      if (step.needsOperator() && step.detached == detached) {
         String why = step.failure.reason() + ": " + step.failure.message();
         String id = step.taskId == null ? "" : " under the id " + step.taskId;
         return step.state == State.UNCERTAIN
@@ -423,17 +584,47 @@ final class Run<I, R> {
     }
     if (!goesOn) {
       return false;
-    } else if (!replay.begun().isEmpty() || replay.result() != null || replay.failure() != null) {
+    } else if (!replay.begun().isEmpty() || replay.result() != null || replay.failure() != null
+        || replay.nextInput() != null) {
       replay.reportDoubts(); // only now does something follow from them
     }
     if (replay.failure() != null) {
       stop(replay.failure(), at.now());
+      beginDetachedUndos(at);
       return false;
-    } else if (replay.hasReturned() && open.isEmpty()) {
+    } else if (!replay.hasReturned() || !open.isEmpty()) {
+      return decideRace(at.now()) | passSignals(at.now());
+    } else if (replay.nextInput() == null) {
       changes.result = replay.result();
       row.ended = at.now();
+    } else if (at.featureLevel() < RunRow.LEVEL_13) {
+      row.blockedBy = needsLevel13(null, "continueWith");
+    } else {
+      changes.nextInput = replay.nextInput();
     }
-    return passSignals(at.now());
+    return false;
+  }
+
+  private static WorkflowFailure needsLevel13(String step, String what) {
+    return Blockage.FEATURE_LEVEL.at(step, what + " needs feature level 13. The run goes on after the upgrade");
+  }
+
+  /** Begins the undos of the steps that have given up. Those that do not fit into this turn follow with later ones. */
+  private void beginDetachedUndos(Moment at) {
+    for (StepRow step : stepsOfMethod) {
+      if (step.needsDetachedUndo() && row.blockedBy == null && hasRoom()) {
+        Replay<I, R> replay = Replay.undoing(this, step);
+        if (begin(replay, replay.undo() == null ? List.of() : List.of(replay.undo()), at) && !step.isUndoBegun) {
+          step.undoSkipped = true;
+          changes.rows.add(step);
+        }
+      }
+    }
+  }
+
+  /** Returns whether this turn may write the arguments of a further undo or retry. */
+  boolean hasRoom() {
+    return unsentBytes() < Replay.MAX_ARGUMENT_BYTES / 2;
   }
 
   private void undoNext(Moment at) {
@@ -459,6 +650,7 @@ final class Run<I, R> {
       StepRow step = each.row();
       step.began = at.now();
       step.revision = at.revision();
+      step.until = step.limit == null ? step.until : after(at.now(), step.limit);
       if (step.kind == Kind.COMMIT) {
         step.end(State.SUCCEEDED, at.now(), null, null);
         endDeadline();
@@ -479,8 +671,11 @@ final class Run<I, R> {
   }
 
   /** A step that the turn refuses would fail the turn, which could then not store its event. */
-  private static WorkflowFailure obstacleTo(List<NewStep> found, Moment at) {
+  static WorkflowFailure obstacleTo(List<NewStep> found, Moment at) {
     for (NewStep each : found) {
+      if (each.row().needsLevel13() && at.featureLevel() < RunRow.LEVEL_13) {
+        return needsLevel13(each.row().name, each.row().toString());
+      }
       try {
         at.check().accept(each);
       } catch (RuntimeException e) {

@@ -14,6 +14,7 @@ final class RunRow {
   static final int LEVEL_13 = 13;
 
   private static final int FORMAT = 1; // of this value and of the steps
+  private static final int OWN_DIGITS = 20; // of a round's id; all rounds of a run share the other twelve
 
   final String id;
   final int version;
@@ -27,6 +28,14 @@ final class RunRow {
   WorkflowFailure failure; // from the moment at which the run stops
   WorkflowFailure blockedBy;
   WorkflowFailure refusedSettlement;
+  long round = 1; // rises with each continuation and restart
+  String firstInput; // the digest of the start's input, once a round has replaced that input; otherwise null
+  Parent parent; // null unless the run is a child
+  boolean reported; // whether a child has sent its outcome to its parent
+  boolean cancelsNextRound; // whether the parent has cancelled a child that has committed
+
+  /** The step of another run that awaits this one. */
+  record Parent(String partition, int step, long revision) {}
 
   RunRow(String id, int version, Instant started) {
     this.id = id;
@@ -34,12 +43,28 @@ final class RunRow {
     this.started = started;
   }
 
+  /** Returns an id that a restored cluster repeats. Its first digits are new, since applications may shorten it. */
+  String idOfNextRound() {
+    return Arguments.digestOf("round after " + id).substring(0, OWN_DIGITS) + id.substring(OWN_DIGITS);
+  }
+
+  static boolean areRoundsOfOneRun(String id, String other) {
+    return id.equals(other) || id.length() > OWN_DIGITS && other.endsWith(id.substring(OWN_DIGITS));
+  }
+
   /** Encodes the run, with the names of its open steps for those who read this value alone. */
   Buffer toBuffer(List<String> open) {
-    return new RecordJson(null).with("format", FORMAT).with("id", id).with("version", version).with("state", state)
-        .with("number", number).with("started", started).with("deadline", deadline).with("ended", ended)
-        .with("open", open).with("cancelled", cancelled).with("failure", failure).with("blockedBy", blockedBy)
-        .with("refusedSettlement", refusedSettlement).with("level", level).toBuffer();
+    RecordJson json = new RecordJson(null).with("format", FORMAT).with("id", id).with("version", version)
+        .with("state", state).with("number", number).with("started", started).with("deadline", deadline)
+        .with("ended", ended).with("open", open).with("cancelled", cancelled).with("failure", failure)
+        .with("blockedBy", blockedBy).with("refusedSettlement", refusedSettlement).with("level", level)
+        .with("round", round > 1 && level >= LEVEL_13 ? round : null).with("firstInput", firstInput);
+    if (parent != null) {
+      json.with("parent", parent.partition()).with("parentStep", parent.step())
+          .with("parentRevision", parent.revision()).with("reported", reported)
+          .with("cancelsNextRound", cancelsNextRound);
+    }
+    return json.toBuffer();
   }
 
   static RunRow read(Buffer stored) {
@@ -59,6 +84,14 @@ final class RunRow {
     row.failure = json.failure("failure");
     row.blockedBy = json.failure("blockedBy");
     row.refusedSettlement = json.failure("refusedSettlement");
+    row.round = fields.getLong("round", 1L);
+    row.firstInput = fields.getString("firstInput");
+    row.reported = fields.getBoolean("reported", false);
+    row.cancelsNextRound = fields.getBoolean("cancelsNextRound", false);
+    if (fields.containsKey("parent")) {
+      row.parent =
+          new Parent(json.required("parent"), fields.getInteger("parentStep"), fields.getLong("parentRevision"));
+    }
     return row;
   }
 }

@@ -1,9 +1,7 @@
 package io.borough.workflows;
 
 import io.borough.Payload;
-import io.borough.ServiceCall;
 import io.borough.error.HandlerException;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -20,14 +18,6 @@ public final class Settlement {
   /** A settlement as its timer carries it. The revision keeps it from reaching a later step of the same name. */
   record Order(String step, long revision, Settlement outcome) {}
 
-  /**
-   * Has a result of an unknown type encoded as an argument, which is an object or an array of one value. A codec of
-   * {@code Object} would warn that it cannot read the result back, and so fail a test in the strict mode.
-   */
-  private interface Encoder {
-    Future<Void> encode(Object result);
-  }
-
   private Settlement(Buffer result, HandlerException refusal) {
     this.result = result;
     this.refusal = refusal;
@@ -42,7 +32,7 @@ public final class Settlement {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the result has no JSON form
    */
   public static <T> Settlement succeeded(T result) {
-    Buffer json = ServiceCall.of(Encoder.class, encoder -> encoder.encode(result)).arguments();
+    Buffer json = Arguments.callWith(result).arguments();
     return new Settlement(json.getByte(0) == '[' ? json.getBuffer(1, json.length() - 1) : json, null);
   }
 

@@ -66,7 +66,7 @@ final class StepMatcher {
   }
 
   /** Returns whether the method may mean another step than the one that it has got. */
-  private boolean isDoubtful(StepRow row) {
+  boolean isDoubtful(StepRow row) {
     return doubtful.contains(row)
         || hasChanged(row) && stored.stream().anyMatch(other -> hasArgumentsOf(row, other));
   }
@@ -137,7 +137,7 @@ final class StepMatcher {
           : "the method has its steps in another order, and " + row + " may belong to another round" + ADVICE);
     }
     placed.arguments = arguments != null && arguments.isReusable() ? arguments : null;
-    met.set(row.number - 1);
+    met.set(row.place);
     count++;
     return new Match(row, null);
   }
@@ -145,7 +145,7 @@ final class StepMatcher {
   /** There is one, because each place before that of the step has taken a step of its own name. */
   private StepRow firstUnmetLike(StepRow placed) {
     return stored.subList(met.nextClearBit(0), stored.size()).stream()
-        .filter(row -> !met.get(row.number - 1) && row.hasNameOf(placed)).findFirst().orElseThrow();
+        .filter(row -> !met.get(row.place) && row.hasNameOf(placed)).findFirst().orElseThrow();
   }
 
   /** Returns whether a call has moved between this changed step and another one, whatever their names are. */

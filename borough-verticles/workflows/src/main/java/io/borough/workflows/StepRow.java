@@ -1,8 +1,11 @@
 package io.borough.workflows;
 
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -19,16 +22,16 @@ final class StepRow {
 
   private static final Pattern NAME = Pattern.compile("[^#\\p{Cc}\\p{Cs}]+");
 
-  enum Kind { TASK, CALL, SLEEP, SIGNAL, COMMIT }
+  enum Kind { TASK, CALL, SLEEP, SIGNAL, COMMIT, CHILD, FIRST }
 
-  /** Only a task or a call can be uncertain, and only a sleep or a wait for a signal is cancelled. */
-  enum State { OPEN, SUCCEEDED, REFUSED, UNCERTAIN, CANCELLED }
+  /** Only a step with an effect can be uncertain, and only a termination cancels one. Only a task gives up. */
+  enum State { OPEN, SUCCEEDED, REFUSED, UNCERTAIN, CANCELLED, GAVE_UP }
 
-  final int number; // from 1, in the order of beginning; the undos follow all other steps
+  final int number; // from 1, in the order of beginning
   final String name; // unique in its run
   final Kind kind;
-  final String method; // of a task or a call
-  final String partition; // of a call
+  final String method; // of a step with an effect
+  final String partition; // of a call or a child
   private final String givenName;
   String task; // the method under its interface's stored name; null for other steps, and where that is not known
   String digest; // of the Arguments of a task or a call; null in an undo, and where code of level 12 has written
@@ -39,9 +42,14 @@ final class StepRow {
   StoredUndo undo; // null until its arguments are known
   Instant began;
   long revision; // of the turn that began the step, which tells its callbacks from those before a drop or a rewind
-  Instant until; // of a sleep or a timeout
+  Instant until; // of a sleep, a timeout, or a task that may give up
   boolean undoable;
   int undoes; // the number of the step that this one undoes, or 0
+  boolean detached; // of an undo whose step has given up: only the run's end waits for it
+  boolean undoSkipped; // the step has given up, and its undo needs the result
+  List<Integer> rivals = List.of(); // the numbers of the steps whose first this open step awaits
+  int winner; // one of the rivals, or 0
+  String report; // what has arrived of a child's outcome that takes several messages, or null
   State state = State.OPEN;
   Instant ended;
   Buffer result; // JSON, of a task or a call that has succeeded and is no undo
@@ -49,6 +57,9 @@ final class StepRow {
   int signal; // the number of the signal that the step has taken, or 0
   String taskId; // of a task that has been uncertain
   boolean settled;
+  int place; // not stored; the index among the steps of the method, which are all but the undos
+  Duration limit; // not stored; after which a task that has not begun yet is to give up
+  boolean isUndoBegun; // not stored
   boolean isResultChecked; // not stored
   Arguments arguments; // not stored; spares later replays their encoding
   int outcomeBytes; // not stored
@@ -93,6 +104,11 @@ final class StepRow {
         && (Objects.equals(method, other.method) || Objects.equals(storedMethod(), other.storedMethod()));
   }
 
+  /** Returns whether the step calls a method of this stored name, in whichever interface. */
+  boolean calls(String storedName) {
+    return method.equals(storedName) || kind == Kind.TASK && method.endsWith("." + storedName);
+  }
+
   private String storedMethod() {
     return task != null ? task : method;
   }
@@ -102,9 +118,32 @@ final class StepRow {
     return state == State.OPEN || state == State.UNCERTAIN && failure.reason().equals(WORK_LOST);
   }
 
-  /** Returns whether the step is a task or a call. */
+  /** Returns whether the step is a task, a call or a child. */
   boolean hasEffect() {
-    return kind == Kind.TASK || kind == Kind.CALL;
+    return kind == Kind.TASK || kind == Kind.CALL || kind == Kind.CHILD;
+  }
+
+  boolean needsDetachedUndo() {
+    return state == State.GAVE_UP && undoable && !isUndoBegun && !undoSkipped;
+  }
+
+  boolean mayGiveUp() {
+    return kind == Kind.TASK && until != null;
+  }
+
+  /** Returns whether code of feature level 12 would misread this new step. */
+  boolean needsLevel13() {
+    return kind == Kind.CHILD || kind == Kind.FIRST || limit != null;
+  }
+
+  /** Returns whether an await of the step throws its failure. */
+  boolean hasFailed() {
+    return state == State.REFUSED || state == State.GAVE_UP;
+  }
+
+  /** Returns whether an await of the step returns or throws. */
+  boolean hasOutcome() {
+    return state == State.SUCCEEDED || hasFailed();
   }
 
   boolean needsOperator() {
@@ -120,6 +159,7 @@ final class StepRow {
     ended = at;
     result = json;
     failure = why;
+    report = null;
     outcomeBytes = json != null ? json.length()
         : why != null ? new RecordJson(null).with("failure", why).toBuffer().length() : 0;
   }
@@ -130,7 +170,8 @@ final class StepRow {
         .with("until", until).with("ended", ended).with("undoable", undoable).with("undoes", undoes)
         .with("signal", signal).with("taskId", taskId).with("settled", settled).with("failure", failure)
         .with("digest", digest).with("values", values).with("order", order).with("cause", cause).with("task", task)
-        .with("content", content);
+        .with("content", content).with("detached", detached).with("rivals", rivals.isEmpty() ? null : rivals)
+        .with("winner", winner).with("report", report).with("undoSkipped", undoSkipped);
     if (undo != null) {
       json.with("undoMethod", undo.method()).with("undoDigest", undo.digest())
           .with("undoArguments", Objects.toString(undo.arguments(), null));
@@ -163,6 +204,11 @@ final class StepRow {
     row.taskId = fields.getString("taskId");
     row.settled = fields.getBoolean("settled", false);
     row.end(State.valueOf(json.required("state")), json.time("ended"), json.result(), json.failure("failure"));
+    row.detached = fields.getBoolean("detached", false);
+    row.undoSkipped = fields.getBoolean("undoSkipped", false);
+    row.rivals = fields.getJsonArray("rivals", JsonArray.of()).stream().map(Integer.class::cast).toList();
+    row.winner = fields.getInteger("winner", 0);
+    row.report = fields.getString("report");
     return row;
   }
 

@@ -1,12 +1,13 @@
 package io.borough.workflows;
 
 import io.borough.BlockingRun;
+import java.time.Duration;
 
 /**
- * A task or a call, which may name what undoes it. After a failure, a cancellation or the deadline, each step that has
- * succeeded since the last {@link Flow#commit} is undone once: the last begun first, and one at a time. That includes a
- * step that succeeds only after the cancellation. An undo that is refused, or whose effect is unknown, blocks the run
- * until it is {@link Workflows#settle settled}.
+ * A task, a call or a child, which may name what undoes it. After a failure, a cancellation or the deadline, each step
+ * that has succeeded since the last {@link Flow#commit} is undone once: the last begun first, and one at a time. That
+ * includes a step that succeeds only after the cancellation. An undo that is refused, or whose effect is unknown,
+ * blocks the run until it is {@link Workflows#retry retried} or {@link Workflows#settle settled}.
  *
  * <p>An undo is a step of the same kind, interface and receiver. It must be named before the method's next {@link
  * #await}, because a cancelled run may never pass that one.
@@ -15,6 +16,23 @@ import io.borough.BlockingRun;
  * @param <R> the step's result
  */
 public sealed interface UndoableStep<S, R> extends Step<R> permits Replay.Call {
+  /**
+   * Lets a task give up, where it would otherwise be awaited without a limit or block its run. It gives up when the
+   * time or its attempts are over, when its task is lost, and when the run fails, is cancelled or passes its deadline.
+   * The task is then cancelled, and {@link #await} throws 504 {@link Step#GAVE_UP}.
+   *
+   * <p><b>The task may have had its effect.</b> So an {@link #undo(BlockingRun) undo that needs no result} begins at
+   * once, and a late attempt of the task can overtake it. Neither the method nor other undos wait for it, but the run
+   * ends only after it. An undo that takes the result cannot run.
+   *
+   * <p>Call this once, before the next await. It needs feature level 13, and does not change a step that has begun. On
+   * a call or a child it blocks the run, because a message cannot be recalled: use {@link Flow#first} with a sleep.
+   *
+   * @param limit more than zero; counts from the step's beginning
+   * @return this step
+   */
+  UndoableStep<S, R> giveUpAfter(Duration limit);
+
   /**
    * Names the undo.
    *

@@ -27,8 +27,9 @@ public interface Workflow<I, R> {
   Future<Void> start(I input);
 
   /**
-   * Cancels the run. No further step begins, sleeps and waits for signals end, and open tasks and calls are awaited.
-   * Then the successes are {@link UndoableStep undone}. It does nothing if the run was cancelled or is being undone.
+   * Cancels the run. No further step begins, sleeps and waits for signals end, and children are cancelled. Open tasks
+   * {@link UndoableStep#giveUpAfter give up} if they may, and the other steps are awaited. Then the successes are
+   * {@link UndoableStep undone}. It does nothing if the run was cancelled or is being undone.
    *
    * @return completes when the cancellation is stored. Refusals: 409 {@code RUN_COMMITTED} after a {@link Flow#commit},
    *     and 409 {@code RUN_ENDED} when the run has succeeded or failed
@@ -49,7 +50,8 @@ public interface Workflow<I, R> {
   Future<ReadStream<WorkflowStatus<R>>> watch();
 
   /**
-   * Takes the end of a step from its task, answer or timer. Applications neither call nor implement this method.
+   * Takes the end of a step from its task, answer, child or timer, and a parent's cancellation.
+   * Applications neither call nor implement this method.
    *
    * @param number the step's number in its run
    * @param revision that of the turn which began the step

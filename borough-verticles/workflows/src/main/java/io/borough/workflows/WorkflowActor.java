@@ -18,8 +18,6 @@ import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import io.borough.error.BoroughException;
 import io.borough.error.HandlerException;
-import io.borough.workflows.Replay.NewStep;
-import io.borough.workflows.StepRow.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -31,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -82,7 +79,6 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
    * Checkup}, and retries a blocked run.
    */
   private static final String VERSION_TIMERS = "version-";
-  private static final String STEP_TIMERS = "step:";
   private static final String DEADLINE_TIMER = "run:deadline";
   private static final String LEVEL_12_DEADLINE_TIMER = "deadline";
   private static final String CLEAR_TIMER = "clear";
@@ -101,11 +97,6 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   // Null without a run. A turn that changes it also writes, so the actor is evicted if that turn has no effect.
   private transient Run<I, R> run;
 
-  /** Names {@link Workflow#stepEnded} for callbacks, which need an interface without type parameters. */
-  private interface Callbacks {
-    Future<Void> stepEnded(int number, long revision);
-  }
-
   /**
    * Declares the state and the versions of a workflow.
    *
@@ -122,7 +113,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     declaration.versions.forEach(version -> declareTimer(VERSION_TIMERS + version));
   }
 
-  /** Loads the steps and signals of an open run, so that its turns need no reads. */
+  /** Loads the steps and signals of a run that is open or may be restarted, so that its turns need no reads. */
   @Override
   public final Future<Void> activate(ReadTurn state) {
     Buffer stored = runRow.get();
@@ -132,7 +123,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     }
     RunRow row = RunRow.read(stored);
     SortedMap<String, Buffer> entries = new TreeMap<>();
-    Future<?> loaded = row.state.hasEnded() ? Future.succeededFuture()
+    Future<?> loaded = row.state.hasEnded() && row.state != WorkflowState.FAILED ? Future.succeededFuture()
         : SavedRuns.collect(state.scan(new ScanOptions().setPrefix(Buffer.buffer(StepRow.KEYS))), entries)
             .compose(read -> signals.isEmpty() ? Future.succeededFuture()
                 : SavedRuns.collect(state.scan(new ScanOptions().setPrefix(Buffer.buffer(Inbox.KEYS))), entries));
@@ -152,23 +143,84 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   public Future<Void> start(I given) {
     return refusing(() -> {
       Buffer json = encode(declaration.input.codec(), given);
-      if (run != null) {
-        I first = input.get();
-        if (!first.equals(given) && !declaration.input.codec().encode(first).equals(json)) {
+      RunRow.Parent parent = ChildMessages.parentOf(turn());
+      if (run != null && parent != null) {
+        return startChildAgain(parent, given);
+      } else if (run != null) {
+        if (!isFirstInput(given, json)) {
           throw new HandlerException(409, "OTHER_INPUT", "the partition's run was started with other input");
         }
         return null;
       } else if (json.length() > Run.MAX_VALUE_BYTES) {
         throw Run.tooLarge("the input", json, Run.MAX_VALUE_BYTES);
       }
-      input.set(given);
-      run = runOf(Run.rowOfNew(declaration, idOfNewRun(), now()), new TreeMap<>());
-      run.row.level = turn().featureLevel() >= RunRow.LEVEL_13 ? RunRow.LEVEL_13 : 0;
-      if (run.row.deadline != null) {
-        turn().setTimer(deadlineTimer(), run.row.deadline, null);
-      }
-      return write(null, run.advance(moment()));
+      return startRun(parent, given);
     });
+  }
+
+  private boolean isFirstInput(I given, Buffer json) {
+    if (run.row.firstInput != null) {
+      return run.row.firstInput.equals(Arguments.digestOfValue(given));
+    }
+    I first = input.get();
+    return first.equals(given) || declaration.input.codec().encode(first).equals(json);
+  }
+
+  private Void startRun(RunRow.Parent parent, I given) {
+    input.set(given);
+    RunRow row = Run.rowOfNew(declaration, idOfNewRun(), now());
+    row.parent = parent;
+    return begin(row, new TreeMap<>(), false);
+  }
+
+  /** After a retry or a rewind the parent sends the same start again, and its new step takes the child over. */
+  private Void startChildAgain(RunRow.Parent parent, I given) {
+    boolean isOwnChild = run.row.parent != null && run.row.parent.partition().equals(parent.partition());
+    if (isOwnChild && RunRow.areRoundsOfOneRun(run.row.id, idOfNewRun())) {
+      run.row.parent = parent;
+      run.row.reported = false;
+      return run.row.state.hasEnded() ? writeAfterEnd() : advance();
+    } else if (!isOwnChild || !run.row.state.hasEnded()) {
+      throw new HandlerException(409, "OTHER_RUN", "the partition " + turn().partition() + " has another run");
+    }
+    removeRound();
+    return startRun(parent, given);
+  }
+
+  /** Replaces the run by its next round, which has the stored input and the given entries of signals. */
+  private Void beginNextRound(SortedMap<String, Buffer> waiting) {
+    RunRow row = Run.rowOfNew(declaration, run.row.idOfNextRound(), now());
+    row.number = run.row.number;
+    row.round = run.row.round + 1;
+    row.firstInput = run.row.firstInput;
+    row.parent = run.row.parent;
+    boolean isCancelled = run.row.cancelsNextRound;
+    removeRound();
+    waiting.forEach((key, value) -> turn().put(Buffer.buffer(key), value));
+    return begin(row, waiting, isCancelled);
+  }
+
+  private void removeRound() {
+    turn().cancelTimer(run.row.state.hasEnded() ? CLEAR_TIMER : versionTimer());
+    steps.clear();
+    if (!signals.isEmpty()) {
+      turn().clear(KeyRange.prefix(Buffer.buffer(Inbox.KEYS)));
+    }
+    if (result != null && run.row.state == WorkflowState.SUCCEEDED) {
+      result.delete();
+    }
+  }
+
+  /** A round that continues at once leaves its successor to the next turn, so that no turn loops without an end. */
+  private Void begin(RunRow row, SortedMap<String, Buffer> entries, boolean isCancelled) {
+    run = runOf(row, entries);
+    row.level = turn().featureLevel() >= RunRow.LEVEL_13 ? RunRow.LEVEL_13 : 0;
+    if (isCancelled) {
+      run.cancel(now());
+    } else if (row.deadline != null) {
+      turn().setTimer(deadlineTimer(), row.deadline, null);
+    }
+    return write(null, run.advance(moment()));
   }
 
   private String deadlineTimer() {
@@ -197,7 +249,9 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
    */
   private String idOfNewRun() {
     Turn turn = turn();
-    String cause = turn.sender() != null ? "message " + turn.id()
+    String ofChild = ChildMessages.causeOfChild(turn);
+    String cause = ofChild != null ? "child " + ofChild
+        : turn.sender() != null ? "message " + turn.id()
         : turn.taskResult() != null ? "task " + turn.taskResult().id()
         : turn.timer() != null ? "timer " + turn.timer().due() + " " + turn.timer().id()
         : "request " + turn.now() + " " + turn.revision() + " " + turn.id();
@@ -234,16 +288,29 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   @Override
   public Future<Void> cancel() {
-    return refusing(() -> {
-      boolean awaitsWork = !Checkup.working(started()).isEmpty();
-      if (run.cancel(now())) {
-        advance();
-      }
-      if (awaitsWork && run.row.state == WorkflowState.UNDOING) { // the caller may have cancelled that work too
-        turn().setNamedTimer(versionTimer(), FIRST_RETRY);
-      }
-      return null;
-    });
+    return refusing(this::cancelRun);
+  }
+
+  private Void cancelRun() {
+    boolean awaitsWork = !Checkup.working(started()).isEmpty();
+    if (run.cancel(now())) {
+      advance();
+    }
+    if (awaitsWork && run.row.state == WorkflowState.UNDOING) { // the caller may have cancelled that work too
+      turn().setNamedTimer(versionTimer(), FIRST_RETRY);
+    }
+    return null;
+  }
+
+  /** A child that has committed finishes its round, and is cancelled only if it continues. */
+  private Void cancelAsChildOf(RunRow.Parent parent) {
+    boolean applies = run != null && parent.equals(run.row.parent) && !run.row.state.hasEnded() && !run.hasStopped()
+        && !run.row.cancelsNextRound;
+    if (applies && run.hasCommitted()) {
+      run.row.cancelsNextRound = true;
+      return advance();
+    }
+    return applies ? cancelRun() : null;
   }
 
   @Override
@@ -299,6 +366,9 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   @Override
   public final Future<Void> stepEnded(int number, long revision) {
+    if (ChildMessages.isCancellation(turn())) {
+      return Future.succeededFuture(cancelAsChildOf(new RunRow.Parent(turn().sender(), number, revision)));
+    }
     StepRow step = run == null ? null : run.awaiting(number, revision);
     if (step == null) {
       return Future.succeededFuture();
@@ -313,6 +383,10 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
       run.succeeded(step, Buffer.buffer(answer.json()), now());
     } else if (answer != null) {
       run.refused(step, answer.refusal(), null, now());
+    } else if (ChildMessages.isReport(turn())) {
+      ChildMessages.takeReport(turn(), run, step, now());
+    } else if (turn().undelivered() != null) {
+      run.startRefused(step, turn().undelivered().refusal(), now());
     } else if (turn().timer() != null && step.until != null) {
       run.timeIsUp(step, now());
     } else {
@@ -349,8 +423,12 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** A checkup that finds nothing is no event of the run. */
   private Void checkedUp(List<StepRow> lost) {
-    if (run.checkedUp(lost, now()) || run.row.state == WorkflowState.BLOCKED) {
-      return write(null, run.retry(moment()));
+    if (run.hasStopped()) { // a child that was rewound has forgotten its cancellation
+      Checkup.working(run).stream().filter(step -> step.kind == StepRow.Kind.CHILD)
+          .forEach(step -> ChildMessages.cancel(turn(), step));
+    }
+    if (run.checkedUp(lost, now()) || run.row.state == WorkflowState.BLOCKED || run.isBetweenRounds()) {
+      return writeOrContinue(null, run.retry(moment()));
     }
     setTimersOfState(turn(), null);
     return null;
@@ -361,8 +439,17 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     if (run == null && timer.failures() > 0) {
       return null;
     }
-    started().settle(Settlement.textOf(timer.payload()), now());
-    return advance();
+    WorkflowState before = started().row.state; // a termination changes it
+    Buffer order = Settlement.textOf(timer.payload());
+    RunAction action = RunAction.ofTimer(timer.id());
+    if (action == null) {
+      run.settle(order, now());
+    } else if (action.take(run, order, moment()) && action == RunAction.RESTART) {
+      return beginNextRound(new TreeMap<>());
+    } else if (before.hasEnded()) {
+      return writeAfterEnd();
+    }
+    return writeOrContinue(before, run.advance(moment()));
   }
 
   private Instant now() {
@@ -371,18 +458,43 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   private Run.Moment moment() {
     Turn turn = turn();
-    return new Run.Moment(now(), turn.revision(), step -> {
-      if (step.row().kind == Kind.TASK) {
-        step.call().checkTask(turn);
-      } else if (step.row().kind == Kind.CALL) {
-        step.call().checkQuestion(turn, step.row().partition);
-      }
-    });
+    return new Run.Moment(now(), turn.revision(), turn.featureLevel(), step -> StepWork.check(turn, step));
   }
 
   private Void advance() {
     WorkflowState before = run.row.state;
-    return write(before, run.advance(moment()));
+    return writeOrContinue(before, run.advance(moment()));
+  }
+
+  private Void writeOrContinue(WorkflowState before, Run.Changes<I, R> changes) {
+    if (changes.nextInput == null) {
+      return write(before, changes);
+    }
+    writeWork(changes);
+    if (run.row.firstInput == null) {
+      run.row.firstInput = Arguments.digestOfValue(input.get());
+    }
+    input.set(changes.nextInput);
+    return beginNextRound(run.inbox.waitingEntries());
+  }
+
+  /** Leaves out {@link #advanced}, where a subclass may count the run's end or act on it. */
+  private Void writeAfterEnd() {
+    writeWork(run.advance(moment()));
+    runRow.set(run.toBuffer());
+    return null;
+  }
+
+  private void writeWork(Run.Changes<I, R> changes) {
+    StepWork.write(turn(), run.row.id, changes);
+    if (changes.endsDeadline) {
+      turn().cancelTimer(deadlineTimer());
+    }
+    if (changes.reportsToParent) {
+      R value = result == null ? null : result.get();
+      ChildMessages.report(turn(), run.row,
+          value == null ? Buffer.buffer("null") : declaration.result.codec().encode(value));
+    }
   }
 
   /**
@@ -390,25 +502,14 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
    *
    * @param before the run's state before the event; null when the run has no timer of its version
    */
-  private Void write(WorkflowState before, Run.Changes<R> changes) {
+  private Void write(WorkflowState before, Run.Changes<I, R> changes) {
     Turn turn = turn();
     runRow.set(run.toBuffer());
     changes.rows.forEach(step -> steps.put(StepRow.keyOf(step.number), step.toBuffer()));
     if (changes.result != null && result != null) {
       result.set(changes.result);
     }
-    for (StepRow step : changes.abandoned) {
-      if (step.kind == Kind.TASK) {
-        turn.cancelTask(step.name);
-      } else {
-        turn.cancelTimer(STEP_TIMERS + step.name);
-      }
-    }
-    changes.begun.forEach(step -> begin(turn, step));
-    turn.setCause(null); // below feature level 12 this also fails a start that has begun no step
-    if (changes.endsDeadline) {
-      turn.cancelTimer(deadlineTimer());
-    }
+    writeWork(changes);
     setTimersOfState(turn, before);
     weigh(turn);
     WorkflowStatus<R> status = currentStatus();
@@ -435,21 +536,6 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   /** {@return the run's input, or null without a run} */
   protected final I input() {
     return input.get();
-  }
-
-  /** The run's id and the step's cause or name determine the ids of the step's work, whichever event begins it. */
-  private void begin(Turn turn, NewStep begun) {
-    StepRow step = begun.row();
-    Consumer<Callbacks> ended = self -> self.stepEnded(step.number, step.revision);
-    turn.setCause(run.row.id + " " + (step.cause == null ? step.name : step.cause));
-    if (step.kind == Kind.TASK) {
-      begun.call().startTask(turn, step.name, step.cause == null ? step.name : step.givenName())
-          .onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
-    } else if (step.kind == Kind.CALL) {
-      begun.call().ask(turn, step.partition).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
-    } else if (step.until != null) {
-      turn.setTimer(STEP_TIMERS + step.name, step.until, Callbacks.class, ended);
-    }
   }
 
   /** The timer of a run that stays blocked is left alone, so that its failures add up and report the run as stuck. */

@@ -1,8 +1,10 @@
 package io.borough.workflows;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
+import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -30,14 +32,15 @@ public final class WorkflowDeclaration<I, R> {
   final boolean blocksOnChanges;
 
   /** A declared value, with a codec that needs no turn. */
-  record Stored<T>(ValueDeclaration<T> value, Codec<T> codec) {
+  record Stored<T>(ValueDeclaration<T> value, Codec<T> codec, Class<?> type) {
     static <T> Stored<T> of(String name, Class<T> type) {
-      return new Stored<>(ValueDeclaration.of(name, type, null), Codec.of(type));
+      return new Stored<>(ValueDeclaration.of(name, type, null), Codec.of(type),
+          MethodType.methodType(type).wrap().returnType());
     }
 
     static <T> Stored<T> of(String name, TypeReference<T> type) {
       Codec<T> codec = Codec.generic(type);
-      return new Stored<>(ValueDeclaration.of(name, codec, null), codec);
+      return new Stored<>(ValueDeclaration.of(name, codec, null), codec, TypeFactory.rawClass(type.getType()));
     }
   }
 

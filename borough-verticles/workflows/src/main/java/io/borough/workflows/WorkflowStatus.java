@@ -12,9 +12,10 @@ import java.util.List;
  * @param state the run's state
  * @param result what the method has returned; null unless the run has succeeded
  * @param failure why the run is being undone or was undone, or null. It is a refusal, or has the reason {@code
- *     CANCELLED} or {@code DEADLINE_PASSED}
+ *     CANCELLED}, {@code DEADLINE_PASSED} or {@code TERMINATED}
  * @param blockedBy why the run is blocked, or null
- * @param refusedSettlement why the last {@link Workflows#settle settlement} has not taken effect, or null
+ * @param refusedSettlement why the last {@link Workflows#settle settlement}, retry, restart or termination has not
+ *     taken effect, or null
  * @param open the steps that need an outcome, in the order of their beginning
  * @param <R> the result
  */
@@ -25,7 +26,7 @@ public record WorkflowStatus<R>(long number, String id, int version, WorkflowSta
    *
    * @param name unique in its run, as {@link Flow} describes
    * @param began when the step began
-   * @param until when a sleep or a wait for a signal ends at the latest; otherwise null
+   * @param until when a sleep or a wait for a signal ends at the latest, or a task gives up; otherwise null
    */
   public record OpenStep(String name, Instant began, Instant until) {}
 }

@@ -190,6 +190,51 @@ class ChangedTypesTest {
         .hasMessageContainingAll("the result of the method quote", "from an object to a list", "order/1");
   }
 
+  interface FirstPart extends Workflow<String, First> {}
+
+  interface SecondPart extends Workflow<String, Second> {}
+
+  interface ThirdPart extends Workflow<String, Third> {}
+
+  /** Is cleared when it ends, so that only its parent has its result. */
+  static class Part<Q> extends WorkflowActor<String, Q> {
+    Part(Class<Q> type, Q result) {
+      super(WorkflowDeclaration.of(String.class, type, (flow, input) -> result).keepFor(Duration.ZERO));
+    }
+  }
+
+  @Test
+  void theStoredResultOfAChildMustStayReadable() {
+    final class One extends Part<First> implements FirstPart {
+      One() {
+        super(First.class, new First("tea", 500));
+      }
+    }
+
+    final class Two extends Part<Second> implements SecondPart {
+      Two() {
+        super(Second.class, null);
+      }
+    }
+
+    final class Three extends Part<Third> implements ThirdPart {
+      Three() {
+        super(Third.class, null);
+      }
+    }
+
+    cluster.roll(node -> Future.all(node.deployService("part", FirstPart.class, One::new, new ActorOptions()),
+        deploy(node, waitingAfter(flow -> flow.child("quote", FirstPart.class, "part", "tea")))));
+    start("order/1");
+    cluster.roll(node -> Future.all(node.deployService("part", SecondPart.class, Two::new, new ActorOptions()),
+        deploy(node, waitingAfter(flow -> flow.child("quote", SecondPart.class, "part", "tea")))));
+
+    assertThatThrownBy(() -> cluster.roll(node -> Future.all(
+        node.deployService("part", ThirdPart.class, Three::new, new ActorOptions()),
+        deploy(node, waitingAfter(flow -> flow.child("quote", ThirdPart.class, "part", "tea"))))))
+        .hasMessageContainingAll("priceCents", "the step quote", "order/1");
+  }
+
   interface Bank<P> {
     Future<Boolean> book(String kind, P price);
   }

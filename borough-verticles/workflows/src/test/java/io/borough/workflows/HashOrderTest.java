@@ -72,7 +72,7 @@ class HashOrderTest {
         String name = calls.getJsonArray(open.number - 1).getString(0);
         run.succeeded(open, Buffer.buffer('"' + name + '"'), Instant.EPOCH);
       }
-      run.advance(new Run.Moment(Instant.EPOCH, 1, step -> { })).begun
+      run.advance(new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { })).begun
           .forEach(step -> calls.add(step.call().arguments().toJsonArray()));
     } while (calls.size() < steps && !run.open().isEmpty());
     rows.put(RunRow.KEY, run.toBuffer().toString());

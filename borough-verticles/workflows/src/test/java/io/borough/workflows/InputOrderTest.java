@@ -46,7 +46,7 @@ class InputOrderTest {
     run.row.level = RunRow.LEVEL_13;
     for (int i = 0; i < events; i++) {
       List.copyOf(run.open()).forEach(step -> run.succeeded(step, Buffer.buffer("null"), NOW));
-      run.advance(new Run.Moment(NOW, 1, step -> { })).rows
+      run.advance(new Run.Moment(NOW, 1, RunRow.LEVEL_13, step -> { })).rows
           .forEach(step -> entries.put(StepRow.KEYS + StepRow.keyOf(step.number), step.toBuffer()));
     }
     entries.put(RunRow.KEY, run.toBuffer());

@@ -104,14 +104,14 @@ final class RunInMemory {
   }
 
   private Run.Moment moment() {
-    return new Run.Moment(now(), turns + 1, step -> { });
+    return new Run.Moment(now(), turns + 1, RunRow.LEVEL_13, step -> { });
   }
 
   private void advance() {
     write(run.advance(moment()));
   }
 
-  private void write(Run.Changes<String> changes) {
+  private void write(Run.Changes<String, String> changes) {
     turns++;
     entries.put(RunRow.KEY, run.toBuffer());
     changes.rows.forEach(step -> entries.put(StepRow.KEYS + StepRow.keyOf(step.number), step.toBuffer()));

@@ -17,6 +17,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -102,6 +103,11 @@ public final class ServiceInterface {
 
   public Class<?> type() {
     return type;
+  }
+
+  /** Returns the argument of a parent's type parameter, or throws {@link IllegalArgumentException} without one. */
+  public Type argumentOf(TypeVariable<?> parameter) {
+    return new ServiceTypes(type).resolve(parameter);
   }
 
   /** Returns whether a method returns no future. */

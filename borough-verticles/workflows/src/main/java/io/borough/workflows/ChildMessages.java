@@ -1,0 +1,115 @@
+package io.borough.workflows;
+
+import io.borough.OutgoingMessage;
+import io.borough.Payload;
+import io.borough.ServiceCall;
+import io.borough.Turn;
+import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.RunRow.Parent;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.Base64;
+
+/**
+ * The messages between a parent and its child. Applications may implement {@link Workflow}, so it cannot gain methods,
+ * and the messages call {@code start} and {@code stepEnded} with a header. The headers are stored in outboxes, and
+ * count only in a message, since any caller can set those of a request.
+ *
+ * <p>Thread: that of the turn.
+ */
+final class ChildMessages {
+  /** On {@code start}: the number and the revision of the parent's step, and a digest of its cause. */
+  private static final String PARENT = "workflow-parent";
+  /** On {@code stepEnded} with that number and revision, to the child. */
+  private static final String CANCEL = "workflow-cancel";
+  /** On {@code stepEnded} to the parent: an offset, the whole length, and that part of the outcome in Base64. */
+  private static final String REPORT = "workflow-report";
+  private static final int PART_CHARACTERS = 32 << 10; // half of what the headers of a message may have
+
+  private ChildMessages() {}
+
+  static OutgoingMessage start(Turn turn, NewStep child, String cause) {
+    StepRow step = child.row();
+    return send(turn, step.partition, child.call(), PARENT,
+        step.number + " " + step.revision + " " + Arguments.digestOf(cause));
+  }
+
+  /**
+   * Returns what a child's id follows from, or null unless the turn starts a child. The message's own id would differ
+   * with the bytes of the input, such as the order of a set.
+   */
+  static String causeOfChild(Turn turn) {
+    String step = header(turn, PARENT);
+    return step == null ? null : step.split(" ")[2];
+  }
+
+  /** Returns the step whose start of a child runs a turn, or null. */
+  static Parent parentOf(Turn turn) {
+    String step = header(turn, PARENT);
+    return step == null ? null
+        : new Parent(turn.sender(), Integer.parseInt(step.split(" ")[0]), Long.parseLong(step.split(" ")[1]));
+  }
+
+  /** Throws when this node knows that a partition's service is no workflow. */
+  static void checkWorkflow(Turn turn, String partition) {
+    stepEnded(0, 0).checkQuestion(turn, partition);
+  }
+
+  static void cancel(Turn turn, StepRow child) {
+    send(turn, child.partition, stepEnded(child.number, child.revision), CANCEL, "true");
+  }
+
+  static boolean isCancellation(Turn turn) {
+    return header(turn, CANCEL) != null;
+  }
+
+  /** Sends a child's failure, or else its result. A result may be larger than a message, so it travels in parts. */
+  static void report(Turn turn, RunRow child, Buffer result) {
+    Buffer outcome = new RecordJson(result).with("id", child.id).with("failure", child.failure).toBuffer();
+    String text = Base64.getEncoder().encodeToString(outcome.getBytes());
+    for (int from = 0; from < text.length(); from += PART_CHARACTERS) {
+      send(turn, child.parent.partition(), stepEnded(child.parent.step(), child.parent.revision()), REPORT,
+          from + " " + text.length() + " " + text.substring(from, Math.min(text.length(), from + PART_CHARACTERS)));
+    }
+  }
+
+  static boolean isReport(Turn turn) {
+    return header(turn, REPORT) != null;
+  }
+
+  /** Takes a part of a child's outcome. If a rewind has removed the parts before it, the checkup finds the loss. */
+  static void takeReport(Turn turn, Run<?, ?> parent, StepRow step, Instant now) {
+    String[] fields = header(turn, REPORT).split(" ");
+    int offset = Integer.parseInt(fields[0]);
+    String before = offset == 0 || step.report == null ? "" : step.report;
+    if (before.length() != offset || !turn.sender().equals(step.partition)) {
+      return;
+    }
+    String text = before + fields[2];
+    if (text.length() < Integer.parseInt(fields[1])) {
+      parent.keepReport(step, text);
+      return;
+    }
+    RecordJson outcome = RecordJson.read(Buffer.buffer(Base64.getDecoder().decode(text)));
+    WorkflowFailure failure = outcome.failure("failure");
+    if (failure == null) {
+      parent.succeeded(step, outcome.result(), now);
+    } else {
+      parent.refused(step, failure.toException(), null, now);
+    }
+  }
+
+  private static ServiceCall<Void> stepEnded(int number, long revision) {
+    return ServiceCall.of(StepWork.Callbacks.class, run -> run.stepEnded(number, revision));
+  }
+
+  private static OutgoingMessage send(Turn turn, String receiver, ServiceCall<?> call, String header, String value) {
+    Payload message = call.request();
+    message.headers().set(header, value);
+    return turn.send(receiver, message);
+  }
+
+  private static String header(Turn turn, String name) {
+    return turn.sender() == null ? null : turn.payload().headers().get(name);
+  }
+}

@@ -1,0 +1,131 @@
+package io.borough.workflows;
+
+import io.borough.Payload;
+import io.borough.ServiceCall;
+import io.borough.error.HandlerException;
+import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.StepRow.Kind;
+import io.borough.workflows.StepRow.State;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** What an operator does to a whole run. A timer brings the order to the run, as it brings a {@link Settlement}. */
+enum RunAction {
+  RETRY, RESTART, TERMINATE;
+
+  private static final String TERMINATED = "TERMINATED";
+
+  /** Returns the id of the order's timer. */
+  String timer() {
+    return Settlement.TIMERS + name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the payload of that timer. */
+  Payload orderFor(RunRow run) {
+    return Payload.of(new RecordJson(null).with("run", run.id).toBuffer().toString());
+  }
+
+  /** Returns the action that a timer orders, or null. */
+  static RunAction ofTimer(String id) {
+    return Stream.of(values()).filter(action -> action.timer().equals(id)).findFirst().orElse(null);
+  }
+
+  /** Takes an order and returns true, or shows its refusal in the status. The caller begins a restart's round. */
+  boolean take(Run<?, ?> run, Buffer order, Run.Moment at) {
+    try {
+      String id = runOf(order);
+      if (this == RESTART ? !run.row.id.equals(id) : !RunRow.areRoundsOfOneRun(run.row.id, id)) {
+        throw new HandlerException(409, "OTHER_RUN", "the partition has the run " + run.row.id + " now");
+      }
+      switch (this) {
+        case RETRY -> retry(run, at);
+        case RESTART -> requireRestartable(run);
+        default -> terminate(run, at);
+      }
+      run.row.refusedSettlement = null;
+      return true;
+    } catch (HandlerException refusal) {
+      run.row.refusedSettlement = WorkflowFailure.of(null, refusal);
+      return false;
+    }
+  }
+
+  private static String runOf(Buffer order) {
+    try {
+      return RecordJson.read(order).required("run");
+    } catch (RuntimeException e) { // also for a field of another type
+      throw Settlement.invalid("the order cannot be read: " + e.getMessage());
+    }
+  }
+
+  /** Refuses before it changes a step. The steps that do not fit into one turn are left for a further retry. */
+  private static void retry(Run<?, ?> run, Run.Moment at) {
+    if (run.row.state.hasEnded()) {
+      throw run.ended();
+    }
+    Replay<?, ?> replay = Replay.of(run);
+    List<NewStep> found = run.open().stream().filter(StepRow::needsOperator).map(step -> {
+      ServiceCall<?> call = callOf(step, run, replay);
+      return new NewStep(step, call, call.arguments().length());
+    }).toList();
+    WorkflowFailure obstacle = Run.obstacleTo(found, at);
+    if (obstacle != null) {
+      throw notRetryable(obstacle.message());
+    }
+    for (NewStep again : found) {
+      if (run.hasRoom()) {
+        run.reopen(again, at);
+      }
+    }
+  }
+
+  private static ServiceCall<?> callOf(StepRow step, Run<?, ?> run, Replay<?, ?> replay) {
+    if (step.kind == Kind.CALL && step.state == State.UNCERTAIN) {
+      throw notRetryable(step + " may have had its effect, which a second message would repeat. Settle the step");
+    } else if (step.undoes == 0) {
+      ServiceCall<?> call = replay.callOf(step);
+      if (call == null || replay.hasOtherCallFor(step)) {
+        throw notRetryable("the method does not have " + step + " as it has begun. Correct that, or settle the step");
+      }
+      return call;
+    }
+    Replay<?, ?> undoing = Replay.undoing(run, run.step(step.undoes));
+    if (undoing.blockage() != null || undoing.undo() == null || !step.calls(undoing.undo().call().method())) {
+      throw notRetryable("the method does not have the undo " + step + ". Correct that, or settle the step");
+    }
+    return undoing.undo().call();
+  }
+
+  private static HandlerException notRetryable(String why) {
+    return new HandlerException(409, "NOT_RETRYABLE", why);
+  }
+
+  private static void requireRestartable(Run<?, ?> run) {
+    String why = run.row.state != WorkflowState.FAILED ? "the run is " + run.row.state + ", and not FAILED"
+        : run.hasCommitted() ? "the run has committed, so a restart would repeat steps that were not undone"
+        : run.steps.stream().anyMatch(step -> step.undoSkipped || isTermination(step.failure))
+            ? "a step has given up or was terminated, and may have had an effect that was not undone"
+        : isTermination(run.row.failure) ? "the run was terminated, and its steps were not undone"
+        : run.row.parent != null ? "the run is a child, and " + run.row.parent.partition() + " has its failure" : null;
+    if (why != null) {
+      throw new HandlerException(409, "NOT_RESTARTABLE", why);
+    }
+  }
+
+  private static void terminate(Run<?, ?> run, Run.Moment at) {
+    if (!run.row.state.hasEnded()) {
+      WorkflowFailure cause = run.row.blockedBy != null ? run.row.blockedBy : run.row.failure;
+      String after = cause == null ? "" : " after " + cause.reason() + ": " + cause.message();
+      run.terminate(WorkflowFailure.of(null,
+          new HandlerException(409, TERMINATED, "an operator has terminated the run" + after)), at.now());
+    } else if (!isTermination(run.row.failure)) {
+      throw run.ended();
+    }
+  }
+
+  private static boolean isTermination(WorkflowFailure failure) {
+    return failure != null && failure.reason().equals(TERMINATED);
+  }
+}

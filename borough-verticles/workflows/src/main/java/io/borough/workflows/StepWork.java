@@ -1,0 +1,68 @@
+package io.borough.workflows;
+
+import io.borough.Turn;
+import io.borough.workflows.Replay.NewStep;
+import io.borough.workflows.StepRow.Kind;
+import io.vertx.core.Future;
+import java.util.function.Consumer;
+
+/** Creates and cancels the tasks, messages and timers of steps. Thread: that of the turn. */
+final class StepWork {
+  private static final String TIMERS = "step:";
+
+  /** Names {@link Workflow#stepEnded} for callbacks, which need an interface without type parameters. */
+  interface Callbacks {
+    Future<Void> stepEnded(int number, long revision);
+  }
+
+  private StepWork() {}
+
+  /** Throws when the turn could not begin a step. */
+  static void check(Turn turn, NewStep step) {
+    if (step.row().kind == Kind.TASK) {
+      step.call().checkTask(turn);
+    } else if (step.row().hasEffect()) {
+      step.call().checkQuestion(turn, step.row().partition);
+    }
+    if (step.row().kind == Kind.CHILD) {
+      ChildMessages.checkWorkflow(turn, step.row().partition);
+    }
+  }
+
+  static void write(Turn turn, String runId, Run.Changes<?, ?> changes) {
+    for (StepRow step : changes.abandoned) {
+      if (step.kind == Kind.TASK) {
+        turn.cancelTask(step.name);
+      } else {
+        turn.cancelTimer(TIMERS + step.name);
+      }
+    }
+    for (StepRow step : changes.rows) {
+      if (step.mayGiveUp() && !step.needsOutcome()) {
+        turn.cancelTimer(TIMERS + step.name);
+      }
+    }
+    changes.begun.forEach(step -> begin(turn, runId, step));
+    turn.setCause(null); // below feature level 12 this also fails a start that has begun no step
+    changes.cancelledChildren.forEach(step -> ChildMessages.cancel(turn, step)); // behind a start of this turn
+  }
+
+  /** The run's id and the step's cause or name determine the ids of the step's work, whichever event begins it. */
+  private static void begin(Turn turn, String runId, NewStep begun) {
+    StepRow step = begun.row();
+    Consumer<Callbacks> ended = self -> self.stepEnded(step.number, step.revision);
+    String cause = runId + " " + (step.cause == null ? step.name : step.cause);
+    turn.setCause(cause);
+    if (step.kind == Kind.TASK) {
+      begun.call().startTask(turn, step.name, step.cause == null ? step.name : step.givenName())
+          .onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
+    } else if (step.kind == Kind.CALL) {
+      begun.call().ask(turn, step.partition).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
+    } else if (step.kind == Kind.CHILD) {
+      ChildMessages.start(turn, begun, cause).onRefusal(Callbacks.class, ended);
+    }
+    if (step.until != null) {
+      turn.setTimer(TIMERS + step.name, step.until, Callbacks.class, ended);
+    }
+  }
+}
