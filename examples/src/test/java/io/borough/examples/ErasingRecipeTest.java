@@ -4,7 +4,6 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
-import io.borough.error.HandlerException;
 import io.borough.examples.shop.Order;
 import io.borough.examples.shop.OrderActor;
 import io.borough.examples.shop.OrderSearch;
@@ -41,7 +40,7 @@ class ErasingRecipeTest {
   private static final String PROMPT = "$ borough ";
 
   private final RandomMarkers markers = new RandomMarkers();
-  private final Promise<Receipt> charge = Promise.promise();
+  private final Promise<Void> cancellation = Promise.promise();
   private Iterator<String> commands;
   private Map<String, String> environment;
 
@@ -61,9 +60,9 @@ class ErasingRecipeTest {
       String backup = await(borough.admin().backup()).id();
 
       next("request", 0);
-      assertThat(next("tasks", 0)).contains("charge");
+      assertThat(next("tasks", 0)).contains("Payments.cancel");
       next("outbox", 0);
-      charge.fail(new HandlerException(402, "DECLINED", "the card was declined"));
+      cancellation.complete();
       until(() -> await(order.status()).state().hasEnded()
           && await(borough.partition("order/17").tasks(null, 1)).isEmpty()
           && await(borough.partition("order/17").outbox(null, 1)).isEmpty());
@@ -100,7 +99,17 @@ class ErasingRecipeTest {
     borough.tasks(Payments.class, task -> new Payments() {
       @Override
       public Future<Receipt> charge(String card, long cents) {
-        return charge.future();
+        return Promise.<Receipt>promise().future(); // the bank never answers
+      }
+
+      @Override
+      public Future<Receipt> charge(String card, long cents, String reference) {
+        return charge(card, cents);
+      }
+
+      @Override
+      public Future<Void> cancel(String reference) {
+        return cancellation.future();
       }
 
       @Override

@@ -33,6 +33,16 @@ public record CardPayment(Task task) implements Payments {
   }
 
   @Override
+  public Future<Receipt> charge(String card, long cents, String reference) {
+    return charge(card, cents);
+  }
+
+  @Override
+  public Future<Void> cancel(String reference) {
+    return Future.succeededFuture();
+  }
+
+  @Override
   public Future<Receipt> refund(Receipt charge) {
     return Future.succeededFuture(new Receipt(task.id()));
   }

@@ -14,7 +14,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /**
- * The shop's customers: five orders a second, of which most are paid, and some declined, sold out or refunded. The
+ * The shop's customers: five orders a second, of which most are paid, and some declined, sold out or cancelled. The
  * orders' names repeat, and each order is dropped before its name is used again, so the data does not grow. Every call
  * has a deadline, which bounds the open orders.
  *

@@ -20,6 +20,16 @@ public record HttpPayments(URI provider, String taskId) implements Payments {
     return post("/refunds", Json.encode(charge));
   }
 
+  @Override
+  public Future<Void> cancel(String reference) {
+    return post("/cancellations", Json.encode(Map.of("reference", reference))).mapEmpty();
+  }
+
+  @Override
+  public Future<Receipt> charge(String card, long cents, String reference) {
+    return post("/charges", Json.encode(Map.of("card", card, "cents", cents, "reference", reference)));
+  }
+
   // snippet: shop-tasks
   @Override
   public Future<Receipt> charge(String card, long cents) {

@@ -2,6 +2,7 @@ package io.borough.examples.shop;
 
 import io.borough.ValueDeclaration;
 import io.borough.examples.shop.Payments.Receipt;
+import io.borough.workflows.Step;
 import io.borough.workflows.Workflow;
 import io.borough.workflows.WorkflowStatus;
 
@@ -22,14 +23,15 @@ public interface Order extends Workflow<Order.Purchase, Receipt>, Checkout {
   /** What the shop's page shows of an order. */
   record Summary(String product, int count, long cents, Status status) {}
 
-  /** How far an order has come. A lapsed one was too slow or was cancelled, and is refunded if it has paid. */
+  /** How far an order has come. A lapsed one was too slow or was cancelled, and any charge is taken back. */
   enum Status {
     RESERVING, PAYING, PAID, SOLD_OUT, DECLINED, LAPSED;
 
     /** Returns a run's status in the shop's words. */
     public static Status of(WorkflowStatus<Receipt> run) {
       if (run.failure() != null) {
-        return run.failure().step() == null ? LAPSED : run.failure().step().equals("pay") ? DECLINED : SOLD_OUT;
+        boolean lapsed = run.failure().step() == null || run.failure().reason().equals(Step.GAVE_UP);
+        return lapsed ? LAPSED : run.failure().step().equals("pay") ? DECLINED : SOLD_OUT;
       }
       boolean reserving = run.open().stream().anyMatch(step -> step.name().equals("reserve"));
       return reserving ? RESERVING : run.result() == null ? PAYING : PAID;

@@ -24,8 +24,9 @@ public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> imp
   static Receipt run(Flow flow, Purchase order) {
     flow.call("reserve", Stock.class, "stock/" + order.product(), stock -> stock.reserve(order.count()))
         .undo(stock -> stock.add(order.count())).await();
-    return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
-        .undo((bank, receipt) -> bank.refund(receipt)).await();
+    String reference = flow.id();
+    return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents(), reference))
+        .giveUpAfter(Duration.ofMinutes(10)).undo(bank -> bank.cancel(reference)).await();
   }
   // end
 

@@ -44,7 +44,7 @@ public final class ShopExample {
   /** Gives a data node the shop's services and tasks. */
   public static Future<?> deploy(Borough borough, URI provider) {
     borough.tasks(Payments.class, task -> new HttpPayments(provider, task.id()),
-        new TaskOptions().setMaxAttempts(Integer.MAX_VALUE)); // a failed attempt may have charged the card
+        new TaskOptions().setMaxAttempts(Integer.MAX_VALUE)); // a cancellation must outlast any outage
     return borough.deployService("order/*", Order.class, OrderActor::new, new DeploymentOptions())
         .compose(deployed -> borough.deployService("stock/*", Stock.class, StockActor::new, new DeploymentOptions()));
   }

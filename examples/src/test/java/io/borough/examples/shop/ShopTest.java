@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.borough.Borough;
+import io.borough.TaskInfo;
 import io.borough.examples.shop.Order.Purchase;
 import io.borough.examples.shop.Order.Status;
 import io.borough.junit5.BoroughCluster;
@@ -16,11 +17,15 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -29,21 +34,24 @@ import org.junit.jupiter.api.Test;
 @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 @SmokeTest
 class ShopTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(15);
+  private static final Duration PATIENCE = Duration.ofMinutes(10); // of the payment
   private static final Map<String, SlowCard> SLOW =
       Map.of("late", new SlowCard(), "crash", new SlowCard(), "ada", new SlowCard());
   private static final PaymentProvider PROVIDER = new PaymentProvider(card ->
       SLOW.containsKey(card) ? SLOW.get(card).ask() : Future.succeededFuture(card.equals("good")));
 
   private static Vertx ofProvider;
+  private static URI bank;
   private static List<Status> ofProgram;
 
   /** A card whose approval waits for the test. */
   private static final class SlowCard {
     private final Promise<Void> asked = Promise.promise();
     private final Promise<Boolean> approval = Promise.promise();
+    private final AtomicInteger attempts = new AtomicInteger();
 
     Future<Boolean> ask() {
+      attempts.incrementAndGet();
       asked.tryComplete();
       return approval.future();
     }
@@ -52,7 +60,13 @@ class ShopTest {
   @BeforeAll
   static void start(Borough borough) {
     ofProvider = Vertx.vertx();
-    ofProgram = ShopExample.run(borough, PROVIDER.listen(ofProvider).await()).await();
+    bank = PROVIDER.listen(ofProvider).await();
+    ofProgram = ShopExample.run(borough, bank).await();
+  }
+
+  @AfterEach
+  void endOutage() {
+    PROVIDER.setDown(false);
   }
 
   @AfterAll
@@ -92,23 +106,35 @@ class ShopTest {
   }
 
   @Test
-  void anOrderLapsesAndItsLatePaymentIsRefunded(Borough borough, BoroughCluster cluster, TestClock clock) {
+  void anOrderLapsesAndFreesItsStockWhileTheBankIsDownAndIsNotLeftCharged(Borough borough, BoroughCluster cluster,
+      TestClock clock) {
     Order order = paying(borough, "late");
+    SlowCard card = SLOW.get("late");
+    PROVIDER.setDown(true);
+    card.approval.complete(true); // the card is charged, and the receipt is lost
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> PROVIDER.taken("late") == 1_800);
     assertThat(left(borough, "late")).isEqualTo(6);
 
     clock.advance(PATIENCE);
     assertThat(shown(borough, "late")).isEqualTo(Status.LAPSED);
+    assertThat(left(borough, "late")).isEqualTo(10);
+    clock.advance(Duration.ofDays(3));
     assertThat(order.status().await().state()).isEqualTo(WorkflowState.UNDOING);
+    assertThat(borough.partition("order/late").tasks(null, 10).await()).map(TaskInfo::name)
+        .containsExactly("Payments.cancel");
 
-    SLOW.get("late").approval.complete(true);
+    int attempts = card.attempts.get();
+    PROVIDER.setDown(false);
+    clock.advance(Duration.ofHours(1));
     cluster.awaitDrained();
     assertThat(order.status().await().state()).isEqualTo(WorkflowState.FAILED);
+    assertThat(card.attempts).hasValue(attempts);
     assertThat(PROVIDER.taken("late")).isZero();
     assertThat(left(borough, "late")).isEqualTo(10);
   }
 
   @Test
-  void onlyItsBuyerCancelsAnOrderAndNobodyCallsItsCallbacks(Borough borough, BoroughCluster cluster) {
+  void onlyItsBuyerCancelsAnOrderAndNoLateAttemptChargesIt(Borough borough, BoroughCluster cluster) {
     Order own = paying(cluster.as("ada"), "ada");
     Order other = cluster.as("bob").service(Order.class, "order/ada");
     other.start(new Purchase("ada", 4, "ada", 1_800)).await(); // a repetition, which does not make Bob the buyer
@@ -116,8 +142,11 @@ class ShopTest {
     assertThatThrownBy(() -> own.stepEnded(2, 0).await()).hasMessageContaining("has no method stepEnded");
     assertThatThrownBy(() -> other.cancel().await()).hasMessageContaining("no such order");
     own.cancel().await();
-    SLOW.get("ada").approval.complete(true);
-    cluster.awaitDrained();
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> own.status().await().state().hasEnded());
+    SLOW.get("ada").approval.complete(true); // the first attempt goes on after its undo, and a further one follows it
+    String reference = own.status().await().id();
+    assertThatThrownBy(() -> new HttpPayments(bank, "late").charge("ada", 1_800, reference).await())
+        .hasMessageContaining("declined");
 
     assertThat(own.status().await().state()).isEqualTo(WorkflowState.CANCELLED);
     assertThat(shown(borough, "ada")).isEqualTo(Status.LAPSED);
