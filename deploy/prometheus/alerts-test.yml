@@ -297,6 +297,19 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="BoroughBacklog", job="borough", work="tasks", severity="warning"}'}
 
+  - name: runs of a workflow are blocked, and then retried
+    interval: 1m
+    input_series:
+      - {series: 'borough_runs_blocked{job="borough", instance="a"}', values: 0x9 6x4 0x4}
+      - {series: 'borough_attention{job="borough", instance="a", kind="BLOCKED_RUN", severity="warning"}', values: 1x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {value: 1, labels: '{alertname="BoroughRunsBlocked", job="borough", severity="warning"}'}
+      - {expr: *firing, eval_time: 15m}
+
   - name: a node's view lags
     interval: 1m
     input_series:

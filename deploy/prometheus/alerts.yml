@@ -32,7 +32,7 @@ groups:
       - alert: BoroughNeedsAttention
         expr: >-
           max by (job, kind, severity) (borough_attention{kind!~"COPIES|REPLICA|DEAD_LETTER|STUCK_MESSAGE|STUCK_VIEW",
-          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW|BUSY_THREAD"}) > 0
+          kind!~"CLOCK|OVERLOAD|LATE_TIMER|BACKLOG|LAGGING_VIEW|BUSY_THREAD|BLOCKED_RUN"}) > 0
         for: 1m
         annotations:
           summary: "{{ $labels.job }} needs attention: {{ $labels.kind }}."
@@ -162,6 +162,16 @@ groups:
           description: >-
             The console's first page leads to the last failures. Repair what the task calls; "borough task-limits" can
             pause the task meanwhile.
+
+      - alert: BoroughRunsBlocked
+        expr: sum by (job) (borough_runs_blocked) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has blocked runs of workflows: {{ $value }}."
+          description: >-
+            The console's page Runs and "borough steps" say why. Repair the cause, and retry the runs; see "A blocked
+            workflow" in the manual.
 
       - alert: BoroughDeadLetters
         expr: sum by (job) (borough_messages_dead) > 0

@@ -134,6 +134,10 @@ final class ActorCall {
     return shared.metrics().triggerFailures();
   }
 
+  BlockedRuns blockedRuns() {
+    return shared.metrics().blockedRuns();
+  }
+
   void setWaitsForVersion() {
     waitsForVersion = true;
   }
@@ -546,6 +550,7 @@ final class ActorCall {
   /** Calls the commit handlers of a turn that has taken effect, and then what replies. */
   void committed(TurnData data, long revision, Runnable reply) {
     assert audit().commits();
+    blockedRuns().committed(data.partition(), data::mutations);
     Context ofHandlers = data.hasCommitHandlers() ? afterCall() : own;
     if (Activation.mayAwait(context)) {
       CallerContext.runLater(ofHandlers, () -> callCommitHandlers(data, revision));

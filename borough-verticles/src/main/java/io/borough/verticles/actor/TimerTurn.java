@@ -18,6 +18,7 @@ import io.borough.impl.message.RaftMessages.WriteReply;
 import io.borough.impl.message.StorageMessages.DueTimer;
 import io.borough.impl.spi.NamedTimers;
 import io.borough.impl.topology.NamePattern;
+import io.borough.impl.topology.ShardId;
 import io.borough.verticles.actor.data.PartitionData;
 import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.data.TurnOrigin;
@@ -49,6 +50,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
   private StoredTimer stored;
   private int storedBytes;
   private Timer timer; // null until the actor is called
+  private ShardId shard; // likewise
   private Command changes; // null before the turn's end
   private TurnData turn; // null when the actor was not called
   private int count = 1; // the timers that the write deals with
@@ -111,6 +113,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
 
   @Override
   public Future<Void> run(Activation active, OpenPipeline pipeline, PartitionData data) {
+    shard = pipeline.leader().shard();
     try {
       timer = stored.toTimer(due.id(), due.atMs());
     } catch (RuntimeException e) { // of a type or a time zone that this node does not know
@@ -197,6 +200,7 @@ final class TimerTurn implements TriggeredTurn, TurnOrigin {
       int failures = stored == null ? 1 : stored.failures() + 1;
       if (failure instanceof HandlerException refusal && timer != null && NamedTimers.isNamed(timer.payload())) {
         call.triggerFailures().blocked(trigger(), failures, refusal);
+        call.blockedRuns().refused(shard, trigger(), refusal);
       } else {
         call.triggerFailures().failed(trigger(), failures, failure, hasCalledActor());
       }

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TurnMetrics implements MetricSource {
   private final Ticker ticker;
   private final TriggerFailures triggerFailures;
+  private final BlockedRuns blockedRuns;
   private final ActorFailureLog failureLog;
   private final VersionTroubles versions;
   private final BusyPartitions busy;
@@ -69,6 +70,7 @@ public final class TurnMetrics implements MetricSource {
   public TurnMetrics(Ticker ticker) {
     this.ticker = ticker;
     this.triggerFailures = new TriggerFailures(ticker);
+    this.blockedRuns = new BlockedRuns(triggerFailures, ticker);
     this.failureLog = new ActorFailureLog(ticker);
     this.versions = new VersionTroubles(ticker);
     this.busy = new BusyPartitions(ticker);
@@ -101,6 +103,10 @@ public final class TurnMetrics implements MetricSource {
 
   public TriggerFailures triggerFailures() {
     return triggerFailures;
+  }
+
+  public BlockedRuns blockedRuns() {
+    return blockedRuns;
   }
 
   ActorFailureLog failureLog() {
@@ -193,6 +199,8 @@ public final class TurnMetrics implements MetricSource {
     activeMemory.registerMetrics(metrics);
     versions.registerMetrics(metrics);
     methods.registerMetrics(metrics);
+    metrics.register("borough.runs.blocked", "Runs of workflows that are blocked",
+        () -> blockedRuns.affected().count());
     metrics.register("borough.turns.total", "Times that actors were called for a turn", turns::sum);
     metrics.register("borough.turns.failed.total", "Turns that failed, but for those that actors refused",
         failures::sum);

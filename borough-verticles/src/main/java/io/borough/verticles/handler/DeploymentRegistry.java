@@ -236,6 +236,7 @@ public final class DeploymentRegistry {
   /** Ends the deployed actors of a shard that this node does not lead any more, or leads in another term. */
   void leadershipChanged(ShardId shard) {
     metrics.versions().forgetShard(shard);
+    metrics.blockedRuns().forgetShard(shard);
     forEachRunner(runner -> runner.leadershipChanged(shard));
   }
 

@@ -88,7 +88,7 @@ final class NodeFigures implements Supplier<StatusReply> {
             turns.triggerFailures().addedTo(raft.stuckQueues(), Kind.MESSAGE), raft.deadLetters(),
             metric("tasks.unregistered"), metric("views.stuck"), metric("replicas.differing"),
             metric("storage.damaged.total"), turns.versions().failedPartitions(),
-            turns.versions().refusedPartitions()),
+            turns.versions().refusedPartitions(), turns.blockedRuns().affected()),
         views.kept(),
         PartitionLoad.ranked(Stream.concat(turns.busy().loads().stream(), raft.busy().loads().stream()))
             .limit(PartitionLoad.MAX_NAMED).toList(),

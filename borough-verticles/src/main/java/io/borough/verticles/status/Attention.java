@@ -178,12 +178,16 @@ public final class Attention {
         "partitions wait for another version", remedy);
     ofPartitions(Kind.MIGRATION, nodeId, troubles.failedMigrations(), "partition is not migrated",
         "partitions are not migrated", ". That node's log says whether the migration fails, waits or outlasts calls.");
+    ofPartitions(Kind.BLOCKED_RUN, nodeId, troubles.blockedRuns(), "run of a workflow is blocked",
+        "runs of workflows are blocked", ". \"borough steps\" says why; repair the cause, and retry.");
     ofPartitions(Kind.DEAD_LETTER, nodeId, troubles.deadLetters(), "dead letter waits", "dead letters wait",
         ". Retry or drop each; \"borough outbox\" lists them.");
     ofPartitions(Kind.STUCK_MESSAGE, nodeId, troubles.stuckQueues(), "queue of messages is stuck",
         "queues of messages are stuck", ". Repair the receiver; \"borough outbox\" says why it fails.");
+    boolean hasBlockedRuns = troubles.blockedRuns() != null && troubles.blockedRuns().count() > 0;
     ofPartitions(Kind.STUCK_TIMER, nodeId, troubles.stuckTimers(), "timer keeps failing", "timers keep failing",
-        ". Repair the actor; the log and \"borough timers\" say why it fails.");
+        (hasBlockedRuns ? ". Each blocked run has such a timer. For any other, repair" : ". Repair")
+            + " the actor; the log and \"borough timers\" say why it fails.");
     ofPartitions(Kind.STUCK_TASK, nodeId, troubles.stuckTasks(), "task keeps failing", "tasks keep failing",
         ". Repair the cause or cancel the task; \"borough tasks\" says why it fails.");
     ofCount(Kind.STUCK_TASK, false, nodeId, troubles.unregisteredTasks(), "task has no function",

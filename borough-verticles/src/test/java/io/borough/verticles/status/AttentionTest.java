@@ -61,7 +61,7 @@ class AttentionTest {
   private LagFigures lags;
   private TaskSettings settings = TaskSettings.NONE;
   private Troubles troubles =
-      new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null);
+      new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, null, null, null);
 
   private static ShardInfo shard(int number, String leader) {
     return new ShardInfo(number, 1, leader, NODES, null);
@@ -90,7 +90,7 @@ class AttentionTest {
   @Test
   void versionedActorsBelowTheirFeatureLevelAskForTheUpgradeOfBorough() {
     troubles = new Troubles(Affected.NONE, Affected.NONE, Affected.NONE, Affected.NONE, 0, 0, 0, 0, Affected.NONE,
-        new Affected(1, List.of("cart/a")));
+        new Affected(1, List.of("cart/a")), null);
 
     assertThat(concerns()).singleElement().asString().contains("feature level 10", "upgrade of Borough");
   }
@@ -163,7 +163,7 @@ class AttentionTest {
   void aStuckQueueHidesNoBacklogOfOtherQueues() {
     lags = new LagFigures(new LateWork(0, 61_000, 0, 0, "", 0, 0), List.of(), 0, 0, List.of());
     troubles = new Troubles(Affected.NONE, Affected.NONE, new Affected(1, List.of("p")), Affected.NONE, 0, 0, 0, 0,
-        null, null);
+        null, null, null);
 
     assertThat(concerns()).map(each -> each.kind().name()).containsExactly("STUCK_MESSAGE", "BACKLOG");
   }
@@ -250,14 +250,15 @@ class AttentionTest {
   @Test
   void criticalItemsComeFirstAndNoMessageNamesAPartition() {
     Affected some = new Affected(2, List.of("secret"));
-    troubles = new Troubles(some, some, some, some, 1, 1, 1, 1, null, null);
+    troubles = new Troubles(some, some, some, some, 1, 1, 1, 1, null, null, some);
     turns = List.of(new OpenTurn("secret", 12_000, 3));
     resting = true;
 
     assertThat(kinds()).isEqualTo(
-        "REPLICA! DISK RESTING DEAD_LETTER STUCK_MESSAGE STUCK_TIMER STUCK_TASK STUCK_TASK STUCK_VIEW LONG_TURN");
+        "REPLICA! DISK RESTING BLOCKED_RUN DEAD_LETTER STUCK_MESSAGE STUCK_TIMER STUCK_TASK STUCK_TASK STUCK_VIEW"
+            + " LONG_TURN");
     assertThat(concerns()).noneMatch(each -> each.message().contains("secret"))
-        .filteredOn(each -> each.partitions().equals(List.of("secret"))).hasSize(5);
+        .filteredOn(each -> each.partitions().equals(List.of("secret"))).hasSize(6);
   }
 
   @Test

@@ -239,9 +239,10 @@ public sealed interface StatusMessages extends RecordMessage {
   /** What waits for an operator at one node. */
   record Troubles(Affected stuckTimers, Affected stuckTasks, Affected stuckQueues, Affected deadLetters,
       long unregisteredTasks, long stuckViews, long differingReplicas, long damagedStores,
-      @Added @Nullable Affected failedMigrations, @Added @Nullable Affected refusedVersions) {}
+      @Added @Nullable Affected failedMigrations, @Added @Nullable Affected refusedVersions,
+      @Added @Nullable Affected blockedRuns) {}
 
-  /** A number of timers, tasks, queues or letters, and some of their partitions, as far as these are known. */
+  /** A number of timers, tasks, queues, letters or runs, and some of their partitions, as far as these are known. */
   record Affected(long count, List<String> partitions) {
     /** The most partitions that are named. */
     public static final int MAX_NAMED = 8;

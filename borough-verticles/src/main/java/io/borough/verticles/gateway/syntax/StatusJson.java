@@ -19,6 +19,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
@@ -92,9 +93,11 @@ public final class StatusJson {
       case DEAD_LETTER, STUCK_MESSAGE, UNKEPT_VIEW, LAGGING_VIEW -> Permission.INSPECT;
       default -> Permission.READ;
     };
-    concern.partitions().stream().filter(partition -> allows.test(needed, partition)).findFirst()
-        .ifPresent(partition -> json.put("partition", partition));
-    return json;
+    List<String> named = concern.partitions().stream().filter(partition -> allows.test(needed, partition)).toList();
+    if (!named.isEmpty()) {
+      json.put("partition", named.get(0));
+    }
+    return concern.kind() == Concern.Kind.BLOCKED_RUN ? json.put("partitions", new JsonArray(named)) : json;
   }
 
   private static JsonObject of(NodeReport node) {

@@ -5,6 +5,7 @@ import { erasuresPage } from './cluster/erasures.js';
 import { nodesPage } from './cluster/nodes.js';
 import { outboxesPage } from './cluster/outboxes.js';
 import { overviewPage } from './cluster/overview.js';
+import { runsPage } from './cluster/runs.js';
 import { schedulesPage } from './cluster/schedules.js';
 import { shardsPage } from './cluster/shards.js';
 import { tasksPage } from './cluster/tasks.js';
@@ -28,6 +29,7 @@ const PAGES = new Map([
   ['nodes', { label: 'Nodes', show: nodesPage }],
   ['shards', { label: 'Shards', show: shardsPage }],
   ['partitions', { label: 'Partitions', show: page => (page.path[1] ? partitionPage(page) : searchPage(page)) }],
+  ['runs', { label: 'Runs', show: runsPage }],
   ['outboxes', { label: 'Outboxes', show: outboxesPage }],
   ['tasks', { label: 'Tasks', show: tasksPage }],
   ['schedules', { label: 'Schedules', show: schedulesPage }],

@@ -12,6 +12,7 @@ import { charts } from './charts.js';
 import { nodeLabel } from './colors.js';
 import { briefNodes } from './nodes.js';
 import { ringPicture } from './ring.js';
+import { patternLinks, patternOf } from './runs.js';
 import { VIEW_PREFIX } from './views.js';
 
 /** The part of a partition's page that shows each kind of problem. */
@@ -23,7 +24,7 @@ const PAGES = {
   NO_MAJORITY: 'shards', NO_LEADER: 'shards', COPIES: 'shards', REPLICA: 'shards', SPLIT: 'shards',
   NODE_DOWN: 'nodes', DISK: 'nodes', CERTIFICATE: 'nodes', CLOCK: 'nodes', OVERLOAD: 'nodes', BUSY_THREAD: 'nodes',
   STUCK_MESSAGE: 'outboxes', DEAD_LETTER: 'outboxes', STUCK_VIEW: 'views', UNKEPT_VIEW: 'views',
-  LAGGING_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks',
+  LAGGING_VIEW: 'views', BACKUP: 'backups', RESTING: 'backups', TASK_LIMIT: 'tasks', BLOCKED_RUN: 'runs',
 };
 const MOST_BUSY = 10;
 
@@ -53,8 +54,10 @@ function attention() {
     h('li', {}, badge(item.severity, item.severity), h('span', {}, visible(item.message), ' ', linkOf(item))))));
 }
 
-function linkOf({ kind, partition }) {
-  if (partition && PAGES[kind] === 'views') {
+function linkOf({ kind, partition, partitions }) {
+  if (partition && kind === 'BLOCKED_RUN') {
+    return ['See the runs of ', patternLinks(partitions.map(patternOf), 'BLOCKED')];
+  } else if (partition && PAGES[kind] === 'views') {
     return link(address(['views']), 'See the view ', name(partition.slice(VIEW_PREFIX.length)));
   } else if (partition) {
     return link(address(['partitions', partition, PARTITION_TABS[kind] ?? 'entries']), 'Open ', name(partition));

@@ -104,6 +104,11 @@ export async function json(path, options) {
   return connected((await request('GET', path, options)).json());
 }
 
+/** Sends a POST, and returns the JSON of its response. */
+export async function posted(path, options) {
+  return connected((await request('POST', path, options)).json());
+}
+
 /** Reads one page of a list: its items, whether there are more, and the headers. */
 export async function list(path, options) {
   const response = await request('GET', path, options);

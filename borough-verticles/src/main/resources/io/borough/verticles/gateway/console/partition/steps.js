@@ -1,11 +1,13 @@
 // The run of a workflow, as its partition stores it, and the dialog that settles one of its steps.
-import { invalid, request } from '../gateway/api.js';
+import { invalid, json, request } from '../gateway/api.js';
 import { fromBase64, jsonProblem, nameText, toText } from '../text/bytes.js';
+import { count } from '../text/format.js';
 import { actionButton, announce, confirmByName } from '../ui/actions.js';
 import { leave } from '../ui/address.js';
 import { badge, card, facts, field, h, hint, name, textInput, time } from '../ui/dom.js';
 import { empty, loaded } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
+import { ORDER_TIMEOUT_MS, causeOf, repairButton, runLink, stateOf, terminateButton } from './run.js';
 import { failureText } from './schedule.js';
 import { read, scan } from './store.js';
 
@@ -14,10 +16,9 @@ const STEP_KEYS = ':steps/';
 const MAX_STEPS = 2_000;
 /** A run's value holds up to three failures, each with a body of 64 KiB. */
 const MAX_VALUE_BYTES = 256 * 1024;
-const TONES = {
-  SUCCEEDED: 'good', UNDOING: 'warning', FAILED: 'warning', REFUSED: 'warning', BLOCKED: 'critical',
-  UNCERTAIN: 'critical',
-};
+/** Ten times the open steps of a run, whose actor may have tasks and messages of its own. */
+const MAX_WORK = 1_000;
+const TASK_STATES = { WAITING: 'waits', RUNNING: 'is running', NO_FUNCTION: 'has no function on its node' };
 
 /** Returns the partition's run, or null. A plain actor may have another value under the same key. */
 export async function readRun(page) {
@@ -58,40 +59,77 @@ export function stepsPart(page) {
     const open = steps.filter(isOpen);
     const ended = steps.filter(step => !isOpen(step));
     const first = Math.max(0, Number(page.query.after) || 0);
+    const work = await readWork(page, open);
+    const columns = columnsOf(steps);
     return [
-      card('Run',
-        facts([['State', stateOf(run)], ['Version', String(run.version)], ['Started', time(run.started)],
-          ['Deadline', time(run.deadline)], ['Ended', time(run.ended)]]),
-        notice('critical', 'Blocked by', run.blockedBy),
-        notice('warning', 'Failure', run.failure),
-        notice('warning', 'Refused settlement', run.refusedSettlement)),
-      open.length > 0
-        && card('Open steps', table('Open steps', [...COLUMNS, ['Action', step => settleButton(page, step)]], open)),
+      runCard(page, { ...run, partition: page.partition }, open.some(step => step.state !== 'OPEN')),
+      open.length > 0 && card('Open steps', table('Open steps', [...columns,
+        ['Attempts', step => attemptsOf(step, work)], ['Action', step => settleButton(page, step)]], open)),
       card('Ended steps',
         ended.length === 0 ? empty('No step has ended.')
-          : table('Ended steps', [...COLUMNS, ['Ended', step => time(step.ended)]],
+          : table('Ended steps', [...columns, ['Ended', step => time(step.ended)]],
             ended.slice(first, first + PAGE_SIZE)),
         pager(page, first + PAGE_SIZE < ended.length ? first + PAGE_SIZE : null)),
     ];
   });
 }
 
-const COLUMNS = [
-  ['Step', step => [`${step.number}. `, name(step.name)]],
-  ['Kind', step => [step.kind.toLowerCase(), step.method && [' ', name(step.method)],
-    step.partition && [' of ', name(step.partition)]]],
-  ['State', step => [stateOf(step), step.settled && [' ', badge('plain', 'settled')],
-    step.result && hint(failureText(step.result)), step.failure && hint(causeOf(step.failure)),
-    isOpen(step) && step.until && hint('until ', time(step.until))]],
-  ['Began', step => time(step.began)],
-];
-
-function stateOf({ state }) {
-  return badge(TONES[state] ?? 'plain', nameText(state.toLowerCase()));
+function runCard(page, run, hasStuckStep) {
+  const outcome = h('div');
+  return card('Run',
+    facts([['State', stateOf(run)], ['Version', String(run.version)], ['Round', run.round],
+      ['Parent', run.parent && runLink(run.parent)], ['Started', time(run.started)], ['Deadline', time(run.deadline)],
+      ['Ended', time(run.ended)]]),
+    notice('critical', 'Blocked by', run.blockedBy),
+    notice('warning', 'Failure', run.failure),
+    notice('warning', 'Refused settlement or order', run.refusedSettlement),
+    outcome,
+    h('div', { class: 'actions' }, repairButton(page, run, outcome, hasStuckStep), terminateButton(page, run)));
 }
 
-function causeOf({ reason, step, message = '' }) {
-  return [name(reason), step && [' at ', name(step)], ': ', failureText(message)];
+function columnsOf(steps) {
+  const named = number => name(steps.find(step => step.number === number)?.name ?? String(number));
+  return [
+    ['Step', step => [`${step.number}. `, name(step.name)]],
+    ['Kind', step => [step.kind.toLowerCase(), targetOf(step),
+      step.rivals?.map((rival, i) => [i > 0 ? ', ' : ' of ', named(rival)])]],
+    ['State', step => [stateOf(step), step.settled && [' ', badge('plain', 'settled')],
+      step.detached && [' ', badge('plain', 'detached')], step.winner && hint('won by ', named(step.winner)),
+      step.result && hint(failureText(step.result)), step.failure && hint(causeOf(step.failure)),
+      isOpen(step) && step.until && hint(step.kind === 'TASK' ? 'gives up at ' : 'until ', time(step.until))]],
+    ['Began', step => time(step.began)],
+  ];
+}
+
+function targetOf({ kind, method, partition }) {
+  return kind === 'CHILD' ? [' ', runLink(partition)]
+    : [method && [' ', name(method)], partition && [' of ', name(partition)]];
+}
+
+/** Reads the tasks and messages of the open steps, since a failed attempt is no event that the run would store. */
+async function readWork({ partition, signal }, open) {
+  const listed = (route, isNeeded, valueBytes) => (open.some(step => step.state === 'OPEN' && isNeeded(step))
+    ? json(['partitions', partition, route], { query: { limit: MAX_WORK, valueBytes }, signal }) : []);
+  const [tasks, messages] = await Promise.all(
+    [listed('tasks', step => step.kind === 'TASK'), listed('outbox', step => step.partition, 1)]);
+  return { tasks, messages };
+}
+
+/** Only the first message for a receiver is attempted, and the others wait behind it. */
+function attemptsOf(step, { tasks, messages }) {
+  const work = step.state === 'OPEN' && (step.kind === 'TASK' ? tasks.find(task => task.key === step.name)
+    : messages.find(message => message.receiver === step.partition && !message.due));
+  if (!work) {
+    return step.failure?.reason === 'TOO_MANY_FAILURES' ? 'all failed' : '–';
+  }
+  const { state = 'WAITING', failures = 0, stuck, next, lastFailure } = work;
+  const hasResult = state === 'ENDED';
+  return [
+    failures > 0 && badge(stuck ? 'critical' : 'warning', count(failures, `failed ${hasResult ? 'turn' : 'attempt'}`)),
+    hint(hasResult ? 'The result waits for its turn' : `Attempt ${failures + 1} ${TASK_STATES[state]}`,
+      failures > 0 && state === 'WAITING' && [' until ', time(next)]),
+    lastFailure && hint('Last failure: ', failureText(lastFailure)),
+  ];
 }
 
 function notice(tone, label, cause) {
@@ -121,7 +159,7 @@ function settle(page, step) {
     verb: 'Settle the step',
     change: async () => {
       await request('POST', ['partitions', page.partition, 'steps', String(step.number), 'settle'], {
-        query: { revision: step.revision, timeoutMs: 15_000 },
+        query: { revision: step.revision, timeoutMs: ORDER_TIMEOUT_MS },
         headers: { 'Content-Type': 'application/json' },
         body: hasOutcome ? outcomeOf(result.value.trim(), failure.value.trim()) : '{"result":null}',
       });
