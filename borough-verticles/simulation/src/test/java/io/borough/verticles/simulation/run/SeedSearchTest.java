@@ -36,6 +36,7 @@ class SeedSearchTest {
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void furtherSeedsPassAndEveryProbeIsReached() throws InterruptedException {
     Set<String> wanted = Reach.all();
+    wanted.remove("workload Families"); // only negative seeds have it
     assertThat(wanted).as("the probes").containsAll(Aims.NEEDS.keySet());
     LongStream all = LongStream.concat(LongStream.rangeClosed(1, FIXED_SEEDS), LongStream.range(FIRST, FIRST + SEEDS));
     List<RandomRun> runs = search(all.takeWhile(seed -> hasTime()));
@@ -46,11 +47,19 @@ class SeedSearchTest {
   }
 
   @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void seedsWithFamiliesOfWorkflowsPass() throws InterruptedException {
+    assumeTrue(hasTime(), "the time is over");
+    Search.run(LongStream.of(-11, -12)); // short ones, with splits, erased children and a restore of open runs
+  }
+
+  @Test
   @LongTest
   @Timeout(value = 7, unit = TimeUnit.DAYS)
   void allSeedsOfSomeMinutesPass() throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("borough.simulationMinutes", 10));
-    search(LongStream.iterate(FIRST + SEEDS, seed -> System.nanoTime() - endNanos < 0, seed -> seed + 1));
+    search(LongStream.iterate(FIRST + SEEDS, seed -> System.nanoTime() - endNanos < 0, seed -> seed + 1)
+        .map(seed -> seed % 5 == 0 ? -seed : seed));
   }
 
   private static void aimAt(Set<String> wanted, List<RandomRun> fixed) throws InterruptedException {

@@ -35,6 +35,7 @@ import io.borough.verticles.simulation.workload.work.Tasks;
 import io.borough.verticles.simulation.workload.work.Timers;
 import io.borough.verticles.simulation.workload.work.Transfers;
 import io.borough.verticles.simulation.workload.workflow.Checkouts;
+import io.borough.verticles.simulation.workload.workflow.Families;
 import java.util.List;
 
 /** The list of all workloads. */
@@ -55,6 +56,7 @@ public final class Workloads {
         new Duplexes(),
         new Erasures(),
         new Expiries(),
+        new Families(),
         new Feeds(),
         new Floods(),
         new Histories(),
@@ -84,14 +86,17 @@ public final class Workloads {
 
   /**
    * Returns the workloads that a seed turns on, or those that {@code -Dborough.workloads} names. Most runs have few,
-   * so that some shards are idle, and no common event hides a rare one.
+   * so that some shards are idle, and no common event hides a rare one. {@link Families} keeps all shards busy and
+   * always needs a restore, so it has the negative seeds and no others.
    */
   public static List<Workload> choose(Choices choices, List<Workload> offered) {
     if (ONLY != null) {
       return named(offered, List.of(ONLY.split(",")));
     }
     double share = choices.oneOf("the share of workloads", List.of(0.15, 0.25, 0.25, 0.5));
-    return offered.stream().filter(each -> choices.isOn("workload " + each.name(), share)).toList();
+    return offered.stream()
+        .filter(each -> each instanceof Families ? choices.seed() < 0 : choices.isOn("workload " + each.name(), share))
+        .toList();
   }
 
   /** Returns the workloads that have some names. */
