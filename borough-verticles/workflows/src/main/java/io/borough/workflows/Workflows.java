@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** Awaits runs, checks changed code against them, settles their steps, and finds them by their state. Thread: any. */
+/** Awaits runs, checks changed code against them, repairs them, and finds them by their state. Thread: any. */
 public final class Workflows {
   private Workflows() {}
 
@@ -183,6 +183,72 @@ public final class Workflows {
       return run.setTimer(Settlement.TIMERS + StepRow.keyOf(row.number), Instant.EPOCH,
           Payload.of(outcome.toBuffer(row).toString()));
     }).mapEmpty();
+  }
+
+  /**
+   * Begins a blocked run's uncertain tasks and children and its failed undos again, under their former task ids, and
+   * replays its method. The run may be blocked again afterwards. A healthy run stays as it is.
+   *
+   * <p>A timer brings the order to the run. If the run has not taken it after some 30 seconds, or cannot be read
+   * meanwhile, the future fails with {@code TIMEOUT}, and the order may still take effect.
+   *
+   * @param borough a started node or client
+   * @param partition the run's partition
+   * @return completes on the caller's context when the run has taken the order. Refusals: 404 {@code NO_RUN}; 409
+   *     {@code RUN_ENDED}; 409 {@code NOT_RETRYABLE} for a lost call, which must be {@link #settle settled}, or a step
+   *     that the code has changed; 409 {@code OTHER_RUN} when another run has begun meanwhile
+   */
+  public static Future<Void> retry(Borough borough, String partition) {
+    return RunOrders.give(borough.partition(partition), RunAction.RETRY);
+  }
+
+  /**
+   * Begins a failed run anew, with its input and a new id. Its steps get new ids too, so those without an undo take
+   * effect again.
+   *
+   * @param borough a started node or client
+   * @param partition the run's partition
+   * @return completes or times out as {@link #retry} does. Refusals: 404 {@code NO_RUN}; 409 {@code OTHER_RUN}; 409
+   *     {@code NOT_RESTARTABLE} when the run has not failed, has committed, was terminated, or is a child
+   */
+  public static Future<Void> restart(Borough borough, String partition) {
+    return RunOrders.give(borough.partition(partition), RunAction.RESTART);
+  }
+
+  /**
+   * Ends any open run as failed, with the reason {@code TERMINATED}. Its tasks and children are cancelled, and
+   * <b>nothing is undone</b>. A repetition does nothing.
+   *
+   * @param borough a started node or client
+   * @param partition the run's partition
+   * @return completes or times out as {@link #retry} does. Refusals: 404 {@code NO_RUN}; 409 {@code OTHER_RUN}; 409
+   *     {@code RUN_ENDED}
+   */
+  public static Future<Void> terminate(Borough borough, String partition) {
+    return RunOrders.give(borough.partition(partition), RunAction.TERMINATE);
+  }
+
+  /**
+   * {@link #retry Retries} each blocked run of a pattern once, 16 at a time. It reads every partition of the pattern.
+   *
+   * @param borough a started node or client
+   * @param pattern a prefix followed by {@code *}, such as {@code order/*}
+   * @return the report. Fails with {@code INVALID_ARGUMENT} for another pattern. It also fails when a partition cannot
+   *     be read, or 16 runs in a row have not answered; the orders that were given until then stay
+   */
+  public static Future<OrderReport> retryAll(Borough borough, String pattern) {
+    return RunOrders.giveAll(borough, pattern, RunAction.RETRY, WorkflowState.BLOCKED);
+  }
+
+  /**
+   * {@link #restart Restarts} each failed run of a pattern once, whatever it has failed with.
+   *
+   * @param borough a started node or client
+   * @param pattern a prefix followed by {@code *}
+   * @return as {@link #retryAll}
+   */
+  public static Future<OrderReport> restartAll(Borough borough, String pattern) {
+    return RunOrders.giveAll(borough, pattern, RunAction.RESTART, WorkflowState.FAILED);
   }
 
   /**
