@@ -1,9 +1,11 @@
 package io.borough.examples;
 
 import static io.borough.testing.Futures.await;
+import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Task;
 import io.borough.error.HandlerException;
 import io.borough.options.ActorOptions;
 import io.borough.options.SecurityOptions;
@@ -20,22 +22,29 @@ import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.browser.Browser;
 import io.borough.verticles.kit.browser.NeedsBrowser;
 import io.borough.workflows.Flow;
+import io.borough.workflows.OrderReport;
 import io.borough.workflows.Workflow;
 import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
 import io.borough.workflows.WorkflowState;
+import io.borough.workflows.WorkflowStatus;
 import io.borough.workflows.Workflows;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,11 +52,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** An operator finds, reads and settles the runs of a real workflow, by the command and in the console. */
+/** An operator finds, reads and repairs the runs of real workflows: by the command, HTTP, Java and the console. */
 @ProcessTest
 @NeedsBrowser
 class BlockedRunTest {
   private static final String TROUBLE = "<b>no\u001b[2J answer";
+  private static final long TICKET = 9_007_199_254_740_993L;
+  private static final Exception DOWN = new IOException("the mail server is down");
+  private static final Exception FULL = new HandlerException(422, "MAILBOX_FULL", "no room", JsonObject.of("free", 0));
+  private static final Map<String, Exception> MAIL_FAULTS = new ConcurrentHashMap<>(); // by partition
+  private static final Map<String, Set<String>> MAIL_IDS = new ConcurrentHashMap<>(); // of each partition's tasks
 
   private static Vertx vertx;
   private static LocalCluster cluster;
@@ -55,6 +69,7 @@ class BlockedRunTest {
   private static int port;
   private static String admin;
   private static String writer;
+  private static String stranger;
   private static String deployment;
 
   /** What a payment returns. */
@@ -102,16 +117,60 @@ class BlockedRunTest {
     }
   }
 
+  /** Both tasks return a ticket. Only {@code insist} has more than one attempt. */
+  public interface Mail {
+    Future<Long> send();
+
+    Future<Long> insist();
+  }
+
+  /** Sends one mail by the task that its input names. */
+  public interface Welcome extends Workflow<String, Long> {}
+
+  private record MailServer(Task task) implements Mail {
+    @Override
+    public Future<Long> send() {
+      MAIL_IDS.computeIfAbsent(task.partition(), first -> ConcurrentHashMap.newKeySet()).add(task.id());
+      Exception fault = MAIL_FAULTS.get(task.partition());
+      return fault == null ? Future.succeededFuture(TICKET) : Future.failedFuture(fault);
+    }
+
+    @Override
+    public Future<Long> insist() {
+      return Future.failedFuture(TROUBLE);
+    }
+  }
+
+  private static final class WelcomeActor extends WorkflowActor<String, Long> implements Welcome {
+    WelcomeActor() {
+      super(WorkflowDeclaration.of(String.class, Long.class, WelcomeActor::run));
+    }
+
+    static Long run(Flow flow, String how) {
+      return how.equals("send") ? flow.task("mail", Mail.class, Mail::send).await()
+          : how.equals("insist") ? flow.task("mail", Mail.class, Mail::insist).await() : null;
+    }
+
+    @Override
+    public Future<ReadStream<WorkflowStatus<Long>>> watch() {
+      boolean isStranger = state().principal() != null && state().principal().name().equals("stranger");
+      return isStranger ? Future.failedFuture(new HandlerException(403, "NOT_YOURS", "another's run")) : super.watch();
+    }
+  }
+
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     Path tokens = folder.resolve("tokens");
-    admin = addToken(tokens, "admin", EnumSet.of(AccessRole.OPERATOR, AccessRole.WRITER));
+    admin = addToken(tokens, "admin", EnumSet.of(AccessRole.OPERATOR, AccessRole.WRITER, AccessRole.CALLER));
+    stranger = addToken(tokens, "stranger", EnumSet.of(AccessRole.CALLER));
     writer = addToken(tokens, "writer", EnumSet.of(AccessRole.WRITER));
     vertx = Vertx.vertx();
     cluster = new LocalCluster(folder).withShards(1).withRequestTimeoutMs(60_000);
     node = cluster.add(vertx,
         cluster.options(0).setHttpPort(0).setSecurity(new SecurityOptions().setTokensPath(tokens.toString())));
     node.tasks(Shop.class, task -> new BrokenShop(), new TaskOptions().setMaxAttempts(1));
+    node.tasks(Mail.class, MailServer::new, new TaskOptions(), Map.of("send", new TaskOptions().setMaxAttempts(1)));
+    await(node.deployService("welcome*", Welcome.class, WelcomeActor::new, new ActorOptions()));
     await(node.deployService("order/*", Order.class, OrderActor::new, new ActorOptions()));
     await(node.deployService("page/*", Order.class, OrderActor::new, new ActorOptions()));
     deployment = await(node.deployService("retired/*", Order.class, OrderActor::new, new ActorOptions()));
@@ -136,14 +195,59 @@ class BlockedRunTest {
   }
 
   private static void awaitState(String partition, WorkflowState state) {
-    Awaitility.await().atMost(Duration.ofMinutes(1))
-        .until(() -> await(node.service(Order.class, partition).status()).state() == state);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO)
+        .until(() -> stored(partition).getString("state").equals(state.name()));
+  }
+
+  private static JsonObject stored(String partition) {
+    return await(node.partition(partition).get(Buffer.buffer(":run"))).toJsonObject();
+  }
+
+  /** Leaves runs blocked or failed by a fault that is over. */
+  private static void startDuring(Exception fault, List<String> partitions) {
+    partitions.forEach(partition -> MAIL_FAULTS.put(partition, fault));
+    await(Future.all(partitions.stream().map(name -> node.service(Welcome.class, name).start("send")).toList()));
+    partitions.forEach(name -> awaitState(name, fault == DOWN ? WorkflowState.BLOCKED : WorkflowState.FAILED));
+    partitions.forEach(MAIL_FAULTS::remove);
+  }
+
+  private static List<String> numbered(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(number -> prefix + number).toList();
+  }
+
+  private static void assertMailed(String partition, int taskIds) {
+    assertThat(await(Workflows.result(node, Welcome.class, partition))).isEqualTo(TICKET);
+    assertThat(MAIL_IDS.get(partition)).hasSize(taskIds);
+  }
+
+  private static String reasonOf(Future<Void> order) {
+    return ((HandlerException) failure(order)).reason();
+  }
+
+  private static RawHttp.Answer askPatiently(String method, String path) {
+    return ask(method, path + (path.contains("?") ? "&" : "?") + "timeoutMs=60000", "");
+  }
+
+  private static List<JsonObject> pages(String method, String path) {
+    List<JsonObject> pages = new ArrayList<>();
+    String next = null;
+    do {
+      RawHttp.Answer page = askPatiently(method, path + (next == null ? "" : "&after=" + next));
+      assertThat(page.status()).as(page.text()).isEqualTo(200);
+      pages.add(new JsonObject(page.text()));
+      next = new JsonObject(page.text()).getString("next");
+    } while (next != null);
+    return pages;
+  }
+
+  private static <T> List<T> items(List<JsonObject> pages, String field, Class<T> type) {
+    return pages.stream().flatMap(page -> page.getJsonArray(field).stream()).map(type::cast).toList();
   }
 
   /** The variables of a settlement must not turn a command that reads into one that writes. */
   private static InProcessCommand borough(String line) {
     return InProcessCommand.run(Map.of("BOROUGH_URL", "http://127.0.0.1:" + port, "BOROUGH_TOKEN", admin,
-        "BOROUGH_TIMEOUT_MS", "60000", "BOROUGH_SETTLE", "pay", "BOROUGH_RESULT", "null"),
+        "BOROUGH_TIMEOUT_MS", "60000", "BOROUGH_SETTLE", "pay", "BOROUGH_RESULT", "null", "BOROUGH_TERMINATE", "true"),
         List.of(line.replace("'", "").split(" ")));
   }
 
@@ -208,6 +312,147 @@ class BlockedRunTest {
     assertFails("steps order/18 --settle <i>reserve#undo --failure 409:NO", 2, "an undo cannot be settled as refused");
     assertThat(out("steps order/18 --settle <i>reserve#undo --result null"))
         .contains("state: FAILED", "failure: DECLINED");
+  }
+
+  @Test
+  void theCommandsOfTheRepairPageEndEveryRun() throws IOException {
+    startDuring(DOWN, List.of("welcome/ada", "welcome/bob", "welcome/test"));
+    startDuring(FULL, List.of("welcome/eve"));
+    String page = Files.readString(Pages.DOCS.resolve("operating/repair.md"));
+
+    RepairRecipeTest.COMMAND.matcher(page.substring(page.indexOf("## Blocked runs"))).results().forEach(command -> {
+      String printed = out(command.group(1)).replace('\t', ' ');
+      if (!command.group(2).isEmpty()) {
+        assertThat(printed.lines()).hasSameElementsAs(command.group(2).replaceAll(" +", " ").lines().toList());
+      }
+    });
+
+    assertMailed("welcome/ada", 1);
+    assertMailed("welcome/bob", 1);
+    assertMailed("welcome/eve", 2);
+    InProcessCommand refused = borough("steps welcome/* --state FAILED --restart");
+    assertThat(refused.out()).startsWith("welcome/test\tNOT_RESTARTABLE\t").hasLineCount(1);
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertFails("steps welcome/ada --retry", 2, "RUN_ENDED");
+    assertFails("steps welcome/ada --restart", 2, "NOT_RESTARTABLE");
+    assertFails("steps welcome/* --retry", 1, "a pattern needs --state");
+    assertFails("steps welcome/ada --retry --terminate", 2, "only one of");
+    assertFails("steps welcome/* --state FAILED --retry", 2, "--state BLOCKED --retry");
+    assertFails("steps welcome/* --state BLOCKED --terminate", 2, "takes one run");
+  }
+
+  @Test
+  void theCommandShowsTheFailedAttemptsOfAnOpenStep() {
+    await(node.service(Welcome.class, "welcome-slow").start("insist"));
+
+    Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(out("steps welcome-slow"))
+        .contains("LAST FAILURE").containsPattern("\nmail +[1-9].*<b>no").doesNotContain("\u001b"));
+    assertThat(new JsonObject(out("steps welcome-slow -o json")).getJsonArray("steps").getJsonObject(0).fieldNames())
+        .contains("failures", "lastFailure", "next");
+    assertThat(out("steps welcome-slow --terminate")).contains("failure: TERMINATED").doesNotContain("LAST FAILURE");
+  }
+
+  @Test
+  void javaOrdersOneRunOrAllOfAPatternAndReportsRefusals() {
+    List<String> blocked = numbered("welcome-java/", 20);
+    startDuring(DOWN, blocked);
+    startDuring(FULL, List.of("welcome-java/full", "welcome-java/fuller"));
+    await(node.partition("welcome-java/plain").put(Buffer.buffer(":run"), Buffer.buffer("no run")));
+
+    assertThat(reasonOf(Workflows.restart(node, blocked.get(0)))).isEqualTo("NOT_RESTARTABLE");
+    await(Workflows.terminate(node, blocked.get(0)));
+    assertThat(reasonOf(Workflows.retry(node, blocked.get(0)))).isEqualTo("RUN_ENDED");
+    await(Workflows.terminate(node, blocked.get(0)));
+    await(Workflows.retry(node, blocked.get(1)));
+    assertThat(await(Workflows.retryAll(node, "welcome-java/*"))).isEqualTo(new OrderReport(18, 0, Map.of()));
+    blocked.subList(1, 20).forEach(name -> assertMailed(name, 1));
+
+    assertThat(reasonOf(Workflows.terminate(node, "welcome-java/full"))).isEqualTo("RUN_ENDED");
+    await(Workflows.restart(node, "welcome-java/full"));
+    OrderReport restarted = await(Workflows.restartAll(node, "welcome-java/*"));
+    assertThat(List.of(restarted.done(), restarted.refused())).containsExactly(1L, 1L);
+    assertThat(restarted.causes().get(blocked.get(0)).reason()).isEqualTo("NOT_RESTARTABLE");
+    assertMailed("welcome-java/full", 2);
+    assertMailed("welcome-java/fuller", 2);
+    assertThat(reasonOf(Workflows.retry(node, "welcome-java/plain"))).isEqualTo("NO_RUN");
+    for (String pattern : List.of("", "welcome-java/1", "*/*")) {
+      assertThat(failure(Workflows.restartAll(node, pattern))).hasMessageContaining("a prefix followed by *");
+    }
+  }
+
+  @Test
+  void thePagesOfAPatternHaveEachRunOnce() {
+    List<String> blocked = numbered("welcome-http/", 20);
+    startDuring(DOWN, blocked);
+    startDuring(FULL, List.of("welcome-http/full"));
+    await(node.partition("welcome-http/plain").put(Buffer.buffer(":run"), Buffer.buffer("no run")));
+
+    List<JsonObject> listed = pages("GET", "/runs?pattern=welcome-http/*&state=BLOCKED&limit=7");
+    assertThat(listed).allMatch(page -> page.getJsonArray("runs").size() <= 7);
+    assertThat(items(listed, "runs", JsonObject.class)).allMatch(run -> run.containsKey("blockedBy"))
+        .map(run -> run.getString("partition")).containsExactlyInAnyOrderElementsOf(blocked);
+    assertThat(items(pages("GET", "/runs?pattern=welcome-http/*"), "runs", JsonObject.class)).hasSize(21);
+    assertThat(items(pages("POST", "/runs/retry?pattern=welcome-http/*&limit=17"), "done", String.class))
+        .containsExactlyInAnyOrderElementsOf(blocked);
+    blocked.forEach(name -> assertMailed(name, 1));
+
+    for (String query : List.of("", "?pattern=w", "?pattern=*/*", "?pattern=w*&state=stuck", "?pattern=w*&after=w",
+        "?pattern=w*&limit=0")) {
+      assertThat(askPatiently("GET", "/runs" + query).code()).as(query).isEqualTo("INVALID_ARGUMENT");
+      assertThat(askPatiently("POST", "/runs/restart" + query).code()).as(query).isEqualTo("INVALID_ARGUMENT");
+    }
+  }
+
+  @Test
+  void aRepeatedRestartWithTheRunsIdBeginsOneRound() {
+    startDuring(FULL, List.of("welcome-twice"));
+    MAIL_FAULTS.put("welcome-twice", FULL);
+    String restart = "/partitions/welcome-twice/run/restart?id=" + stored("welcome-twice").getString("id");
+
+    assertThat(askPatiently("POST", restart).status()).isEqualTo(204);
+    awaitState("welcome-twice", WorkflowState.FAILED);
+    assertThat(askPatiently("POST", restart).code()).isEqualTo("OTHER_RUN");
+    assertThat(askPatiently("POST", restart + "x").code()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(out("steps welcome-twice")).contains("round: 2");
+  }
+
+  @Test
+  void oneRequestAwaitsAResultForItsPrincipal() {
+    String result = "/partitions/welcome-awaited/run/result";
+    assertThat(askPatiently("GET", result).code()).isEqualTo("NO_RUN");
+    startDuring(DOWN, List.of("welcome-awaited"));
+
+    try (RawHttp waiting = new RawHttp(port)) {
+      waiting.request("GET", result + "?timeoutMs=120000", null, "Authorization: Bearer " + admin);
+      RawHttp.Answer open = Awaitility.await().atMost(Duration.ofMinutes(1))
+          .until(() -> ask("GET", result + "?timeoutMs=200", ""), answer -> answer.status() == 202);
+      assertThat(new JsonObject(open.text()).getString("id")).isEqualTo(stored("welcome-awaited").getString("id"));
+      out("steps welcome-awaited --retry");
+      assertThat(waiting.read().text()).isEqualTo("[" + TICKET + "]");
+    }
+    assertThat(askPatiently("GET", result + "?id=" + "0".repeat(32)).code()).isEqualTo("NO_RUN");
+    assertThat(RawHttp.ask(port, "GET", result + "?timeoutMs=60000", "Authorization: Bearer " + stranger).code())
+        .isEqualTo("NOT_YOURS");
+
+    startDuring(FULL, List.of("welcome-failed"));
+    RawHttp.Answer failed = askPatiently("GET", "/partitions/welcome-failed/run/result");
+    assertThat(failed.status()).isEqualTo(422);
+    assertThat(new JsonObject(failed.text())).isEqualTo(((HandlerException) FULL).toJson());
+    await(node.service(Welcome.class, "welcome-empty").start("nothing"));
+    assertThat(askPatiently("GET", "/partitions/welcome-empty/run/result").status()).isEqualTo(204);
+  }
+
+  @Test
+  void anOrderWaitsForTheActor() {
+    String deployed = await(node.deployService("absent/*", Welcome.class, WelcomeActor::new, new ActorOptions()));
+    startDuring(DOWN, List.of("absent/1"));
+    await(vertx.undeploy(deployed));
+
+    Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() ->
+        assertThat(ask("POST", "/runs/retry?pattern=absent/*&timeoutMs=500", "").text())
+            .contains("\"done\":[]", "TIMEOUT", "the order is stored"));
+    await(node.deployService("absent/*", Welcome.class, WelcomeActor::new, new ActorOptions()));
+    assertMailed("absent/1", 1);
   }
 
   @Test

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Plays the incident of docs/operating/repair.md, and compares its output but for times, revisions and ids. */
 @NodeTest
 class RepairRecipeTest {
-  private static final Pattern COMMAND = Pattern.compile("(?m)^\\$ borough (.+)\n((?:[^$`].*\n)*)");
+  static final Pattern COMMAND = Pattern.compile("(?m)^\\$ borough (.+)\n((?:[^$`].*\n)*)");
   private static final Pattern TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z)(  \\d+)?");
   private static final Pattern RECEIPT = Pattern.compile("\"id\":\"[^\"]+\"");
   private static final List<String> PRODUCTS = List.of("tea", "coffee", "cocoa");
@@ -73,7 +73,9 @@ class RepairRecipeTest {
       assertThatTheFailuresShow();
       deploy("stock/*", Stock.class, StockActor::new);
 
-      COMMAND.matcher(Files.readString(Pages.DOCS.resolve("operating/repair.md"))).results().forEach(command -> {
+      String page = Files.readString(Pages.DOCS.resolve("operating/repair.md"));
+      String incident = page.substring(0, page.indexOf("## Blocked runs")); // BlockedRunTest plays the rest
+      COMMAND.matcher(incident).results().forEach(command -> {
         if (command.group(1).contains("writeOff")) {
           assertThatARewindOfAnOrderIsRefused();
           deploy("stock/*", Releases.MendedStock.class, Releases.MendedStockActor::new);

@@ -37,6 +37,7 @@ import io.borough.verticles.gateway.route.OperatorRoutes;
 import io.borough.verticles.gateway.route.OutboxRoutes;
 import io.borough.verticles.gateway.route.PartitionRoutes;
 import io.borough.verticles.gateway.route.RequestRoute;
+import io.borough.verticles.gateway.route.RunRoutes;
 import io.borough.verticles.gateway.route.ScanRoute;
 import io.borough.verticles.gateway.route.StatusRoutes;
 import io.borough.verticles.gateway.route.ViewRoutes;
@@ -221,7 +222,8 @@ public final class GatewayVerticle extends VerticleBase {
         new BlobRoutes(vertx, node, bodies, uploads, streams),
         new ExportRoutes(vertx, node, bodies, uploads, streams, SizeLimits.of(options)),
         feeds,
-        new ViewRoutes(node, streams, whole));
+        new ViewRoutes(node, streams, whole),
+        new RunRoutes(node, whole));
     probes = new HealthProbes(node, access::hasKeys);
     OperatorRoutes operators = new OperatorRoutes(vertx, node, metrics, probes, bodies, status);
     ConsoleRoutes console = !options.isHttpConsole() ? null : new ConsoleRoutes(vertx, bodies,

@@ -84,6 +84,10 @@ class HeededHeadersTest {
       read("GET", "/partitions/{p}/tasks"), read("HEAD", "/partitions/{p}/tasks"),
       write("DELETE", "/partitions/{p}/tasks/{key}", null, 204),
       write("POST", "/partitions/{p}/steps/{number}/settle", "{\"result\":null}", 404), // without a run
+      write("POST", "/partitions/{p}/run/retry", null, 404), write("POST", "/partitions/{p}/run/restart", null, 404),
+      write("POST", "/partitions/{p}/run/terminate", null, 404),
+      new Sample("GET", "/partitions/{p}/run/result", null, 501, false), // the actor answers no reads
+      read("GET", "/runs"), write("POST", "/runs/retry", null, 200), write("POST", "/runs/restart", null, 200),
       read("GET", "/partitions/{p}/export"), write("POST", "/partitions/{p}/import", EXPORT, 200),
       write("POST", "/partitions/{p}/requests", "{\"n\":1}", 200),
       write("POST", "/partitions/{p}/requests/{method}", "{\"n\":1}", 204),
@@ -154,7 +158,7 @@ class HeededHeadersTest {
           + "Cookie: a=b\r\nTE: trailers\r\nPrefer: respond-async\r\nPriority: u=0\r\nVia: 1.1 proxy\r\n"
           + "X-Forwarded-For: 127.0.0.2\r\nX-Forwarded-For: 127.0.0.3\r\nX-Request-Id: 7", s -> SERVED),
       new Addition("a query", s -> s.send("?dryRun=true", s.body),
-          s -> s.pattern.matches("/(partitions|changes|views|outboxes|backups|patterns|erasures|schedules).*")
+          s -> s.pattern.matches("/(partitions|changes|views|outboxes|backups|patterns|erasures|schedules|runs).*")
               || s.pattern.startsWith("/task-limits") ? 400 : s.refusedIfWrites()),
       new Addition("a deadline", s -> s.send("?timeoutMs=30000", s.body), s -> SERVED),
       new Addition("a body", s -> s.send("", s.body != null ? s.body : "{\"prefix\":\"YQ==\"}"),
@@ -208,13 +212,15 @@ class HeededHeadersTest {
     String target() {
       return pattern.replace("{p}", "p").replace("{key}", isEntry() ? "k" : "b").replace("{number}", "7")
           .replace("{file}", "main.js").replace("{name}", "v").replace("{pattern}", "p").replace("{shard}", "x")
-          .replace("{method}", "add").replace("{node}", writes ? "nobody" : node.nodeId());
+          .replace("{method}", "add").replace("{node}", writes ? "nobody" : node.nodeId())
+          + (pattern.startsWith("/runs") ? "?pattern=p*" : "");
     }
 
     RawHttp.Answer send(String query, String content, String... headers) {
       byte[] bytes = content == null ? null : content.getBytes(UTF_8);
       try (RawHttp http = new RawHttp(port)) {
-        return answer(http.request(method, target() + query, bytes, headers));
+        String added = target().contains("?") ? query.replace('?', '&') : query;
+        return answer(http.request(method, target() + added, bytes, headers));
       }
     }
 
@@ -346,7 +352,7 @@ class HeededHeadersTest {
       RawHttp.Answer answer = addition.send().apply(sample);
       all.assertThat(answer.status()).as(what + ": " + answer.text())
           .isEqualTo(expected == SERVED ? sample.status() : expected);
-      if (sample.writes() && !sample.pattern().matches("/resume|.*/migrate")) { // which have nothing to change here
+      if (sample.writes() && !sample.pattern().matches("/resume|.*/migrate|/runs/.*")) { // which find nothing to do
         boolean changed = !stored().equals(before);
         all.assertThat(changed).as(what + " has written").isEqualTo(answer.status() < 300);
         if (changed) {

@@ -127,6 +127,8 @@ class RolesHttpTest {
       "POST, /backups/log, operator",
       "GET, /partitions/p/tasks, reader writer",
       "DELETE, /partitions/p/tasks/k, writer",
+      "GET, /runs?pattern=p*, reader writer",
+      "GET, /partitions/p/run/result?timeoutMs=1, caller",
       "GET, /ring, reader writer caller monitor operator",
       "GET, /nodes, reader writer caller monitor operator",
       "GET, /nodes/node-1, reader writer caller monitor operator",
@@ -149,6 +151,20 @@ class RolesHttpTest {
   @Test
   void noSingleRoleSettles() {
     assertThat(TOKENS.values()).map(token -> status("POST", "/partitions/p/steps/1/settle", token)).containsOnly(403);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/partitions/p/run/retry", "/partitions/p/run/restart", "/partitions/p/run/terminate",
+      "/runs/retry?pattern=p*", "/runs/restart?pattern=p*"})
+  void noSingleRoleGivesARunAnOrder(String path) {
+    assertThat(TOKENS.values()).map(token -> status("POST", path, token)).containsOnly(403);
+  }
+
+  @Test
+  void runsAreListedAndAwaitedOnlyWithinThePrefixes() {
+    assertThat(List.of("/runs?pattern=*", "/runs?pattern=cart*", "/partitions/order%2F1/run/result"))
+        .map(path -> status("GET", path, cartToken)).containsOnly(403);
+    assertThat(status("GET", "/runs?pattern=cart/*", cartToken)).isNotEqualTo(403);
   }
 
   @Test

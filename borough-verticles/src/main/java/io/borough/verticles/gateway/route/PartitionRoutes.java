@@ -10,6 +10,7 @@ import io.borough.verticles.access.Permission;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.flow.BodyReader;
 import io.borough.verticles.gateway.route.Heeds.Part;
+import io.borough.verticles.gateway.route.RunRoutes.Order;
 import io.borough.verticles.gateway.syntax.QueryParameters;
 import io.borough.verticles.gateway.syntax.RawPath;
 import io.vertx.core.buffer.Buffer;
@@ -23,7 +24,7 @@ public final class PartitionRoutes {
   private static final int KIND = 2;
   private static final int KEY = 3;
   /** Below these kinds, releases answer an extra slash with {@code NO_SUCH_ROUTE}. */
-  private static final List<String> WITHOUT_HINT = List.of("outbox", "dead-letters", "tasks", "steps");
+  private static final List<String> WITHOUT_HINT = List.of("outbox", "dead-letters", "tasks", "steps", "run");
 
   private final BodyReader bodies;
   private final FeedRoutes feeds;
@@ -31,7 +32,7 @@ public final class PartitionRoutes {
 
   public PartitionRoutes(BodyReader bodies, EntryRoutes entries, ScanRoute scans, BatchRoute batches,
       MultiGetRoute manyReads, RequestRoute handlers, ListRoutes lists, OutboxRoutes messages, BlobRoutes blobs,
-      ExportRoutes transfers, FeedRoutes feeds, ViewRoutes derived) {
+      ExportRoutes transfers, FeedRoutes feeds, ViewRoutes derived, RunRoutes runs) {
     this.bodies = bodies;
     this.feeds = feeds;
     routes.add("/partitions/{p}/entries/{key}")
@@ -97,6 +98,20 @@ public final class PartitionRoutes {
     routes.add("/schedules").on(HttpMethod.GET, Permission.INSPECT, Heeds.reading(), lists.schedules()::list);
     routes.add("/schedules/{name}")
         .on(HttpMethod.DELETE, Permission.OPERATE, Heeds.writing(), lists.schedules()::remove);
+    addRuns(runs);
+  }
+
+  private void addRuns(RunRoutes runs) {
+    routes.add("/partitions/{p}/run/result").on(HttpMethod.GET, Permission.CALL, Heeds.reading(), runs::result);
+    for (Order order : Order.values()) {
+      routes.add("/partitions/{p}/run/" + order.word()).on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+          (exchange, target) -> runs.order(exchange, target, order));
+    }
+    routes.add("/runs").on(HttpMethod.GET, Permission.READ, Heeds.reading(), runs::list);
+    routes.add("/runs/retry").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        (exchange, target) -> runs.orderAll(exchange, target, Order.RETRY, "BLOCKED"));
+    routes.add("/runs/restart").on(HttpMethod.POST, Permission.OPERATE, Heeds.writing(),
+        (exchange, target) -> runs.orderAll(exchange, target, Order.RESTART, "FAILED"));
   }
 
   /** Returns whether a path is one of these routes, or lies below the partitions, the views or the patterns. */
@@ -122,6 +137,7 @@ public final class PartitionRoutes {
     QueryParameters parameters = QueryParameters.parse(path.query());
     boolean ofPattern = path.is(0, "patterns");
     String name = path.is(0, "views") ? ViewRoutes.partitionOf(path, parameters)
+        : path.is(0, "runs") ? RunRoutes.prefixOf(parameters)
         : ofPattern ? path.text(PARTITION) : path.size() == PARTITION ? parameters.prefix()
         : path.is(0, "schedules") ? ScheduleClient.partitionOf(path.text(1)) : nameOf(path);
     exchange.requirePermission(action.needed(), ofPattern ? SweepClient.prefixOf(name) : name);

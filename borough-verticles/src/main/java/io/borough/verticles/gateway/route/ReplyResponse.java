@@ -49,14 +49,19 @@ final class ReplyResponse {
    * @param uploaded completes when the handler no longer reads the request's body, which ends with the response
    */
   void begin(Payload reply, Future<Void> uploaded) {
-    ReadStream<Buffer> body = reply.stream(RequestRoute.STREAM);
-    reply.streamNames().stream().filter(name -> !name.equals(RequestRoute.STREAM))
-        .forEach(name -> abandon(reply.stream(name)));
+    ReadStream<Buffer> body = onlyBodyOf(reply);
     if (body != null) {
       send(reply, body, uploaded);
     } else {
       uploaded.onSuccess(read -> send(reply, null, uploaded)).onFailure(exchange::fail);
     }
+  }
+
+  /** Returns a reply's stream "body", or null, and abandons its other streams. */
+  static ReadStream<Buffer> onlyBodyOf(Payload reply) {
+    reply.streamNames().stream().filter(name -> !name.equals(RequestRoute.STREAM))
+        .forEach(name -> abandon(reply.stream(name)));
+    return reply.stream(RequestRoute.STREAM);
   }
 
   private void send(Payload reply, ReadStream<Buffer> body, Future<Void> uploaded) {

@@ -184,7 +184,7 @@ public final class RequestRoute {
         .setIdleTimeoutMs(exchange.idleTimeoutMs())
         .setRead(read);
     // A body that has waited for memory goes on in the context of another request, which has another span.
-    return principalOf(exchange)
+    return principalOf(node, exchange)
         .andThen(known -> {
           if (options.getIdleTimeoutMs() > 0) {
             exchange.handOverDeadline();
@@ -201,7 +201,7 @@ public final class RequestRoute {
   }
 
   /** Returns the client's principal; null while the cluster is upgraded, when its requests must still be served. */
-  private Future<Principal> principalOf(HttpExchange exchange) {
+  static Future<Principal> principalOf(GatewayNode node, HttpExchange exchange) {
     Principal client = exchange.client().principal();
     int level = node.featureLevel();
     if (client != null && level == FeatureLevel.BASE) { // the node may have no ring yet

@@ -141,21 +141,22 @@ final class SettleRoute {
 
   /** The settlement is stored, so a failure to read must not tell the client that nothing was done. */
   private Future<Stored> readAfterTimer(HttpExchange exchange, String key) {
-    return awaitEnd(exchange, "settle:" + key).compose(ended -> read(exchange, key))
+    return awaitEnd(node, exchange, exchange.partition(), "settle:" + key).compose(ended -> read(exchange, key))
         .recover(cause -> Future.failedFuture(ErrorCode.TIMEOUT.failure(
             "the settlement is stored, but its effect is not known: " + Failures.messageOf(cause))));
   }
 
-  private Future<Void> awaitEnd(HttpExchange exchange, String timer) {
+  /** Waits until a timer of the named partition is gone, or fails shortly before the request's deadline. */
+  static Future<Void> awaitEnd(GatewayNode node, HttpExchange exchange, String name, String timer) {
     String before = timer.substring(0, timer.length() - 1); // ten steps have timers that begin so
-    return partition(exchange).timers(before, 10).compose(timers -> {
+    return node.partition(name, exchange.remainingMs()).timers(before, 10).compose(timers -> {
       if (timers.stream().noneMatch(each -> each.id().equals(timer))) {
         return Future.succeededFuture();
       } else if (!exchange.isOpen() || exchange.remainingMs() <= 2 * POLL_MS) {
         return Future.failedFuture("its timer " + timer + " still waits for the run's actor");
       }
       long pauseMs = Math.max(POLL_MS, Math.min(exchange.elapsedNanos() / 4_000_000, exchange.remainingMs() / 2));
-      return exchange.context().owner().timer(pauseMs).compose(paused -> awaitEnd(exchange, timer));
+      return exchange.context().owner().timer(pauseMs).compose(paused -> awaitEnd(node, exchange, name, timer));
     });
   }
 }

@@ -1,8 +1,13 @@
 package io.borough.verticles.gateway.syntax;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.borough.codec.Codec;
+import io.borough.error.HandlerException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 
 /** Reads what a workflow stores, for the gateway and the command, which do not depend on the module of workflows. */
 public final class RunJson {
@@ -11,6 +16,17 @@ public final class RunJson {
   public static final String STEP_KEYS = ":steps/";
   /** The run's version follows. The timer has the run look for steps without their work. */
   public static final String VERSION_TIMERS = "version-";
+
+  private static final int OWN_DIGITS = 20; // of a round's id; all rounds of a run share the other twelve
+  private static final JsonFactory PARSERS = new JsonFactory();
+
+  /**
+   * An item of a workflow's {@code watch}.
+   *
+   * @param result JSON as the service has written it, so that no number is rounded; null for none
+   * @param failure null for none
+   */
+  public record Status(String id, String state, Buffer result, JsonObject failure) {}
 
   private RunJson() {}
 
@@ -31,6 +47,43 @@ public final class RunJson {
   public static boolean isOpen(JsonObject step) {
     String state = step.getString("state");
     return "OPEN".equals(state) || "UNCERTAIN".equals(state) || "REFUSED".equals(state) && step.containsKey("undoes");
+  }
+
+  /** Returns whether two ids belong to one run, which may have continued or been restarted. */
+  public static boolean areRoundsOfOneRun(String id, String other) {
+    return id.equals(other) || id.length() > OWN_DIGITS && other.endsWith(id.substring(OWN_DIGITS));
+  }
+
+  /** Returns the refusal that a run's {@code failure} or {@code refusedSettlement} stands for. */
+  public static HandlerException refusal(JsonObject failure) {
+    return new HandlerException(failure.getInteger("status"), failure.getString("reason"),
+        failure.getString("message", ""), failure.getJsonObject("body"));
+  }
+
+  /** Reads a status, or throws a {@link RuntimeException} for any other value. */
+  public static Status status(Buffer line) {
+    JsonObject fields = objectOf(line);
+    if (fields.getValue("id") instanceof String id && fields.getValue("state") instanceof String state) {
+      return new Status(id, state, resultOf(line), fields.getJsonObject("failure"));
+    }
+    throw new IllegalArgumentException("an item lacks its id or its state");
+  }
+
+  private static Buffer resultOf(Buffer status) {
+    try (JsonParser parser = PARSERS.createParser(status.getBytes())) {
+      parser.nextToken();
+      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+        boolean isResult = parser.nextToken() != JsonToken.VALUE_NULL && field.equals("result");
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren().finishToken();
+        if (isResult) {
+          return status.getBuffer(start, (int) parser.currentLocation().getByteOffset());
+        }
+      }
+      return null;
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   private static JsonObject objectOf(Buffer stored) {

@@ -21,16 +21,19 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows the run of a workflow, settles one of its steps, or finds runs by their state. */
+/** Shows the run of a workflow, repairs it, or finds and repairs runs by their state. */
 @Command(name = "steps", description = {
-  "Shows the run of a workflow: its state, its version, why it is blocked, and its steps.",
-  "The exit code is 1 if the partition has no run."
+  "Shows the run of a workflow: its state, its version, why it is blocked, its steps, and their failed attempts.",
+  "The exit code is 1 if the partition has no run, or if a run of a pattern has not taken its order."
 })
 public final class StepsCommand extends PartitionCommand {
   private static final int SHOWN_CHARACTERS = 60; // of an outcome in the table
+  private static final int MAX_TASKS = 10_000; // the actor may have its own, besides those of 100 steps
+  private static final int MAX_UNANSWERED = 16; // runs in a row; without any actor, each page takes the whole timeout
 
   @Option(names = "--settle", paramLabel = "STEP", description = {
     "First gives the open step of this name its outcome, and waits until the run has taken it."
@@ -52,6 +55,21 @@ public final class StepsCommand extends PartitionCommand {
   })
   private State state;
 
+  @Option(names = "--retry", description = {
+    "First begins the uncertain steps and failed undos again, under their former task ids. With --state BLOCKED, does"
+        + " so for each such run of the pattern."
+  })
+  private boolean retry;
+
+  @Option(names = "--restart", description = {
+    "First begins a failed run anew, with its input and new task ids. With --state FAILED, does so for each such run"
+        + " of the pattern."
+  })
+  private boolean restart;
+
+  @Option(names = "--terminate", description = "First ends one open run as failed, and undoes nothing.")
+  private boolean terminate;
+
   private enum State { RUNNING, UNDOING, BLOCKED, SUCCEEDED, FAILED, CANCELLED }
 
   @Override
@@ -60,16 +78,89 @@ public final class StepsCommand extends PartitionCommand {
       throw new CommandException(ExitCodes.FAILED, "give --settle with either --result or --failure, and no --state");
     } else if (failure != null && !failure.matches("[45][0-9][0-9]:.+")) {
       throw new CommandException(ExitCodes.FAILED, "--failure: give a status of 400 to 599, a colon and a reason");
+    }
+    String order = order();
+    if (state != null && !partitionName().endsWith("*")) {
+      throw new CommandException(ExitCodes.FAILED, "--state needs a pattern that ends with *, such as 'order/*'");
+    } else if (state != null && order != null) {
+      return orderAll(gateway, order);
     } else if (state != null) {
       find(gateway);
       return ExitCodes.DONE;
     } else if (settle != null) {
       settle(gateway);
+    } else if (order != null) {
+      RequestUri uri = below(partitionName(), "run", order).parameter("id", requireRun(gateway).getString("id"));
+      send(gateway, GatewayRequest.post(withTimeout(uri))).orFail();
     }
     JsonObject run = requireRun(gateway);
     JsonArray steps = readSteps(gateway);
-    print(run.copy().put("steps", steps), describe(run) + "\n" + tableOf(steps));
+    addAttempts(gateway, steps);
+    print(run.copy().put("steps", steps), describe(run) + "\n" + tableOf(steps) + attemptsOf(steps));
     return ExitCodes.DONE;
+  }
+
+  /** Returns the last segment of the route of the order that the flags give, or null. */
+  private String order() throws CommandException {
+    if (Stream.of(settle != null, retry, restart, terminate).filter(given -> given).count() > 1) {
+      throw new CommandException(ExitCodes.FAILED, "give only one of --settle, --retry, --restart and --terminate");
+    } else if (state != null && (terminate || retry && state != State.BLOCKED || restart && state != State.FAILED)) {
+      throw new CommandException(ExitCodes.FAILED,
+          "a pattern takes --state BLOCKED --retry, or --state FAILED --restart; --terminate takes one run");
+    }
+    return retry ? "retry" : restart ? "restart" : terminate ? "terminate" : null;
+  }
+
+  private int orderAll(GatewayClient gateway, String order) throws IOException, CommandException {
+    int exitCode = ExitCodes.DONE;
+    int unanswered = 0;
+    String after = null;
+    do {
+      RequestUri uri = RequestUri.of("/runs/" + order).parameter("pattern", partitionName()).parameter("after", after);
+      JsonObject page = send(gateway, GatewayRequest.post(withTimeout(uri))).orFail().object();
+      for (String name : page.getJsonArray("done").stream().map(String.class::cast).toList()) {
+        print(JsonObject.of("partition", name, "done", true), ScanCommand.escaped(name) + "\tdone");
+        unanswered = 0;
+      }
+      for (JsonObject run : TextTable.objects(page.getJsonArray("refused"))) {
+        print(run.put("done", false), String.join("\t", ScanCommand.escaped(run.getString("partition")),
+            TextTable.cell(run.getValue("reason")), TextTable.cell(run.getValue("message"))));
+        unanswered = run.getString("reason").equals("TIMEOUT") ? unanswered + 1 : 0;
+        exitCode = ExitCodes.LEFT_ALONE;
+      }
+      after = page.getString("next");
+    } while (after != null && unanswered < MAX_UNANSWERED);
+    if (after != null) {
+      throw new CommandException(ExitCodes.FAILED,
+          unanswered + " runs in a row have not answered, so the remaining runs have got no order");
+    }
+    return exitCode;
+  }
+
+  /** Gives each open task's step the failed attempts of that task, whose key is the step's name. */
+  private void addAttempts(GatewayClient gateway, JsonArray steps) throws IOException, CommandException {
+    List<JsonObject> open = TextTable.objects(steps).stream()
+        .filter(step -> "TASK".equals(step.getValue("kind")) && "OPEN".equals(step.getValue("state"))).toList();
+    if (open.isEmpty()) {
+      return;
+    }
+    Pages tasks = Pages.read(this, gateway, () -> below(partitionName(), "tasks"), "key", null, MAX_TASKS);
+    if (tasks.more()) {
+      warnCut("steps", "only the attempts of the partition's first " + MAX_TASKS + " tasks are shown");
+    }
+    for (JsonObject task : TextTable.objects(tasks.items())) {
+      open.stream().filter(step -> task.containsKey("failures") && step.getValue("name").equals(task.getValue("key")))
+          .forEach(step -> step.put("failures", task.getValue("failures")).put("next", task.getValue("next"))
+              .put("lastFailure", task.getValue("lastFailure")));
+    }
+  }
+
+  private static String attemptsOf(JsonArray steps) {
+    TextTable table = new TextTable("OPEN STEP", "FAILURES", "NEXT ATTEMPT", "LAST FAILURE");
+    List<JsonObject> failing = TextTable.objects(steps).stream().filter(step -> step.containsKey("failures")).toList();
+    failing.forEach(step -> table.row(step.getValue("name"), step.getValue("failures"), step.getValue("next"),
+        step.getValue("lastFailure")));
+    return failing.isEmpty() ? "" : "\n\n" + table;
   }
 
   private static RequestUri below(String partition, String... segments) {
@@ -136,9 +227,6 @@ public final class StepsCommand extends PartitionCommand {
 
   /** Prints each run when it is found, because the search reads every partition of the pattern. */
   private void find(GatewayClient gateway) throws IOException, CommandException {
-    if (!partitionName().endsWith("*")) {
-      throw new CommandException(ExitCodes.FAILED, "--state needs a pattern that ends with *, such as 'order/*'");
-    }
     String after = null;
     JsonArray page;
     do {
@@ -159,6 +247,7 @@ public final class StepsCommand extends PartitionCommand {
 
   private static String describe(JsonObject run) {
     return line("state", run.getValue("state")) + line("version", run.getValue("version"))
+        + line("round", run.getValue("round")) + line("parent", run.getValue("parent"))
         + line("started", run.getValue("started")) + line("deadline", run.getValue("deadline"))
         + line("ended", run.getValue("ended")) + line("blocked by", textOf(run.getJsonObject("blockedBy")))
         + line("failure", textOf(run.getJsonObject("failure")))
@@ -179,6 +268,7 @@ public final class StepsCommand extends PartitionCommand {
     for (JsonObject step : TextTable.objects(steps)) {
       String outcome = step.containsKey("result") ? Json.encode(step.getValue("result"))
           : step.containsKey("failure") ? textOf(step.getJsonObject("failure"))
+          : step.containsKey("winner") ? "step " + step.getValue("winner") + " was first"
           : RunJson.isOpen(step) && step.containsKey("until") ? "until " + step.getValue("until") : "";
       table.row(step.getValue("number"), step.getValue("name"), step.getValue("kind"),
           step.getString("method", "") + (step.containsKey("partition") ? " of " + step.getValue("partition") : ""),

@@ -17,7 +17,7 @@ public final class ExitCodes {
   /** {@code verify}: something in the data folder is damaged. */
   public static final int DAMAGED = 1;
 
-  /** {@code rewinds}: the command has ended, and names partitions that it has left alone or that need a look. */
+  /** {@code rewinds}, {@code steps}: the command names partitions that it has left alone or that need a look. */
   public static final int LEFT_ALONE = 1;
 
   /** {@code verify} and {@code recover}: a node uses the data folder. */
