@@ -145,6 +145,38 @@ export function service<Paths>(options: Options, partition: string): Service<Pat
   }) as Service<Paths>;
 }
 
+/** What the method of a workflow returns, by the `paths` of its service. */
+export type RunResult<Paths extends WorkflowPaths> =
+  NonNullable<Result<Paths[StatusPath]['post']>> extends { result?: infer Value } ? Exclude<Value, undefined> | null
+  : never;
+
+type StatusPath = '/partitions/{partition}/requests/status';
+
+type WorkflowPaths = Record<StatusPath | '/partitions/{partition}/requests/watch', { post: unknown }>;
+
+/**
+ * Awaits the result of a workflow's run that has been started. A failed or cancelled run is a `Refusal`. The wait lasts
+ * as long as the run, unless `signal` ends it: `timeoutMs` limits only the time without an answer from the run.
+ */
+export async function result<Paths extends WorkflowPaths>(options: Options,
+    partition: string): Promise<RunResult<Paths>> {
+  const [settings, path] = [checked(options), `/partitions/${segment(partition)}/run/result`];
+  let answer = await call(settings, path, null, 'GET');
+  while (answer instanceof OpenRun) {
+    answer = await call(settings, path, null, 'GET', `&id=${encodeURIComponent(answer.id)}`);
+  }
+  return answer as RunResult<Paths>;
+}
+
+/** Stands for the result of a run that has outlasted an attempt. Its id keeps a later run from answering instead. */
+class OpenRun {
+  readonly id: string;
+
+  constructor(id: string) {
+    this.id = id;
+  }
+}
+
 type Settings = Options & { readonly timeoutMs: number; readonly attemptMs: number };
 
 function checked(options: Options): Settings {
@@ -198,7 +230,8 @@ interface Failure extends Details {
 
 type Outcome = { readonly result: unknown } | Failure;
 
-async function call(settings: Settings, path: string, body: string | null): Promise<unknown> {
+async function call(settings: Settings, path: string, body: string | null, method: 'POST' | 'GET' = 'POST',
+    query = ''): Promise<unknown> {
   const { urls, token, signal, timeoutMs, attemptMs } = settings;
   const key = settings.key ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
   const headers = {
@@ -206,6 +239,9 @@ async function call(settings: Settings, path: string, body: string | null): Prom
     ...body !== null && { 'Content-Type': 'application/json' },
     ...token !== undefined && { Authorization: `Bearer ${token}` },
   };
+  // A browser's cache would hold a GET back while an equal one waits.
+  const request = { method, headers, body, redirect: 'manual',
+    ...method === 'GET' && { cache: 'no-store' } as const } as const;
   // The wall clock may be set back, and the other clock stands still while a computer sleeps.
   const [wallStart, start] = [Date.now(), performance.now()];
   const remainingMs = () => Math.floor(timeoutMs - Math.max(Date.now() - wallStart, performance.now() - start));
@@ -222,8 +258,8 @@ async function call(settings: Settings, path: string, body: string | null): Prom
   for (let count = 0, leftMs = timeoutMs; !signal?.aborted; count++) {
     const url = urls[gateway % urls.length]!;
     const limitMs = Math.min(attemptMs, leftMs);
-    const outcome = await attempt(`${url.replace(/\/+$/, '')}${path}?timeoutMs=${limitMs}`,
-      { method: 'POST', headers, body, redirect: 'manual' }, limitMs + GRACE_MS, signal, errorOf);
+    const outcome = await attempt(`${url.replace(/\/+$/, '')}${path}?timeoutMs=${limitMs}${query}`,
+      request, limitMs + GRACE_MS, signal, errorOf);
     if ('result' in outcome) {
       return outcome.result;
     }
@@ -288,7 +324,8 @@ async function attempt(url: string, request: RequestInit, limitMs: number, signa
         errorOf) };
     }
     const text = await response.text();
-    return response.status === 204 ? { result: null }
+    const id: unknown = response.status === 202 && request.method === 'GET' && Object(decode(text).value).id;
+    return typeof id === 'string' ? { result: new OpenRun(id) } : response.status === 204 ? { result: null }
       : response.status === 200 && type === 'application/json' ? replyOf(text) : failureOf(response, text);
   } catch (cause) {
     return signal?.aborted ? aborted(signal, 'maybe') : lost(new URL(url).origin, connection.signal.aborted, cause);

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BoroughError } from '../borough.js';
-import { probe, urls } from './fixtures.js';
+import { result, service, type BoroughError } from '../borough.js';
+import type { paths } from '../delivery.js';
+import { patient, probe, urls } from './fixtures.js';
 
 const [doomed, pid] = [process.argv[2]!, Number(process.argv[3])];
 
-test('1,000 additions count once each while their gateway is killed', async t => {
+test('1,000 additions count once each, and a run is awaited, while their gateway is killed', async t => {
+  const delivery = service<paths>(patient, 'delivery/kill');
+  await delivery.start({ address: 'Mill Lane', grams: 500 });
+  const receipt = result<paths>({ ...patient, urls: [doomed, ...urls], attemptMs: 120_000 }, 'delivery/kill');
   const retries: { failure: BoroughError; url: string }[] = [];
   const counter = probe('kill', { urls: [doomed, ...urls], onRetry: (failure, url) => retries.push({ failure, url }) });
 
@@ -32,6 +36,8 @@ test('1,000 additions count once each while their gateway is killed', async t =>
     }
   }));
 
+  await delivery.sign('Ada');
+  assert.equal((await receipt)?.signature, 'Ada');
   assert.equal(await counter.count(), 1_000);
   assert.deepEqual(sums.sort((one, other) => one - other), Array.from({ length: 1_000 }, (_, i) => i + 1));
   assert.ok(retries.some(({ failure }) => failure.key === lostKey && failure.happened === 'maybe'));

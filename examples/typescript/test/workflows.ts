@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BoroughError, service } from '../borough.js';
+import { BoroughError, result, service } from '../borough.js';
+import type { paths as cart } from '../cart.js';
 import type { paths } from '../delivery.js';
-import { patient } from './fixtures.js';
+import { patient, proxy, urls } from './fixtures.js';
 
 const parcel = { address: 'Mill Lane', grams: 500 };
 
@@ -45,4 +46,48 @@ test('a cancelled run refuses its signal', async () => {
 
   assert.equal((await end('delivery/cancelled')).state, 'CANCELLED');
   await assert.rejects(delivery.sign('Ada'), { name: 'Refusal', status: 409, code: 'RUN_ENDED' });
+});
+
+test('one call awaits a result beyond its attempts and a lost gateway', async t => {
+  const delivery = service<paths>(patient, 'delivery/awaited');
+  await delivery.start(parcel);
+  const [send, lost] = [fetch, await proxy(t, request => request.socket.destroy())];
+  let continued = 0;
+  t.mock.method(globalThis, 'fetch', async (url: string, request: RequestInit) => {
+    if (url.includes('&id=') && ++continued === 2) {
+      await delivery.sign('Ada');
+    }
+    return send(url, request);
+  });
+  const receipt = await result<paths>({ ...patient, urls: [lost, ...urls], attemptMs: 300 }, 'delivery/awaited');
+
+  assert.deepEqual([receipt?.parcel, receipt?.signature], [parcel, 'Ada']);
+  // @ts-expect-error: the result has the type that the interface gives to its parent
+  assert.equal(receipt?.state, undefined);
+});
+
+test('each gateway keeps a wait through the eviction of its actor', async () => {
+  const delivery = service<paths>(patient, 'delivery/evicted');
+  await delivery.start(parcel);
+  const retries: string[] = [];
+  const waits = urls.map(url => result<paths>(
+    { ...patient, urls: [url], attemptMs: 120_000, onRetry: ({ code }) => retries.push(code) }, 'delivery/evicted'));
+  for (let round = 0; round < 5; round++) {
+    await delivery.status();
+    await assert.rejects(delivery.jam(), { code: 'TURN_FAILED' });
+  }
+  await delivery.sign('Ada');
+
+  assert.deepEqual([(await Promise.all(waits)).map(receipt => receipt?.signature), retries], [['Ada', 'Ada'], []]);
+});
+
+test('a wait ends with its signal, the failure of its run, or the lack of one', async () => {
+  const name = 'delivery/given up';
+  await assert.rejects(result<paths>(patient, name), { name: 'Refusal', status: 404, code: 'NO_RUN' });
+  await service<paths>(patient, name).start(parcel);
+  await assert.rejects(result<paths>({ ...patient, signal: AbortSignal.timeout(100) }, name), { code: 'ABORTED' });
+  await service<paths>(patient, name).cancel();
+  await assert.rejects(result<paths>(patient, name), { name: 'Refusal', status: 409, code: 'CANCELLED' });
+  // @ts-expect-error: the service is no workflow
+  await assert.rejects(result<cart>(patient, 'cart/plain'), { code: 'UNKNOWN_METHOD' });
 });

@@ -162,7 +162,7 @@ class TypeScriptClientTest {
   }
 
   @Test
-  void aWorkflowIsStartedSignalledCancelledAndWatched() throws IOException {
+  void aWorkflowIsStartedSignalledCancelledWatchedAndAwaited() throws IOException {
     passes("workflows");
   }
 
@@ -186,7 +186,7 @@ class TypeScriptClientTest {
   @Test
   void theGuideRuns() throws IOException {
     assertThat(project.run(variables(), "guide.js").lines())
-        .containsExactly("{ tea: 2 }", "400 UNREADABLE_ARGUMENTS", "{ tea: 2 }", "hello");
+        .containsExactly("{ tea: 2 }", "400 UNREADABLE_ARGUMENTS", "{ tea: 2 }", "hello", "Ada");
   }
 
   /** Chromium, on a page of another origin than the gateways'. */
@@ -198,7 +198,7 @@ class TypeScriptClientTest {
       try (Browser browser = Browser.start()) {
         browser.open(site);
         assertThat(browser.script("""
-            return import('/borough.js').then(async ({ service }) => {
+            return import('/borough.js').then(async ({ result, service }) => {
               const options = { urls: [arguments[0]], token: arguments[1], timeoutMs: 120000 }
               const probe = service(options, 'probe/browser')
               const seen = [await probe.add(2), await probe.refuse(1).catch(error => error.name)]
@@ -209,9 +209,10 @@ class TypeScriptClientTest {
                 seen.push(error.code)
               }
               seen.push(await probe.digits(JSON.rawJSON('9007199254740993')))
+              seen.push(await result(options, 'delivery/none').catch(error => error.code))
               return seen.join()
             })""", String.class, cluster.node(0).url(), TOKEN))
-            .isEqualTo("2,Refusal,a,b,STREAM_BROKEN,9007199254740993");
+            .isEqualTo("2,Refusal,a,b,STREAM_BROKEN,9007199254740993,NO_RUN");
       }
     }
   }
