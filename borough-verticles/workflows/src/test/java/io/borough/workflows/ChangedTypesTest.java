@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.borough.Borough;
+import io.borough.Migration;
 import io.borough.ServiceActor;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
@@ -221,6 +222,11 @@ class ChangedTypesTest {
       Three() {
         super(Third.class, null);
       }
+
+      @Override
+      protected Future<Boolean> migrateState(Migration migration) {
+        return Future.succeededFuture(true); // no migration of the child reaches its parent's copy
+      }
     }
 
     cluster.roll(node -> Future.all(node.deployService("part", FirstPart.class, One::new, new ActorOptions()),
@@ -230,7 +236,7 @@ class ChangedTypesTest {
         deploy(node, waitingAfter(flow -> flow.child("quote", SecondPart.class, "part", "tea")))));
 
     assertThatThrownBy(() -> cluster.roll(node -> Future.all(
-        node.deployService("part", ThirdPart.class, Three::new, new ActorOptions()),
+        node.deployService("part", ThirdPart.class, Three::new, new ActorOptions().setVersion(1)),
         deploy(node, waitingAfter(flow -> flow.child("quote", ThirdPart.class, "part", "tea"))))))
         .hasMessageContainingAll("priceCents", "the step quote", "order/1");
   }

@@ -23,6 +23,7 @@ class ApiGrowthTest {
       "ExposedAddress", "PartitionSender", "options.BusOptions",
       "info.BlobInfo",
       "ViewReading",
+      "workflows.OrderReport",
       "ItemStream");
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */
