@@ -568,7 +568,7 @@ final class Run<I, R> {
         String id = step.taskId == null ? "" : " under the id " + step.taskId;
         return step.state == State.UNCERTAIN
             ? Blockage.UNCERTAIN_STEP.at(step.name, step + " may have had its effect" + id
-                + ", and must be settled. It has ended with " + why)
+                + ", and must be settled or retried. It has ended with " + why)
             : Blockage.UNDO_REFUSED.at(step.name, step + " must be settled. It was refused with " + why);
       }
     }
