@@ -1,10 +1,11 @@
 package io.borough.workflows;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.borough.ValueDeclaration;
 import io.borough.codec.Codec;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +41,9 @@ public final class WorkflowDeclaration<I, R> {
 
     static <T> Stored<T> of(String name, TypeReference<T> type) {
       Codec<T> codec = Codec.generic(type);
-      return new Stored<>(ValueDeclaration.of(name, codec, null), codec, TypeFactory.rawClass(type.getType()));
+      Type raw = type.getType() instanceof ParameterizedType generic ? generic.getRawType() : type.getType();
+      return new Stored<>(ValueDeclaration.of(name, codec, null), codec,
+          raw instanceof Class<?> known ? known : Object.class);
     }
   }
 

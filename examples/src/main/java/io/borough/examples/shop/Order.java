@@ -23,7 +23,10 @@ public interface Order extends Workflow<Order.Purchase, Receipt>, Checkout {
   /** What the shop's page shows of an order. */
   record Summary(String product, int count, long cents, Status status) {}
 
-  /** How far an order has come. A lapsed one was too slow or was cancelled, and any charge is taken back. */
+  /**
+   * How far an order has come. A lapsed one was too slow or was cancelled, and any charge is taken back. One that an
+   * operator has terminated shows as lapsed too, although nothing is undone.
+   */
   enum Status {
     RESERVING, PAYING, PAID, SOLD_OUT, DECLINED, LAPSED;
 

@@ -103,6 +103,7 @@ class LongTaskRecipeTest {
     awaitShown(60, "<b>a</b>", "b", "c");
     assertThat(lastFeed.getHeader("Last-Event-ID")).isNotNull();
 
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> begun.contains(3));
     cluster.node(0).crash();
     cluster.node(0).restart();
     texts.get(3).complete("d");

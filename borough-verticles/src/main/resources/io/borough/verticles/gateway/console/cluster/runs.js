@@ -10,6 +10,7 @@ import { card, field, fill, form, h, heading, hint, link, name, tabs, textInput,
 import { empty, failed, failedChange, refusal } from '../ui/states.js';
 import { PAGE_SIZE, pager, table } from '../ui/table.js';
 
+const MAX_UNANSWERED = 16; // runs in a row, after which the workflow probably has no actor
 const STATES = ['Blocked', 'Running', 'Undoing', 'Failed', 'Cancelled', 'Succeeded'];
 const ORDERS = new Map([
   ['BLOCKED', {
@@ -131,6 +132,7 @@ async function orderAll(page, order, content) {
   const summary = () => `${order.done} ${count(total.done, 'run')}.`
     + (total.refused === 0 ? '' : ` ${count(total.refused, 'run has', 'runs have')} refused or not answered.`);
   let after; // null at the end
+  let unanswered = 0;
   fill(content, report, progress);
   try {
     await repeat(page, progress, 'Sending the orders…', async () => {
@@ -141,7 +143,9 @@ async function orderAll(page, order, content) {
       total.refusals = [...total.refusals, ...part.refused].slice(0, PAGE_SIZE);
       after = part.next ?? null;
       update(report, reportOf(summary(), total));
-      return after !== null;
+      const isSilent = part.done.length === 0 && part.refused.every(each => each.reason === 'TIMEOUT');
+      unanswered = isSilent ? unanswered + part.refused.length : 0;
+      return after !== null && unanswered < MAX_UNANSWERED;
     });
   } catch (failure) {
     report.append(failedChange(failure));
