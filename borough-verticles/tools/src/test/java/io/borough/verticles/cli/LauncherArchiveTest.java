@@ -40,7 +40,8 @@ class LauncherArchiveTest {
     folder = folder.toRealPath();
     // A limit on the memory of these tests must not decide them.
     launcher = write("a borough/bin/borough",
-        Files.readString(Path.of("src/dist/bin/borough")).replace("/sys/fs/cgroup", folder + "/cgroup"));
+        Files.readString(Path.of("src/dist/bin/borough")).replace("/sys/fs/cgroup", folder + "/cgroup")
+            .replace("/sys/kernel/mm", folder + "/mm"));
     lib = write("a borough/lib/build-id", "1").getParent();
     write("a borough/lib/a.jar", "a");
     write("jdk/release", "JAVA_VERSION=\"17.0.15\"\n");
@@ -145,6 +146,18 @@ class LauncherArchiveTest {
     write("cgroup/memory.max", "max\n");
     outputOf(start("node", ""));
     awaitArchiveIn(lib);
+  }
+
+  @Test
+  void aNodeAsksForHugePagesOnlyWhereTheKernelGivesThemOnRequestAndMemoryIsAmple() throws Exception {
+    String huge = "-XX:+UseTransparentHugePages";
+    write("mm/transparent_hugepage/enabled", "always madvise [never]\n");
+    assertThat(outputOf(start("node", "-Xshare:off"))).doesNotContain(huge);
+    write("mm/transparent_hugepage/enabled", "always [madvise] never\n");
+    assertThat(outputOf(start("node", "-Xshare:off"))).contains(huge);
+    assertThat(outputOf(start("node", "-Xshare:off -XX:+UseLargePages"))).doesNotContain(huge);
+    write("cgroup/memory.max", "536870912\n");
+    assertThat(outputOf(start("node", "-Xshare:off"))).doesNotContain(huge);
   }
 
   /** Waits until the archive is all that the launcher has there: no lock, no part and no second archive. */
