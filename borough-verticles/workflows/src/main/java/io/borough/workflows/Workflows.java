@@ -209,8 +209,8 @@ public final class Workflows {
    * @param borough a started node or client
    * @param partition the run's partition
    * @return completes or times out as {@link #retry} does. Refusals: 404 {@code NO_RUN}; 409 {@code OTHER_RUN}; 409
-   *     {@code NOT_RESTARTABLE} when the run has not failed, has committed, was terminated, or is a child, or when it has
-   *     a terminated child or a step that has given up and could not be undone
+   *     {@code NOT_RESTARTABLE} when the run has not failed, has committed, was terminated, or is a child, or when it
+   *     has a terminated child or a step that has given up and could not be undone
    */
   public static Future<Void> restart(Borough borough, String partition) {
     return RunOrders.give(borough.partition(partition), RunAction.RESTART);
