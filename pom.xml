@@ -62,7 +62,7 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- The console's charts. The gateway reads this version from the webjar. -->
     <uplot.version>1.6.30</uplot.version>
-    <awssdk.version>2.61.5</awssdk.version>
+    <awssdk.version>2.61.7</awssdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -122,9 +122,9 @@
     <awaitility.version>4.4.1</awaitility.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <testng.version>7.12.0</testng.version>
+    <testng.version>7.13.0</testng.version>
     <rxjava.version>3.1.12</rxjava.version>
-    <mutiny.version>3.3.0</mutiny.version>
+    <mutiny.version>3.3.2</mutiny.version>
     <archunit.version>1.5.1</archunit.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <s3proxy.version>3.3.0</s3proxy.version>
