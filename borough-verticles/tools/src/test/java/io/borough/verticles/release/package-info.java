@@ -3,7 +3,7 @@
  *
  * <p>Each release has a folder in {@code src/test/resources/releases} ({@code Release}), which {@code RecordRelease}
  * fills by running the release's own jars. The tests make the same observations of this build, and fail when a recorded
- * fact is missing. Start reading at {@code RecordRelease}; CONTRIBUTING.md has its command.
+ * fact is missing. Start reading at {@code RecordRelease}; docs/internals/releasing.md has its command.
  *
  * <p>{@code RecordRelease} runs on the jars of every release, so it uses only the public API that the oldest one has.
  *
