@@ -752,7 +752,31 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <maven.source.skip>true</maven.source.skip>
+        <jmh.skipCompile>true</jmh.skipCompile>
       </properties>
+      <build>
+        <plugins>
+          <!-- The demo runs with -q, so that its result is the last output. .mvn/jvm.config lets this line through. -->
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>announce</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <echo level="info">Building Borough. The first build takes a few minutes.</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Adds the example with Kafka and PostgreSQL, whose libraries and programs no other module needs. -->
@@ -768,7 +792,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds Javadoc, an SBOM and signatures to each artifact. Only the phase deploy uploads; see CONTRIBUTING.md. -->
+      <!-- Adds Javadoc, an SBOM and signatures to each artifact. Only the phase deploy uploads (docs/internals/releasing.md). -->
       <id>release</id>
       <properties>
         <archive.skip>false</archive.skip>
