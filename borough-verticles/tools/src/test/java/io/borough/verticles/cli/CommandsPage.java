@@ -24,7 +24,7 @@ final class CommandsPage {
       # Commands
       <!-- Generated from the help texts by CommandsDocTest with -Dborough.rewriteDocs=true. -->
 
-      After a build, the command is `borough-verticles/target/borough/bin/borough`; put that folder on your `PATH`.
+      After a build, the command is `borough-verticles/target/borough/bin/borough`; put its directory on your `PATH`.
 
       %s
       %s

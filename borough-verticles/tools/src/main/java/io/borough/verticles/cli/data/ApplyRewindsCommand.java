@@ -31,10 +31,13 @@ import picocli.CommandLine.Option;
 public abstract class ApplyRewindsCommand extends RewindsCommand {
   private static final int MAX_RATE = 1_000;
 
-  @Option(names = "--rate", paramLabel = "N", description = "Partitions a second; 20 by default.")
+  @Option(names = "--rate", paramLabel = "N",
+      description = "The maximum number of partitions per second; 20 by default.")
   private int rate = 20;
 
-  @Option(names = "--no-log", description = "Compares only exports and revisions.")
+  @Option(names = "--no-log",
+      description = "Detects later writes without the log, by comparing exports and revisions, which misses"
+          + " some writes.")
   private boolean noLog;
 
   private final boolean undo;
@@ -45,7 +48,7 @@ public abstract class ApplyRewindsCommand extends RewindsCommand {
   private int problems;
 
   /** Carries out a plan. */
-  @Command(name = "apply", description = "Rewinds the safe and forced partitions.")
+  @Command(name = "apply", description = "Rewinds the partitions whose verdict in the plan is safe or forced.")
   public static final class Apply extends ApplyRewindsCommand {
     public Apply() {
       super(false);

@@ -147,7 +147,7 @@ public final class EntryCommands {
 
   /** Removes a key. */
   @Command(name = "del", description = {
-    "Removes a key and prints the revision of the write. A key that does not exist is no failure.",
+    "Removes a key and prints the revision of the write. A key that does not exist is not an error.",
     "Exit code 2 when a condition does not hold."
   })
   public static final class Delete extends KeyCommand {

@@ -156,7 +156,7 @@ public final class ExportCommands {
     private boolean allowEmpty;
 
     @Option(names = "--from", paramLabel = "FOLDER|URI", description = {
-      "Reads the partition from a target of backups, without a cluster; by default its newest state there."
+      "Reads the partition from a backup target, without a cluster; by default its newest state there."
     })
     private String from;
 
@@ -291,7 +291,8 @@ public final class ExportCommands {
   /** Stores an export in a partition. */
   @Command(name = "import", description = {
     "Stores what 'borough export' has written, of any partition of any cluster. A FILE is checked as a whole first.",
-    "Up to maxBatchBytes (4 MiB) replace the partition at once. More needs an empty partition, and is not atomic."
+    "An import of up to maxBatchBytes (4 MiB) replaces the partition atomically. A larger one needs an empty partition,"
+        + " and is not atomic."
   })
   public static final class Import extends FileCommand {
     @Override

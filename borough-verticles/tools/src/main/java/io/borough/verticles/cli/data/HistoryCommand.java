@@ -62,7 +62,7 @@ public final class HistoryCommand extends PartitionCommand {
   private long untilMs = PartitionReplay.END;
 
   @Option(names = "--backup", paramLabel = "ID",
-      description = "As --of-cluster, by any backup of that cluster.")
+      description = "Selects the cluster that has made this backup, in place of --of-cluster.")
   private String backup;
 
   @Option(names = "--of-cluster", paramLabel = "ID", description = BackupChoice.OF_CLUSTER)
@@ -74,7 +74,8 @@ public final class HistoryCommand extends PartitionCommand {
   @Option(names = "--contains", paramLabel = "TEXT", description = "Only writes that put a value with this text.")
   private String text;
 
-  @Option(names = "--names", description = "Lists partitions, even if one has the pattern as its name.")
+  @Option(names = "--names",
+      description = "Lists the written partitions, even if a partition's name equals the pattern.")
   private boolean names;
 
   @Option(names = "--fields", description = "Prints changed fields and former values, as on a terminal.")

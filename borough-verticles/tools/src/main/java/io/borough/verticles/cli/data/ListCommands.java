@@ -28,13 +28,13 @@ public final class ListCommands {
     "Prints the names of the partitions that have an entry, timer or task, each on a line, ordered by their hashes."
   })
   public static final class AllPartitions extends ClientCommand {
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only partitions whose names begin so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only partitions whose names have this prefix.")
     private String prefix;
 
-    @Option(names = "--after", paramLabel = "NAME", description = "Begins behind this partition.")
+    @Option(names = "--after", paramLabel = "NAME", description = "Begins after this partition.")
     private String after;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Prints at most so many names; by default all.")
+    @Option(names = "--limit", paramLabel = "N", description = "Prints at most this many names; by default all.")
     private long limit = Long.MAX_VALUE;
 
     @Override
@@ -73,13 +73,13 @@ public final class ListCommands {
   /** Lists the timers of a partition. */
   @Command(name = "timers", description = {
     "Shows the timers of a partition by their ids: when each is due and, after failures, when it runs next.",
-    "A timer that has failed ten times in a row is stuck: it is still tried, and needs an operator's attention."
+    "A timer that has failed ten times in a row is stuck: it is still retried, and needs an operator's attention."
   })
   public static final class Timers extends PartitionCommand {
-    @Option(names = "--after", paramLabel = "ID", description = "Begins behind the timer with this id.")
+    @Option(names = "--after", paramLabel = "ID", description = "Begins after the timer with this id.")
     private String after;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Shows at most so many timers; 1000 by default.")
+    @Option(names = "--limit", paramLabel = "N", description = "Shows at most this many timers; 1000 by default.")
     private int limit = SizeLimits.MAX_LISTED;
 
     @Override

@@ -20,7 +20,8 @@ import picocli.CommandLine.ParentCommand;
 
 /** Lists the partitions of a plan. It needs no cluster. */
 @Command(name = "list", mixinStandardHelpOptions = true, exitCodeOnInvalidInput = ExitCodes.FAILED,
-    exitCodeOnExecutionException = ExitCodes.FAILED, description = "Lists verdicts and reasons.")
+    exitCodeOnExecutionException = ExitCodes.FAILED,
+    description = "Lists the partitions of a plan, with the verdict on each and its reasons.")
 final class ListRewindsCommand implements Callable<Integer> {
   @ParentCommand
   private Supplier<Console> borough;
@@ -28,7 +29,8 @@ final class ListRewindsCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "PLAN", description = RewindsCommand.FOLDER)
   private Path folder;
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "VERDICT", description = "Only its names, for --list.")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "VERDICT",
+      description = "Prints only the names of the partitions with this verdict, in the format that --list reads.")
   private Verdict verdict;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")

@@ -33,16 +33,16 @@ public final class OutboxCommand extends ClientCommand {
   @Option(names = "--retry", paramLabel = "N", description = "Sends the dead letter with this number again.")
   private Long retry;
 
-  @Option(names = "--drop", paramLabel = "N", description = "Removes the dead letter with this number for good.")
+  @Option(names = "--drop", paramLabel = "N", description = "Removes the dead letter with this number permanently.")
   private Long drop;
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Lists only partitions whose names begin so.")
+  @Option(names = "--prefix", paramLabel = "TEXT", description = "Lists only partitions whose names have this prefix.")
   private String prefix;
 
   @Option(names = "--all", description = "Lists every partition whose outbox is not empty.")
   private boolean all;
 
-  @Option(names = "--limit", paramLabel = "N", description = "At most so many rows in a table; 1000 by default.")
+  @Option(names = "--limit", paramLabel = "N", description = "At most this many rows in a table; 1000 by default.")
   private int limit = SizeLimits.MAX_LISTED;
 
   @Override

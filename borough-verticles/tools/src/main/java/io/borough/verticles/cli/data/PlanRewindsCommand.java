@@ -28,15 +28,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Makes a plan for many rewinds, from one replay of their shards. It writes no partition. */
-@Command(name = "plan", description = "Plans the rewinds in a new folder.")
+@Command(name = "plan",
+    description = "Decides for each partition whether it is safe to rewind, and writes that plan into a new directory.")
 public final class PlanRewindsCommand extends RewindsCommand {
   private static final String NAME = "borough rewinds plan";
   private static final int SHOWN = 20; // of each verdict
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "PATTERN", description = "Such as order/*.")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "PATTERN",
+      description = "The partitions to rewind, such as order/*.")
   private String pattern;
 
-  @Option(names = "--list", paramLabel = "FILE", description = "Names, one a line; - reads stdin.")
+  @Option(names = "--list", paramLabel = "FILE",
+      description = "A file with one partition name on each line; - reads stdin.")
   private Path list;
 
   @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class, description = "As for 'rewind'.")

@@ -45,11 +45,12 @@ public final class RequestCommand extends PartitionCommand {
   private List<String> headers = List.of();
 
   @Option(names = "--id", paramLabel = "ID", description = {
-    "The request's id: a turn takes effect once for each id, also when the command is run again."
+    "The request's id (idempotency key): a turn takes effect once for each id, also when the command is run again."
   })
   private String id;
 
-  @Option(names = "--read", description = "The request only reads: an actor answers it beside others.")
+  @Option(names = "--read",
+      description = "Marks the request as read-only, so that an actor answers it concurrently with other reads.")
   private boolean read;
 
   @Override

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
  * end, and the import replaces only that export, so the plan and the undo file cover what the import removes.
  */
 @Command(name = "rewind", description = {
-  "Puts a partition's entries, blobs and timers back to a time.",
+  "Restores one partition's entries, blobs and timers to a point in time.",
   "It first shows the changes, and exports the present state. It undoes nothing outside the partition,",
   "so it needs --force if there were messages or tasks since that time, or a timer would be overdue.",
   "Give one of --at, --before and --backup. --timeout-ms is 60000 by default."
@@ -51,7 +51,7 @@ public final class RewindCommand extends PartitionCommand {
   private static final int MAX_LIMIT = 10_000;
 
   @Option(names = "--from", required = true, paramLabel = "FOLDER|URI",
-      description = "The cluster's target of backups, as the nodes' --backup-to names it.")
+      description = "The cluster's backup target, as the nodes' --backup-to names it.")
   private String from;
 
   @Option(names = "--at", paramLabel = "TIME", converter = TimeFlag.class,
@@ -78,10 +78,11 @@ public final class RewindCommand extends PartitionCommand {
   @Option(names = "--no-timers", description = "Leaves the partition without any timer, so that no overdue one runs.")
   private boolean noTimers;
 
-  @Option(names = "--keep-tasks", description = "Keeps the open tasks that began since that time, which otherwise end.")
+  @Option(names = "--keep-tasks",
+      description = "Keeps the open tasks that began since that time, which are otherwise cancelled.")
   private boolean keepTasks;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Shows so many lines of each kind; 20 by default.")
+  @Option(names = "--limit", paramLabel = "N", description = "Shows this many lines of each kind; 20 by default.")
   private int limit = 20;
 
   @Mixin

@@ -26,13 +26,13 @@ import picocli.CommandLine.Parameters;
 
 /** Base class of the commands that make or carry out a plan for many rewinds. */
 public abstract class RewindsCommand extends ClientCommand {
-  static final String FOLDER = "The plan's folder.";
+  static final String FOLDER = "The plan's directory.";
 
   @Parameters(index = "0", paramLabel = "PLAN", description = FOLDER)
   private Path planFolder;
 
   @Option(names = "--from", required = true, paramLabel = "FOLDER|URI",
-      description = "The cluster's target of backups, as the nodes' --backup-to names it.")
+      description = "The cluster's backup target, as the nodes' --backup-to names it.")
   private String from;
 
   @Mixin

@@ -22,14 +22,15 @@ import picocli.CommandLine.Option;
   "Those of the cluster are in the partitions .schedule/NAME, and also show their last run and skipped runs."
 })
 public final class SchedulesCommand extends ClientCommand {
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only of the partitions whose names begin with it.")
+  @Option(names = "--prefix", paramLabel = "TEXT",
+      description = "Only schedules of partitions whose names have this prefix.")
   private String prefix;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Shows at most so many schedules; 1000 by default.")
+  @Option(names = "--limit", paramLabel = "N", description = "Shows at most this many schedules; 1000 by default.")
   private Integer limit;
 
   @Option(names = "--remove", paramLabel = "NAME",
-      description = "Removes this schedule of the cluster instead. No running node may have it.")
+      description = "Removes this schedule of the cluster instead. No running node may still declare it.")
   private String remove;
 
   @Override

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 /** Shows the run of a workflow, repairs it, or finds and repairs runs by their state. */
 @Command(name = "steps", description = {
   "Shows the run of a workflow: its state, its version, why it is blocked, its steps, and their failed attempts.",
-  "The exit code is 1 if the partition has no run, or if a run of a pattern has not taken its order."
+  "The exit code is 1 if the partition has no run, or if any run of a pattern could not be retried or restarted."
 })
 public final class StepsCommand extends PartitionCommand {
   private static final int SHOWN_CHARACTERS = 60; // of an outcome in the table
@@ -36,17 +36,17 @@ public final class StepsCommand extends PartitionCommand {
   private static final int MAX_UNANSWERED = 16; // runs in a row; without any actor, each page takes the whole timeout
 
   @Option(names = "--settle", paramLabel = "STEP", description = {
-    "First gives the open step of this name its outcome, and waits until the run has taken it."
+    "First completes this open step with --result or --failure, and waits until the run has recorded that outcome."
   })
   private String settle;
 
   @Option(names = "--result", paramLabel = "JSON", description = {
-    "The step has had its effect; null for a step without a result."
+    "With --settle: the result of a step that has taken effect; null for a step without a result."
   })
   private String result;
 
   @Option(names = "--failure", paramLabel = "STATUS:REASON", description = {
-    "The step has had no effect, and throws this, such as 402:DECLINED."
+    "With --settle: the failure to throw for a step that has had no effect, such as 402:DECLINED."
   })
   private String failure;
 
@@ -56,14 +56,14 @@ public final class StepsCommand extends PartitionCommand {
   private State state;
 
   @Option(names = "--retry", description = {
-    "First begins the uncertain steps and failed undos again, under their former task ids. With --state BLOCKED, does"
-        + " so for each such run of the pattern."
+    "First retries the uncertain steps and failed undos, with their original task ids. With --state BLOCKED, does so"
+        + " for each such run of the pattern."
   })
   private boolean retry;
 
   @Option(names = "--restart", description = {
-    "First begins a failed run anew, with its input and new task ids. With --state FAILED, does so for each such run"
-        + " of the pattern."
+    "First restarts a failed run from its beginning, with its input and new task ids. With --state FAILED, does so for"
+        + " each such run of the pattern."
   })
   private boolean restart;
 

@@ -23,13 +23,14 @@ import picocli.CommandLine.Spec;
   "NO_FUNCTION: the partition's leader has no function of that name. ENDED: the result waits for its turn."
 })
 public final class TasksCommand extends PartitionCommand {
-  @Option(names = "--after", paramLabel = "KEY", description = "Begins behind the task with this key.")
+  @Option(names = "--after", paramLabel = "KEY", description = "Begins after the task with this key.")
   private String after;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Shows at most so many tasks; 1000 by default.")
+  @Option(names = "--limit", paramLabel = "N", description = "Shows at most this many tasks; 1000 by default.")
   private Integer limit;
 
-  @Option(names = "--cancel", paramLabel = "KEY", description = "Cancels this task instead. Its result runs no turn.")
+  @Option(names = "--cancel", paramLabel = "KEY",
+      description = "Cancels this task instead. No callback runs for its result.")
   private String cancel;
 
   @Spec

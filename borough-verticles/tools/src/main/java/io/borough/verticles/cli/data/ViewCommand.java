@@ -22,12 +22,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows the totals of a group of a view with the groups below it, or the group's rows. */
-@Command(name = "view", description = "Shows a view's totals, and the groups one part below.")
+@Command(name = "view", description = "Shows a view's totals, and the totals grouped by the next part of its key.")
 public final class ViewCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "The view.")
   private String name;
 
-  @Parameters(index = "1..*", paramLabel = "PART", description = "The first parts of its key.")
+  @Parameters(index = "1..*", paramLabel = "PART",
+      description = "Selects a group by the first parts of the view's key.")
   private List<String> group = List.of();
 
   @Option(names = "--rows", description = "Lists rows instead.")
@@ -36,10 +37,10 @@ public final class ViewCommand extends ClientCommand {
   @Option(names = "--prefix", paramLabel = "KEY", description = "Only rows whose keys begin with it.")
   private String prefix;
 
-  @Option(names = "--wait", description = "Waits for earlier writes.")
+  @Option(names = "--wait", description = "First waits until the view includes all earlier writes.")
   private boolean waits;
 
-  @Option(names = "--limit", paramLabel = "N", description = "The most groups or rows; 1000 by default.")
+  @Option(names = "--limit", paramLabel = "N", description = "The maximum number of groups or rows; 1000 by default.")
   private int limit = View.MAX_PAGE_ROWS;
 
   @Option(names = "--encoding", paramLabel = "utf8|base64", description = {

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
   "Prints a line for each change of a partition, or of all partitions whose names begin with --prefix.",
   "Its fields are the partition, the revision, the kind, the key and the value, escaped as those of scan are.",
   "With -o json a line is a write with its cursor. Ctrl-C and a closed pipe end the command with exit code 0.",
-  "--timeout-ms is for the start of the feed, and 15000 by default."
+  "--timeout-ms limits only the start of the feed, and is 15000 by default."
 })
 public final class WatchCommand extends ClientCommand {
   private static final String NAME = "borough watch";
@@ -60,7 +60,8 @@ public final class WatchCommand extends ClientCommand {
   private boolean snapshot;
 
   @Option(names = "--interleaved", description = {
-    "Prints changes among the entries of a snapshot, which then ends at any size and under writes."
+    "Prints new changes between the entries of a snapshot, so that even a large snapshot completes while"
+        + " writes continue."
   })
   private boolean interleaved;
 
@@ -76,7 +77,8 @@ public final class WatchCommand extends ClientCommand {
   @Option(names = "--keys-only", description = "Omits values.")
   private boolean keysOnly;
 
-  @Option(names = "--limit", paramLabel = "COUNT", description = "Ends after so many writes or entries of a snapshot.")
+  @Option(names = "--limit", paramLabel = "COUNT",
+      description = "Ends after this many writes or entries of a snapshot.")
   private long limit = Long.MAX_VALUE;
 
   @Option(names = "--encoding", paramLabel = "utf8|base64", description = {
@@ -85,7 +87,7 @@ public final class WatchCommand extends ClientCommand {
   private TextEncoding encoding = TextEncoding.UTF8;
 
   @Option(names = "--reconnect-ms", paramLabel = "MS", converter = FlagValues.Millis.class, description = {
-    "For how long a lost connection is tried again, in milliseconds or such as 10m; 60000 by default, 0 for never."
+    "How long to keep trying to reconnect, in milliseconds or with a unit, such as 10m; 60000 by default, 0 for never."
   })
   private long reconnectMs = 60_000;
 

@@ -48,7 +48,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   private Output output = Output.TEXT;
 
   @Option(names = "--timeout-ms", paramLabel = "MS", converter = FlagValues.Millis.class,
-      description = "The deadline of the request, in milliseconds or such as 30s; 5000 by default.")
+      description = "The deadline of the request, in milliseconds or with a unit, such as 30s; 5000 by default.")
   private Long timeoutMs;
 
   @Override

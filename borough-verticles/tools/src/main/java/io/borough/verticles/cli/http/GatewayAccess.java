@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
  */
 public final class GatewayAccess {
   @Option(names = "--ca", paramLabel = "FILE", description = {
-    "PEM file of the certificates that sign the gateway's; by default BOROUGH_CA, or else those that Java trusts."
+    "PEM file of the CA certificates that verify the gateway; by default BOROUGH_CA, or else those that Java trusts."
   })
   private String ca;
 
   @Option(names = "--cert", paramLabel = "FILE",
-      description = "PEM file of the certificate to show to the gateway; by default BOROUGH_CERT.")
+      description = "PEM file of the client certificate for mutual TLS; by default BOROUGH_CERT.")
   private String cert;
 
   @Option(names = "--key", paramLabel = "FILE",
@@ -36,7 +36,7 @@ public final class GatewayAccess {
   private String key;
 
   @Option(names = "--token-file", paramLabel = "FILE", description = {
-    "File that has the token and nothing else; by default BOROUGH_TOKEN_FILE. Without a file the token is in "
+    "File that contains only the token; by default BOROUGH_TOKEN_FILE. Without a file the token is in "
         + Console.TOKEN_VARIABLE + "."
   })
   private String tokenFile;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
-      "Writes a class-data archive into the folder lib; nodes then start in about half the time.",
+      "Writes a class data sharing (CDS) archive into the directory lib; nodes then start in about half the time.",
       "Run it after installing, and after each change of Java or of the jars: the JVM ignores an outdated archive."
     })
 public final class ArchiveCommand implements Callable<Integer> {

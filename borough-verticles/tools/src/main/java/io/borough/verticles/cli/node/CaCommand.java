@@ -47,7 +47,8 @@ public final class CaCommand {
     private final Console console;
 
     @Option(names = "--ca", required = true, paramLabel = "FOLDER", description = {
-      "The folder of the authority. Keep it on a machine that is no node: who reads it can make certificates."
+      "The directory of the authority. Keep it on a machine that runs no node, because anyone who can read it can issue"
+          + " certificates."
     })
     private Path folder;
 
@@ -93,7 +94,7 @@ public final class CaCommand {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCodes.FAILED,
       exitCodeOnExecutionException = ExitCodes.FAILED,
-      description = "Makes an authority, which signs the certificates of one cluster.")
+      description = "Makes a certificate authority (CA), which signs the certificates of one cluster.")
   private static final class Init extends Step {
     @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster's name; borough by default.")
     private String cluster = BoroughOptions.DEFAULT_CLUSTER_NAME;
@@ -120,8 +121,9 @@ public final class CaCommand {
       exitCodeOnInvalidInput = ExitCodes.FAILED,
       exitCodeOnExecutionException = ExitCodes.FAILED,
       description = {
-        "Makes a certificate and its key for a node or a client, in a folder that 'borough node --certificates' takes.",
-        "A running node uses new files in its folder within seconds."
+        "Makes a certificate and its key for a node or a client, in a directory that 'borough node"
+            + " --certificates' takes.",
+        "A running node uses new files in its directory within seconds."
       })
   private static final class Issue extends Step {
     @Option(names = "--name", required = true, paramLabel = "NAME", description = "The name of the node or client.")
@@ -137,7 +139,7 @@ public final class CaCommand {
     })
     private List<String> hosts = THIS_MACHINE;
 
-    @Option(names = "--to", paramLabel = "FOLDER", description = "The folder for the files; NAME by default.")
+    @Option(names = "--to", paramLabel = "FOLDER", description = "The directory for the files; NAME by default.")
     private Path to;
 
     @Option(names = "--days", paramLabel = "COUNT", description = "How long it is valid; 365 by default.")

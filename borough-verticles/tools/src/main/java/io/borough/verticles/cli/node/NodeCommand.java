@@ -50,7 +50,7 @@ public final class NodeCommand implements Callable<Integer> {
   private List<String> handlers = List.of();
 
   @Option(names = "--actor", paramLabel = "PARTITIONS=CLASS", description = {
-    "A PartitionActor for the partitions of a name, or of names that begin so: 'cart/*=com.shop.Cart'. May be repeated."
+    "A PartitionActor to deploy for a partition's name or a pattern: 'cart/*=com.shop.Cart'. May be repeated."
   })
   private Map<String, String> actors = Map.of();
 
@@ -60,12 +60,12 @@ public final class NodeCommand implements Callable<Integer> {
   private Map<String, Integer> versions = Map.of();
 
   @Option(names = "--virtual-threads", description = {
-    "Runs every --actor on virtual threads, where an actor that blocks continues beside the others."
+    "Runs every --actor on virtual threads, so that an actor can wait without blocking the others."
   })
   private boolean virtualThreads;
 
   @Option(names = "--actor-instances", paramLabel = "NUMBER", description = {
-    "Among how many threads each --actor divides its partitions. Default: 1."
+    "The number of threads among which each --actor divides its partitions. Default: 1."
   })
   private int instances = 1;
 
@@ -80,7 +80,7 @@ public final class NodeCommand implements Callable<Integer> {
   private Map<String, String> typedTasks = Map.of();
 
   @Option(names = "--classpath", paramLabel = "JARS", description = {
-    "The jars or folders that contain the handlers' classes, separated by ':'."
+    "The jars or directories that contain the handlers' classes, separated by ':'."
   })
   private String classPath = "";
 

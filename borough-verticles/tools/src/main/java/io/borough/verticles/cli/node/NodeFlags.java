@@ -123,7 +123,7 @@ public final class NodeFlags {
   private Boolean httpConsole;
 
   @Option(names = "--data", paramLabel = "FOLDER", description = {
-    "The data folder; borough-data by default."
+    "The data directory; borough-data by default."
   })
   private String data;
 
@@ -133,7 +133,7 @@ public final class NodeFlags {
   private List<String> base;
 
   @Option(names = "--transport", paramLabel = "auto|bus|sockets", description = {
-    "What carries messages between nodes, the same on every node: the event bus with Hazelcast, or sockets.",
+    "The transport between nodes, the same on every node: the event bus with Hazelcast, or sockets.",
     "auto, the default, is sockets for a new node with certificates, otherwise bus."
   })
   private Transport transport;
@@ -154,7 +154,7 @@ public final class NodeFlags {
   private String zone;
 
   @Option(names = "--backup-to", paramLabel = "FOLDER|URI", description = {
-    "The target of backups, the same on every node: a shared folder, or s3://bucket/prefix."
+    "The backup target, the same on every node: a shared directory, or s3://bucket/prefix."
   })
   private String backupTo;
 
@@ -169,8 +169,8 @@ public final class NodeFlags {
   private Long backupLogEveryMs;
 
   @Option(names = "--certificates", paramLabel = "FOLDER", description = {
-    "A folder with cert.pem, key.pem and ca.pem (the authority), as 'borough ca issue' makes it, or with tls.crt, "
-        + "tls.key and ca.crt, as a TLS Secret of Kubernetes has them."
+    "A directory with cert.pem, key.pem and ca.pem (the authority), as 'borough ca issue' makes it, or with tls.crt,"
+        + " tls.key and ca.crt, as a TLS Secret of Kubernetes has them."
   })
   private Path certificates;
 

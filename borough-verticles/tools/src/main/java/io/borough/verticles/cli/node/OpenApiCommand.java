@@ -26,7 +26,7 @@ public final class OpenApiCommand implements Callable<Integer> {
   private String name;
 
   @Option(names = "--classpath", paramLabel = "JARS",
-      description = "The jars or folders that contain the class and its types, separated by ':'.")
+      description = "The jars or directories that contain the class and its types, separated by ':'.")
   private String classPath = "";
 
   public OpenApiCommand(Console console) {

@@ -42,14 +42,14 @@ public final class TokenCommand {
     private Path file;
 
     @Option(names = "--name", required = true, paramLabel = "NAME",
-        description = "Whose token it is; the audit log shows it.")
+        description = "The client's name, which the audit log shows.")
     private String name;
 
     @Option(names = "--role", required = true, split = FlagValues.COMMA, splitSynopsisLabel = ",",
         paramLabel = "ROLE", description = {
-          "reader (reads entries), writer (reads and writes entries), caller (sends requests to handlers), monitor "
-              + "(sees nodes, shards and metrics, as all do) or operator (changes the cluster); a list is separated "
-              + "by commas."
+          "reader (reads entries), writer (reads and writes entries), caller (sends requests to handlers), monitor"
+              + " (sees nodes, shards and metrics, as every role does) or operator (changes the cluster); a list is"
+              + " separated by commas."
         })
     private List<AccessRole> roles;
 

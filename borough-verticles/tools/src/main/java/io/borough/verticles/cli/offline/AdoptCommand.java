@@ -21,18 +21,20 @@ import picocli.CommandLine.Option;
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
-      "Lets a node start from a copy of its data folder, for example on a new disk. Without this the start is refused",
-      "(DATA_DIR_COPIED). Only when the original will not run again and has written nothing since the copy was made:",
-      "a copy that lacks acknowledged writes can bring old values back. Exit code 3 when a node uses the folder."
+      "Lets a node start from a copy of its data directory, for example on a new disk. Without this the start"
+          + " is refused (DATA_DIR_COPIED). Use it only when the original will not run again and has written nothing"
+          + " since the copy was made: a copy that lacks acknowledged writes can bring old values back. Exit code 3"
+          + " when a node uses the directory."
     })
 public final class AdoptCommand implements Callable<Integer> {
   private final Console console;
 
-  @Option(names = "--data", required = true, paramLabel = "FOLDER", description = "The copied data folder.")
+  @Option(names = "--data", required = true, paramLabel = "FOLDER", description = "The copied data directory.")
   private Path data;
 
   @Option(names = "--always", description = {
-    "No later start checks whether the folder is a copy: for file systems that change inode numbers by themselves."
+    "Turns off the check for copies at all later starts. Use it on file systems that change inode numbers"
+        + " by themselves."
   })
   private boolean always;
 

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 /** The flags that name one backup or one cluster in a target, for the commands that need no cluster. */
 public final class BackupChoice {
   /** The help of {@code --of-cluster}. */
-  public static final String OF_CLUSTER = "The cluster, if the target has several: its backups' ids up to the hyphen.";
+  public static final String OF_CLUSTER =
+      "Selects a cluster if the target has backups of several. ID is the part of a backup's id before the hyphen.";
 
   @Option(names = "--from", required = true, paramLabel = "FOLDER|URI",
       description = "The target that has the backup, as the nodes' --backup-to names it.")

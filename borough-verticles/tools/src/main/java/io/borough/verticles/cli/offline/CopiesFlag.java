@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /** The flag by which a restore or a recovery changes the redundancy of its cluster. */
 final class CopiesFlag {
   @Option(names = "--copies", paramLabel = "COUNT",
-      description = "How many copies of each shard the cluster then wants, 1 to 7; as many as before by default.")
+      description = "How many copies of each shard the cluster keeps afterwards, 1 to 7; as many as before by default.")
   private Integer copies;
 
   /** Returns the redundancy that the flag asks for, or null without the flag. */

@@ -30,21 +30,23 @@ import picocli.CommandLine.Option;
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
-      "Makes the newest remaining copy of a shard its only one, when a majority of the copies is lost for good. Stop",
-      "all nodes first, and give the data folders of those not lost. Without --yes it only shows what the copies hold",
-      "and which would be used. What only the lost copies held is gone.",
-      "Exit code 0 when it is done, or shown; 2 when it is refused or has failed; 3 when a node uses a folder."
+      "Makes the newest remaining copy of a shard its only one, when a majority of the copies is lost"
+          + " permanently. Stop all nodes first, and give the data directories of the surviving nodes. Without --yes"
+          + " it only shows what the copies hold and which would be used. Writes that only the lost copies held are"
+          + " gone.",
+      "Exit code 0 when it is done, or shown; 2 when it is refused or has failed; 3 when a node uses a"
+          + " directory."
     })
 public final class RecoverCommand implements Callable<Integer> {
   private final Console console;
 
   @Option(names = "--data", required = true, paramLabel = "FOLDER",
-      description = "The data folder of a node that is stopped. May be repeated.")
+      description = "The data directory of a node that is stopped. May be repeated.")
   private List<Path> data;
 
   @Option(names = "--shard", paramLabel = "SHARD", description = {
-    "A shard to recover; may be repeated. By default all shards that have a copy in the folders, but no majority of",
-    "intact copies. The system shard, 0, is always recovered with them, because it holds the ring."
+    "A shard to recover; may be repeated. By default all shards that have a copy in the directories, but no"
+        + " majority of intact copies. The system shard, 0, is always recovered with them, because it holds the ring."
   })
   private List<Integer> shards = List.of();
 

@@ -34,10 +34,11 @@ import picocli.CommandLine.Option;
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
-      "Makes the data folder of the first node of a new cluster from a backup. Start that node without --base, and let",
-      "empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if interrupted.",
+      "Makes the data directory of the first node of a new cluster from a backup. Start that node without"
+          + " --base, and let empty nodes join it. Timers, messages and tasks wait for 'borough resume'. Repeat it if"
+          + " interrupted.",
       "If the target has log backups, it restores the last one, unless --at or --backup chooses another state.",
-      "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the folder."
+      "Exit code 0 when it is done; 2 when it is refused or has failed; 3 when a node uses the directory."
     })
 public final class RestoreCommand implements Callable<Integer> {
   private final Console console;
@@ -57,7 +58,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private boolean skipsIncomplete;
 
   @Option(names = "--data", required = true, paramLabel = "FOLDER",
-      description = "The new data folder: missing or empty, with space for all shards.")
+      description = "The new data directory: missing or empty, with space for all shards.")
   private Path data;
 
   @Option(names = "--cluster", paramLabel = "NAME", description = "The new cluster's name; the backup's by default.")

@@ -29,15 +29,15 @@ import picocli.CommandLine.Option;
     exitCodeOnInvalidInput = ExitCodes.FAILED,
     exitCodeOnExecutionException = ExitCodes.FAILED,
     description = {
-      "Reads every byte of the data folder of a node that is stopped, and writes nothing. Verifies the checksums of",
-      "the logs, of the stores and of the snapshots, and whether they fit each other.",
-      "Exit code 0 when all is well, 1 when something is damaged, 2 when the folder cannot be verified, 3 when a node",
-      "uses it."
+      "Reads every byte of the data directory of a node that is stopped, and writes nothing. Verifies the"
+          + " checksums of the logs, of the stores and of the snapshots, and that they are consistent with each other.",
+      "Exit code 0 when all is well, 1 when something is damaged, 2 when the directory cannot be verified, 3"
+          + " when a node uses it."
     })
 public final class VerifyCommand implements Callable<Integer> {
   private final Console console;
 
-  @Option(names = "--data", required = true, paramLabel = "FOLDER", description = "The data folder of the node.")
+  @Option(names = "--data", required = true, paramLabel = "FOLDER", description = "The data directory of the node.")
   private Path data;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")

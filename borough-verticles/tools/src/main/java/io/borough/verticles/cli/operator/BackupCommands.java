@@ -79,7 +79,7 @@ public final class BackupCommands {
     private static final long PATIENCE_MS = 60_000; // for the cluster to elect, while the backup is awaited
     private static final Backoff POLLS = new Backoff(20, 500);
 
-    @Option(names = "--no-wait", description = "Only asks for the backup; 'borough backups' shows how far it is.")
+    @Option(names = "--no-wait", description = "Only asks for the backup; 'borough backups' shows its progress.")
     private boolean noWait;
 
     @Override

@@ -109,15 +109,17 @@ public final class BenchCommand implements Callable<Integer> {
       description = "The length of a stream or a blob; 64MiB by default.")
   private long streamBytes = 64 * 1024 * 1024;
 
-  @Option(names = "--rate", paramLabel = "COUNT", description = "The puts a second of watch; 2000 by default.")
+  @Option(names = "--rate", paramLabel = "COUNT", description = "The puts per second for --op watch; 2000 by default.")
   private int rate = 2_000;
 
-  @Option(names = "--arrivals", paramLabel = "COUNT", description = "Starts so many operations a second, as far as "
-      + "--inflight allows, except for localget and watch; 0, the default, starts each at once.")
+  @Option(names = "--arrivals", paramLabel = "COUNT",
+      description = "Starts this many operations a second, as far as --inflight allows, except for localget and watch;"
+          + " 0, the default, starts each at once.")
   private int arrivals;
 
-  @Option(names = "--counts", description = "Also reports what the nodes of --embedded use for an operation and for "
-      + "an idle second: processor time, wake-ups and allocated bytes by kind of thread, log entries and records.")
+  @Option(names = "--counts",
+      description = "Also reports what the nodes of --embedded use for an operation and for an idle second: CPU time,"
+          + " wake-ups and allocated bytes by kind of thread, log entries and records.")
   private boolean counts;
 
   @Option(names = "--profiler", paramLabel = "FILE", description = "The library of async-profiler, which then "
@@ -125,7 +127,8 @@ public final class BenchCommand implements Callable<Integer> {
   private Path profiler;
 
   @Option(names = "--profiles", paramLabel = "FOLDER",
-      description = "Gets the flame graphs and the collapsed stacks of --profiler; the working directory by default.")
+      description = "The directory for the flame graphs and the collapsed stacks of --profiler; the working"
+          + " directory by default.")
   private Path profiles = Path.of("");
 
   @Option(names = "--seconds", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
@@ -133,20 +136,20 @@ public final class BenchCommand implements Callable<Integer> {
   private double seconds = 10;
 
   @Option(names = "--min-operations", paramLabel = "COUNT",
-      description = "Extends a measurement until so many operations have ended in it; 0 by default.")
+      description = "Extends a measurement until this many operations have ended in it; 0 by default.")
   private int minOperations;
 
   @Option(names = "--warmup", paramLabel = "SECONDS", converter = FlagValues.Seconds.class,
       description = "The warm-up before a measurement; 5 by default.")
   private double warmUp = 5;
 
-  @Option(names = "--rounds", paramLabel = "COUNT", description = "The rounds of --beside-vertx; 3 by default. With "
-      + "--embedded, warms up with each operation once, then measures so many rounds in alternating order, and adds "
-      + "their medians.")
+  @Option(names = "--rounds", paramLabel = "COUNT",
+      description = "The rounds of --beside-vertx; 3 by default. With --embedded, warms up with each operation once,"
+          + " then measures this many rounds in alternating order, and adds their medians.")
   private int rounds = 3;
 
   @Option(names = "--data", paramLabel = "FOLDER",
-      description = "The parent of the folder for the nodes that are started; the working directory by default.")
+      description = "The parent of the directory for the nodes that are started; the working directory by default.")
   private Path data = Path.of("");
 
   @Option(names = "--config", paramLabel = "FILE", description = "BoroughOptions as JSON, for the nodes of --embedded.")
@@ -163,7 +166,7 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean virtualThreads;
 
   @Option(names = "--transport", paramLabel = "auto|bus|sockets",
-      description = "What carries messages between the nodes that are started, and to them; auto by default.")
+      description = "The transport between the nodes that are started, and to them; auto by default.")
   private Transport transport;
 
   @Option(names = {"-o", "--output"}, paramLabel = "json|text", description = "The output format; text by default.")
@@ -178,9 +181,9 @@ public final class BenchCommand implements Callable<Integer> {
     private Integer nodes;
 
     @Option(names = "--beside-vertx", split = FlagValues.COMMA, splitSynopsisLabel = ",", paramLabel = "WORK",
-        description = "stream or items (of 100 bytes), beside HTTP/2; request (one at a time), requests (as many as "
-            + "--inflight) or busyrequest (one at a time during a stream), beside the event bus; getblob or putblob, "
-            + "beside a local file. A list is separated by commas.")
+        description = "stream or items (of 100 bytes), compared with HTTP/2; request (one at a time), requests (as many"
+            + " as --inflight) or busyrequest (one at a time during a stream), compared with the event bus; getblob or"
+            + " putblob, compared with a local file. A list is separated by commas.")
     private List<ComparedWork> works;
   }
 

@@ -113,7 +113,7 @@ public final class ClusterCommands {
   @Command(name = "shards", description = "Shows the shards of the cluster, and the nodes that hold and lead them.")
   public static final class Shards extends ClientCommand {
     @Option(names = "--arcs",
-        description = "Adds each shard's arc, and its share of the partitions. JSON always has them.")
+        description = "Adds each shard's hash range (arc), and its share of the partitions. JSON always has them.")
     private boolean arcs;
 
     @Override
@@ -280,7 +280,7 @@ public final class ClusterCommands {
 
   /** Splits a shard. */
   @Command(name = "split", description = {
-    "Splits a shard while it serves: the upper half of its arc becomes a new shard. It cannot be undone.",
+    "Splits a shard while it serves: the upper half of its hash range becomes a new shard. It cannot be undone.",
     "Waits a minute by default. After a timeout the split may go on: look at 'borough shards' before you repeat it."
   })
   public static final class Split extends ClientCommand {
@@ -305,7 +305,8 @@ public final class ClusterCommands {
 
   /** Removes a node from its cluster and shows the progress. */
   @Command(name = "leave", description = {
-    "Moves a node's replicas to other nodes, removes the node from its cluster for good, and waits until it has left.",
+    "Moves a node's replicas to other nodes, removes the node from its cluster permanently, and waits until"
+        + " it has left.",
     "If the command is interrupted, the node continues to leave, and the command can be repeated."
   })
   public static final class Leave extends ClientCommand {

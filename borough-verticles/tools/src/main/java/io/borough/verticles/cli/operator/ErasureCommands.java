@@ -63,17 +63,17 @@ public final class ErasureCommands {
 
   /** Begins all erasures, so that they share their purges, and then waits for each. */
   @Command(name = "erase", description = {
-    "Drops partitions for good, and waits until no replica's file, stored reply, feed or view has their data.",
+    "Drops partitions permanently, and waits until no replica's file, stored reply, feed or view has their data.",
     "No restore or rewind brings the data back. If the command is interrupted, the erasures continue."
   })
   public static final class Erase extends ClientCommand {
     private static final long PATIENCE_MS = 60_000; // for the cluster to elect, while an erasure is awaited
     private static final Backoff POLLS = new Backoff(50, 1_000);
 
-    @Parameters(arity = "1..*", paramLabel = "PARTITION", description = "The names; a star is no pattern here.")
+    @Parameters(arity = "1..*", paramLabel = "PARTITION", description = "The names; a star is not a wildcard here.")
     private List<String> partitions;
 
-    @Option(names = "--no-wait", description = "Only begins the erasures; 'borough erasures' shows how far they are.")
+    @Option(names = "--no-wait", description = "Only begins the erasures; 'borough erasures' shows their progress.")
     private boolean noWait;
 
     @Override
@@ -142,7 +142,7 @@ public final class ErasureCommands {
 
   /** Lists erasures. */
   @Command(name = "erasures", description = {
-    "Lists erasures, with what is still left where and the backups that hold erased bytes.",
+    "Lists erasures, with the places where data remains, and the backups that hold erased bytes.",
     "A complete erasure shows only a hash of its partition's name, unless the name is given."
   })
   public static final class Erasures extends ClientCommand {

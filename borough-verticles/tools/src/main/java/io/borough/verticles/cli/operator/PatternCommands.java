@@ -74,12 +74,13 @@ public final class PatternCommands {
   /** Runs a sweep, step after step. */
   @Command(name = "migrate", description = {
     "Migrates a pattern's partitions to the deployed version, and counts their versions. Exits with 2 if one fails.",
-    "The sweep ends with the command, and may be repeated. Without --timeout-ms each step has a minute."
+    "Interrupting the command stops the sweep, and it is safe to run it again. Without --timeout-ms each step"
+        + " has a minute."
   })
   public static final class Migrate extends OfPattern {
 
     @Option(names = "--rate", paramLabel = "COUNT",
-        description = "The most partitions a second; " + SweepOptions.DEFAULT_RATE + " by default.")
+        description = "The maximum number of partitions per second; " + SweepOptions.DEFAULT_RATE + " by default.")
     private Integer rate;
 
     @Option(names = "--count-only", description = "Only reads the versions, and changes nothing.")

@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 
 /** Lists the names of tasks with their limits, or makes one change to a name. */
 @Command(name = "task-limits", description = {
-  "Shows each name of tasks with its limits and load in the whole cluster, or makes one change to a name.",
+  "Shows each task name with its limits and load in the whole cluster, or changes one setting of a task name.",
   "Exits with 1 for an unknown name. Without --timeout-ms the deadline is 15 seconds."
 })
 public final class TaskLimitsCommand extends ClientCommand {
-  @Parameters(arity = "0..1", paramLabel = "NAME", description = "Such as Payments.charge.")
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The task name, such as Payments.charge.")
   private String name;
 
   @Option(names = "--pause", description = "Begins no further attempts.")
@@ -37,7 +37,7 @@ public final class TaskLimitsCommand extends ClientCommand {
   private boolean resume;
 
   @Option(names = "--rate", paramLabel = "N/TIME", converter = TaskRate.Converter.class,
-      description = "Limits the attempts that begin: 10/s, 500/h or 3/10s.")
+      description = "Limits the rate at which attempts begin: 10/s, 500/h or 3/10s.")
   private TaskRate rate;
 
   @Option(names = "--running", paramLabel = "N", description = "Limits the attempts that run at once.")

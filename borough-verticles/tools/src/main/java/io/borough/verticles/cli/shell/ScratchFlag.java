@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 /** The flag of the commands that copy a shard from a backup to read it. */
 public final class ScratchFlag {
   @Option(names = "--scratch", paramLabel = "FOLDER", description = {
-    "A folder with space for the largest shard, which is copied there; the temporary folder by default."
+    "A directory with space for the largest shard, which is copied there; the temporary directory by default."
   })
   private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
