@@ -54,12 +54,19 @@ final class ExampleBuild {
 
   /** Returns the repackaged jar of the Spring example, with the classes of Borough that this test runs on. */
   Path spring() throws Exception {
-    Files.copy(Poms.ROOT, installed("borough-parent", "pom"));
-    install("borough-vertx", origin(Borough.class));
-    install("borough-verticles", origin(NodeProvider.class));
+    installThisBuild();
     Path spring = copy(Path.of("spring"), folder.resolve("spring"));
     assertThat(maven(spring, "package", "-Dmaven.test.skip")).doesNotContain("[WARNING]");
     return spring.resolve("target/app.jar");
+  }
+
+  /** Installs the classes of Borough that this test runs on, and the BOM, which like the real one has no parent. */
+  void installThisBuild() throws Exception {
+    Files.copy(Poms.ROOT, installed("borough-parent", "pom"));
+    install("borough-vertx", origin(Borough.class));
+    install("borough-verticles", origin(NodeProvider.class));
+    Files.writeString(installed("borough-bom", "pom"), Files.readString(Path.of("../borough-verticles/bom/pom.xml"))
+        .replaceAll("</?parent>|<artifactId>borough-parent</artifactId>|<relativePath>.*", ""));
   }
 
   private void install(String module, Path classes) throws Exception {
@@ -107,20 +114,30 @@ final class ExampleBuild {
   }
 
   /** Runs Maven, which must succeed, and returns its output. */
-  private String maven(Path project, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-Dmaven.repo.local=" + repository));
+  String maven(Path project, String... arguments) throws Exception {
+    return run(project, List.of("mvn", "-B", "-ntp"), arguments);
+  }
+
+  /** Runs Gradle, which must succeed without a deprecation warning, and returns its output. */
+  String gradle(Path project, String... arguments) throws Exception {
+    return run(project, List.of("gradle", "--no-daemon", "--no-scan", "--warning-mode=fail"), arguments);
+  }
+
+  private String run(Path project, List<String> tool, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(tool);
+    command.add("-Dmaven.repo.local=" + repository);
     command.addAll(List.of(arguments));
-    Path log = folder.resolve("maven.log");
+    Path log = folder.resolve("build.log");
     ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile()).redirectErrorStream(true)
         .redirectOutput(log.toFile());
     builder.environment().remove("MAVEN_PROJECTBASEDIR"); // of the build that runs this test
     builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (own, quick) -> own + " " + quick);
-    Process maven = builder.start();
+    Process build = builder.start();
     try {
-      assertThat(maven.waitFor(10, TimeUnit.MINUTES) ? maven.exitValue() : -1).as(Files.readString(log)).isZero();
+      assertThat(build.waitFor(10, TimeUnit.MINUTES) ? build.exitValue() : -1).as(Files.readString(log)).isZero();
     } finally {
-      maven.descendants().forEach(ProcessHandle::destroyForcibly);
-      maven.destroyForcibly().waitFor();
+      build.descendants().forEach(ProcessHandle::destroyForcibly);
+      build.destroyForcibly().waitFor();
     }
     return Files.readString(log);
   }
