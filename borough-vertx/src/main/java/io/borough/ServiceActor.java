@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * <p>A method may return a stream, such as {@code Future<ReadStream<Message>>}, for example that of a {@link
  * Subscribers} reader. The stream flows to the caller when the turn has taken effect. Each item is sent as a line of
  * JSON, of at most 1 MiB; one that cannot be sent fails the stream with a {@link io.borough.error.HandlerException} of
- * the reason {@code UNSENDABLE_ITEM}, and one that the caller cannot read with {@code INTERNAL}. A {@code
+ * the reason {@code UNSENDABLE_ITEM}, and one that the caller cannot read with {@code UNREADABLE_REPLY}. A {@code
  * ReadStream<Buffer>} has the bytes as they are. Over HTTP the stream is the body of the response.
  *
  * <p>The stream may also be a {@link TableRange#scan scan of a table}, and be declared as an {@link ItemStream} or a
