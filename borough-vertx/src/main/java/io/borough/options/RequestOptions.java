@@ -202,7 +202,8 @@ public final class RequestOptions extends AbstractOptions<RequestOptions> {
   }
 
   /**
-   * Adds a header.
+   * Adds a header. If a name is added twice, the receiver's {@code get} returns the last value, and its {@code getAll}
+   * returns both.
    *
    * @param name its name
    * @param value its value; added to those it has

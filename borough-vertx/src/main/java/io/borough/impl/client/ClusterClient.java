@@ -231,8 +231,7 @@ public final class ClusterClient {
   private Future<Payload> requestObserved(String partition, Payload payload, RequestOptions given,
       List<String> callStack, CallOrigin origin) {
     ClientState.Parts parts = state.parts();
-    Payload own = payload == null ? Payload.of(null) : PayloadCopies.of(payload);
-    PayloadCopies.replaceHeaders(own, given.getHeaders());
+    Payload own = PayloadCopies.withHeaders(payload == null ? Payload.of(null) : payload, given.getHeaders());
     RequestOptions options = new RequestOptions(given).setHeaders(MultiMap.caseInsensitiveMultiMap());
     CallTarget target =
         CallTarget.of(options.isRead() ? Kind.READ : Kind.REQUEST, partition, patternOf(partition), own.headers());

@@ -1,6 +1,7 @@
 package io.borough.impl.intercept;
 
 import io.borough.Payload;
+import io.borough.impl.payload.LayeredHeaders;
 import io.borough.impl.payload.SentStreams;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -14,7 +15,7 @@ public final class PayloadCopies {
 
   /** Returns a payload with the same body and streams, and with a copy of the headers. */
   public static Payload of(Payload payload) {
-    return of(payload, payload.rawBody(), MultiMap.caseInsensitiveMultiMap().addAll(payload.headers()));
+    return of(payload, payload.rawBody(), LayeredHeaders.copyOf(payload.headers()));
   }
 
   /** Returns a payload with the same streams, whose ends complete {@link Payload#sent} of the original too. */
@@ -26,9 +27,8 @@ public final class PayloadCopies {
     return copy;
   }
 
-  /** Gives a payload all values of some headers, in place of those that it has under their names. */
-  public static void replaceHeaders(Payload payload, MultiMap headers) {
-    headers.names().forEach(payload.headers()::remove);
-    payload.headers().addAll(headers);
+  /** Returns a copy with further headers, which replace the payload's headers of the same names. */
+  public static Payload withHeaders(Payload payload, MultiMap headers) {
+    return of(payload, payload.rawBody(), LayeredHeaders.merge(payload.headers(), headers));
   }
 }

@@ -218,7 +218,9 @@ public final class ServedCall extends InterceptedCall implements Invocation.Inco
       throw new IllegalArgumentException("the header " + header + " belongs to Borough, and cannot be passed on");
     } else if (headers().contains(header)) {
       passedOn = passedOn == null ? MultiMap.caseInsensitiveMultiMap() : passedOn;
-      passedOn.set(header, headers().getAll(header));
+      // getAll would also return overridden values
+      passedOn.set(header, headers().entries().stream().filter(each -> each.getKey().equalsIgnoreCase(header))
+          .map(Map.Entry::getValue).toList());
     }
     return this;
   }

@@ -8,11 +8,12 @@ import io.borough.impl.client.request.RequestIds;
 import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.intercept.PayloadCopies;
 import io.borough.impl.memory.ByteBudget;
+import io.borough.impl.payload.LayeredHeaders;
 import io.borough.impl.transport.bus.BusCarrier;
 import io.borough.options.OptionValues;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;
-import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The request that a message of the event bus, or a write of a sender, becomes. */
 record BusRequest(String partition, Payload payload, RequestOptions options) {
@@ -42,10 +43,10 @@ record BusRequest(String partition, Payload payload, RequestOptions options) {
     } catch (RuntimeException e) {
       throw ErrorCode.INVALID_ARGUMENT.failure(Failures.messageOf(e), e);
     }
-    PayloadCopies.replaceHeaders(payload, given);
-    payload.headers().remove(PARTITION).remove(TIMEOUT).remove(CLUSTER).remove(REQUEST_ID)
+    Payload sent = PayloadCopies.withHeaders(payload, given);
+    sent.headers().remove(PARTITION).remove(TIMEOUT).remove(CLUSTER).remove(REQUEST_ID)
         .remove(BusCarrier.CLIENT_HEADER).remove(BridgeTickets.HEADER);
-    return new BusRequest(checked(partition), payload, options);
+    return new BusRequest(checked(partition), sent, options);
   }
 
   /** Returns the name of a partition, or throws {@code NAME_INVALID}. */
@@ -63,9 +64,8 @@ record BusRequest(String partition, Payload payload, RequestOptions options) {
     BodyCodec.Encoded body = BodyCodec.encode(payload.rawBody());
     boolean isJson = body.kind() == BodyCodec.KIND_JSON_OBJECT || body.kind() == BodyCodec.KIND_JSON_ARRAY;
     long bytes = ByteBudget.COUNTED_BYTES + body.bytes().length() + (isJson ? BodyCodec.treeBytes(body.bytes()) : 0);
-    for (Map.Entry<String, String> header : payload.headers()) {
-      bytes += header.getKey().length() + header.getValue().length();
-    }
-    return bytes;
+    LongAdder headerBytes = new LongAdder();
+    LayeredHeaders.encode(payload.headers(), (name, value) -> headerBytes.add(name.length() + value.length()));
+    return bytes + headerBytes.sum();
   }
 }

@@ -11,6 +11,7 @@ import io.borough.impl.message.HandlerMessages.HandlerRequest;
 import io.borough.impl.message.HandlerMessages.PayloadHeader;
 import io.borough.impl.message.HandlerMessages.PayloadParts;
 import io.borough.impl.message.HandlerMessages.StreamRef;
+import io.borough.impl.payload.LayeredHeaders;
 import io.borough.impl.payload.PayloadValue;
 import io.borough.impl.payload.SentStreams;
 import io.borough.impl.stream.IdleDeadline;
@@ -125,10 +126,10 @@ public final class PayloadStreams {
 
   private static List<PayloadHeader> headers(MultiMap from) {
     List<PayloadHeader> headers = new ArrayList<>(2);
+    LayeredHeaders.encode(from, (name, value) -> headers.add(new PayloadHeader(name, value)));
     int bytes = 0;
-    for (var header : from) {
-      bytes += header.getKey().length() + header.getValue().length();
-      headers.add(new PayloadHeader(header.getKey(), header.getValue()));
+    for (PayloadHeader header : headers) {
+      bytes += header.name().length() + header.value().length();
     }
     if (bytes > MAX_HEADER_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("headers of " + bytes + " bytes; at most " + MAX_HEADER_BYTES);
@@ -163,7 +164,9 @@ public final class PayloadStreams {
     // A body that cannot be decoded fails before any stream is taken.
     Object body = BodyCodec.decodeKeepingText((byte) parts.kind(), parts.typeName(), parts.body());
     MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-    parts.headers().forEach(header -> headers.add(header.name(), header.value()));
+    for (PayloadHeader header : parts.headers()) {
+      headers = LayeredHeaders.addEncoded(headers, header.name(), header.value());
+    }
     if (parts.streams().isEmpty()) {
       return Payload.received(body, headers, Map.of());
     }

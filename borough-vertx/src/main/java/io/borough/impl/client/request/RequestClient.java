@@ -149,12 +149,7 @@ public final class RequestClient {
 
   /** Returns the payload with the headers of the options added, without changing the caller's payload. */
   private static Payload headed(Payload payload, RequestOptions options) {
-    if (options.getHeaders().isEmpty()) {
-      return payload;
-    }
-    Payload copy = PayloadCopies.of(payload);
-    PayloadCopies.replaceHeaders(copy, options.getHeaders());
-    return copy;
+    return options.getHeaders().isEmpty() ? payload : PayloadCopies.withHeaders(payload, options.getHeaders());
   }
 
   /** One request with its attempts. */
