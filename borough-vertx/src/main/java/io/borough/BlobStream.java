@@ -1,6 +1,5 @@
 package io.borough;
 
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Instant;
@@ -8,12 +7,12 @@ import java.time.Instant;
 /**
  * The bytes of a blob, as it was when {@link Partition#getBlob} read it.
  *
- * <p>Paused until it has a handler. {@link #close} and {@code handler(null)} end it before its end, and free what the
- * shard keeps for it.
+ * <p>Paused until it has a handler. {@code handler(null)} ends it before its end, and frees what the shard keeps for
+ * it. {@link ItemStream#of(ReadStream)} returns the stream with {@code close()} and {@code toPublisher()}.
  *
  * <p>Thread: handlers run on the context on which the blob was asked for; methods may be called from any thread.
  */
-public interface BlobStream extends ReadStream<Buffer>, ItemStream<Buffer> {
+public interface BlobStream extends ReadStream<Buffer> {
   /**
    * Returns the length of the whole blob, also when the stream has only a range of it.
    *
@@ -35,11 +34,5 @@ public interface BlobStream extends ReadStream<Buffer>, ItemStream<Buffer> {
    */
   default Instant expiresAt() {
     return null;
-  }
-
-  @Override
-  default Future<Void> close() {
-    handler(null);
-    return Future.succeededFuture();
   }
 }

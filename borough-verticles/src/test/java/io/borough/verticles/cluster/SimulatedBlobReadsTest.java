@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.BlobStream;
 import io.borough.Entry;
+import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.error.ErrorCode;
@@ -119,7 +120,7 @@ class SimulatedBlobReadsTest {
     start(65_536);
     BlobStream oldest = scenario.await(partition.getBlob(KEY));
 
-    IntStream.range(0, 70).forEach(i -> scenario.await(partition.getBlob(KEY).compose(BlobStream::close)));
+    IntStream.range(0, 70).forEach(i -> scenario.await(ItemStream.of(scenario.await(partition.getBlob(KEY))).close()));
     put(KEY);
     IntStream.range(0, 70).forEach(i -> scenario.await(partition.getBlob(KEY)));
 

@@ -1,6 +1,7 @@
 package io.borough.impl.http;
 
 import io.borough.BlobStream;
+import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.error.ErrorCode;
 import io.borough.info.BlobInfo;
@@ -52,7 +53,7 @@ public final class BlobDownload {
             return Future.succeededFuture(body);
           }
           if (body != null) {
-            body.close();
+            ItemStream.of(body).close();
           }
           range = null; // of a blob that was replaced meanwhile; the whole blob is always a right answer
           return hasBody() ? read(partition, key) : withoutBody();

@@ -114,7 +114,7 @@ final class StreamsNode extends SharedNode {
     Partition partition = borough().partition("blobs");
     Buffer key = Buffer.buffer("blob" + count);
     await(blobs.computeIfAbsent(count, absent -> partition.putBlob(key, chunks(count))));
-    return await(partition.getBlob(key));
+    return ItemStream.of(await(partition.getBlob(key)));
   }
 
   static ItemStream<Integer> numbers(int count) {

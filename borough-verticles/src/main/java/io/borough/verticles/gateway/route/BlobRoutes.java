@@ -1,6 +1,7 @@
 package io.borough.verticles.gateway.route;
 
 import io.borough.BlobStream;
+import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.impl.http.BlobDownload;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -59,7 +60,7 @@ public final class BlobRoutes {
   private void found(HttpExchange exchange, BlobDownload download, BlobStream body, StreamMemory.Room room) {
     exchange.onEnd(() -> { // also when the client has disconnected
       if (body != null) {
-        body.close();
+        ItemStream.of(body).close();
       }
       room.release();
     });
