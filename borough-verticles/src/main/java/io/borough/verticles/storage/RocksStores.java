@@ -194,7 +194,7 @@ public final class RocksStores implements ShardStores, AutoCloseable, MetricSour
     metrics.register("borough.storage.memory.bytes", "Bytes of the stores' caches and write buffers",
         this::memoryBytes);
     metrics.register("borough.storage.scans.open", "Scans that callers have not ended", scans::count);
-    metrics.register("borough.storage.blobs.unread", "Blobs that were opened, and neither read nor closed",
+    metrics.register("borough.storage.scans.standby", "Snapshots of unread blobs, and of scans whose readers have left",
         scans::standbyCount);
     metrics.register("borough.storage.verified.bytes.total", "Bytes of the stores' files that were read and verified",
         tables()::bytes);

@@ -6,6 +6,7 @@ import io.borough.error.UnavailableException;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.message.FeedMessages.FeedSnapshotOpen;
 import io.borough.impl.message.StorageMessages.ExportOpen;
+import io.borough.impl.message.StorageMessages.ScanClose;
 import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
  *
  * <p>A scan {@linkplain ScanOpen on standby} gives its place back after its first page, and takes one for its second.
  * While none is free it is read on standby, since a download that has begun cannot be refused any more. Such scans have
- * a limit of their own, beyond which the oldest is closed.
+ * a limit of their own, beyond which the oldest is closed. A scan whose reader has left goes on standby too.
  *
  * <p>Any thread; a method that reads or closes a scan may wait for a page that is being read.
  */
@@ -82,8 +83,7 @@ final class ScanRegistry {
 
   /** Frees a scan's place, and returns the scan that was removed to make room on standby. */
   private synchronized Optional<SnapshotCursor> putOnStandby(long id) {
-    if (open.containsKey(id)) {
-      standby.add(id);
+    if (open.containsKey(id) && standby.add(id)) {
       places.release();
     }
     return standby.size() > STANDBY_PER_PLACE * maxOpen ? remove(standby.iterator().next()) : Optional.empty();
@@ -172,8 +172,9 @@ final class ScanRegistry {
   }
 
   /** Frees the place of a reader's own scan without waiting. The caller must close the scan that is returned. */
-  Optional<SnapshotCursor> withdraw(long id, BusId reader) {
-    return isOfAnother(id, reader) ? Optional.empty() : remove(id);
+  Optional<SnapshotCursor> withdraw(ScanClose request, BusId reader) {
+    long id = request.scanId();
+    return isOfAnother(id, reader) ? Optional.empty() : request.standby() ? putOnStandby(id) : remove(id);
   }
 
   /** Closes a scan. Does nothing when it is closed already. */

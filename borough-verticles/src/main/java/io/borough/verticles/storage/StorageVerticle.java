@@ -235,7 +235,7 @@ public final class StorageVerticle extends VerticleBase {
    * reader's next scan finds it, whichever worker runs first.
    */
   private void closeScan(Inbound<ScanClose> inbound) {
-    stores.scans().withdraw(inbound.message().scanId(), inbound.from()).ifPresentOrElse(
+    stores.scans().withdraw(inbound.message(), inbound.from()).ifPresentOrElse(
         scan -> run(scanners, List.of(inbound), () -> {
           scan.close();
           inbound.reply(new Ack());

@@ -259,8 +259,18 @@ public sealed interface StorageMessages extends RecordMessage {
   record ExportOpen(ShardId shard, String partition, int pageEntries, @Added boolean readsCron)
       implements StorageMessages, ShardRead {}
 
-  /** Closes a scan that its client no longer reads. */
-  record ScanClose(long scanId) implements StorageMessages {}
+  /**
+   * Closes a scan that its client no longer reads.
+   *
+   * @param standby whether the scan only goes {@linkplain ScanOpen on standby} until its next page. False below feature
+   *     level 13, because an earlier version would close the scan
+   */
+  record ScanClose(long scanId, @Added boolean standby) implements StorageMessages {
+    /** Closes a scan for good. */
+    public ScanClose(long scanId) {
+      this(scanId, false);
+    }
+  }
 
   /** Asks roughly how many bytes a range takes on disk; answered with {@link SizeReply}. */
   record SizeRequest(ShardId shard, String partition, Buffer from, @Nullable Buffer to) implements StorageMessages {}

@@ -137,11 +137,11 @@ class ItemStreamsTest {
   }
 
   @Test
-  void aScanThatWasGivenUpDoesNotLookCompleteToALaterReader() {
+  void aScanThatWasGivenUpDoesNotCountAsOpenAndKeepsTheRestForALaterReader() {
     EntryStream scan = NODE.scan();
     await(takeThree(scan, true));
     nothingStaysOpen();
-    assertThat(failureCode(scan.collect(counting()))).isEqualTo(ErrorCode.SCAN_EXPIRED);
+    assertThat(await(scan.collect(counting()))).isEqualTo(await(NODE.scan().collect(counting())) - 3);
   }
 
   private static <T> Future<Payload> request(String partition, Class<T> type, ReadStream<T> items) {

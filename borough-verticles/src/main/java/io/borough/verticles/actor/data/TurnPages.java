@@ -176,6 +176,11 @@ final class TurnPages implements PageSource {
   }
 
   @Override
+  public void standBy() {
+    stored.onSuccess(PageSource::standBy);
+  }
+
+  @Override
   public void close() {
     stored.onSuccess(PageSource::close);
     onClose.accept(this);

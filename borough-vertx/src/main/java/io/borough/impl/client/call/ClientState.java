@@ -17,7 +17,6 @@ import io.borough.impl.client.request.SizeLimits;
 import io.borough.impl.client.routing.ClientSessions;
 import io.borough.impl.client.routing.RequestRouter;
 import io.borough.impl.client.routing.RoutingTable;
-import io.borough.impl.client.scan.DetachedScans;
 import io.borough.impl.membership.Membership;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.stream.MessageStreams;
@@ -38,7 +37,6 @@ public final class ClientState {
   private final Semaphore pagesAhead = new Semaphore(MAX_PAGES_AHEAD);
   private final Ticker ticker;
   private final NodeClock clock;
-  private final DetachedScans detachedScans = new DetachedScans(this::schedule);
   private volatile Parts parts; // null while the node does not run
   private volatile boolean stopped;
 
@@ -62,18 +60,6 @@ public final class ClientState {
 
   Semaphore pagesAhead() {
     return pagesAhead;
-  }
-
-  DetachedScans detachedScans() {
-    return detachedScans;
-  }
-
-  /** Sets a timer that outlasts the calling verticle, unless the node does not run. */
-  private void schedule(long delayMs, Runnable task) {
-    Parts now = parts;
-    if (now != null) {
-      Contexts.setTimer(now.messenger().context(), delayMs, timer -> task.run());
-    }
   }
 
   public void open(Parts opened) {

@@ -217,7 +217,7 @@ public final class PartitionCalls {
 
   /** Returns the entries of a scan's pages as a stream. */
   public EntryStream stream(PageSource pages) {
-    return new ScanStream(vertx(), pages, node.detachedScans());
+    return new ScanStream(vertx(), pages);
   }
 
   /**

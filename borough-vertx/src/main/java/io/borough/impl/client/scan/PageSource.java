@@ -26,6 +26,9 @@ public interface PageSource {
    */
   long limit();
 
+  /** Lets an open scan keep its snapshot without counting as open, until its next page. No page is being fetched. */
+  void standBy();
+
   /** Frees the snapshot if the scan was opened. */
   void close();
 }

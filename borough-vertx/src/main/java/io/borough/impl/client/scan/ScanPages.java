@@ -17,6 +17,7 @@ import io.borough.impl.message.StorageMessages.ScanNext;
 import io.borough.impl.message.StorageMessages.ScanOpen;
 import io.borough.impl.message.StorageMessages.ScanPage;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Messenger;
 import io.borough.impl.wire.WireMessage;
@@ -191,6 +192,17 @@ public final class ScanPages implements PageSource {
 
   private static BoroughException noPageInTime() {
     return ErrorCode.READ_TIMEOUT.failure("no page came in time");
+  }
+
+  @Override
+  public void standBy() {
+    try {
+      if (!closed && busId != null && router.get().routes().featureLevel() >= FeatureLevel.LEVEL_13) {
+        messenger.get().send(busId, new ScanClose(scanId, true));
+      }
+    } catch (BoroughException e) {
+      return; // a stopped node sends nothing
+    }
   }
 
   @Override

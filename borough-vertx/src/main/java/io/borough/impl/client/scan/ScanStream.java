@@ -3,7 +3,6 @@ package io.borough.impl.client.scan;
 import io.borough.Entry;
 import io.borough.EntryStream;
 import io.borough.error.BoroughException;
-import io.borough.error.ErrorCode;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.flow.PullStream;
 import io.borough.impl.message.StorageMessages.ScanEntry;
@@ -23,18 +22,15 @@ import java.util.Queue;
 public final class ScanStream extends PullStream<Entry, EntryStream> implements EntryStream {
   private final Vertx vertx;
   private final PageSource pages;
-  private final DetachedScans detachedScans;
   private final Queue<ScanEntry> page = new ArrayDeque<>(); // at most two pages
   private boolean asking;
   private boolean last;
   private Throwable failure; // reported after the entries before it
-  private Runnable expiry; // the last one that detachedScans has got, or null
 
-  public ScanStream(Vertx vertx, PageSource pages, DetachedScans detachedScans) {
+  public ScanStream(Vertx vertx, PageSource pages) {
     super(CallerContext.of(vertx));
     this.vertx = vertx;
     this.pages = pages;
-    this.detachedScans = detachedScans;
   }
 
   @Override
@@ -59,24 +55,11 @@ public final class ScanStream extends PullStream<Entry, EntryStream> implements 
     }
   }
 
+  /** A reader that gives the scan up looks like one that leaves the rest to another reader, so the snapshot stays. */
   @Override
   protected void readerDetached() {
-    if (hadHandler() && !last) { // otherwise there is no snapshot
-      detachedScans.remove(expiry);
-      expiry = () -> {
-        if (!run(this::expire)) {
-          pages.close(); // the reader's context has ended
-        }
-      };
-      detachedScans.add(expiry);
-    }
-  }
-
-  private void expire() {
-    if (isDetached() && !last) {
-      pages.close();
-      failure = ErrorCode.SCAN_EXPIRED.failure(
-          "the scan's reader had removed its handlers: pause a scan to keep it for a later reader");
+    if (!asking && !last) { // a request that is on its way would end the standby
+      pages.standBy();
     }
   }
 
@@ -102,6 +85,9 @@ public final class ScanStream extends PullStream<Entry, EntryStream> implements 
     }
     ask(); // the next page is fetched while this one is read
     deliver();
+    if (isDetached()) {
+      readerDetached();
+    }
   }
 
   @Override

@@ -106,6 +106,11 @@ class BlobReadAheadTest {
     }
 
     @Override
+    public void standBy() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void close() {
       // there is no snapshot
     }

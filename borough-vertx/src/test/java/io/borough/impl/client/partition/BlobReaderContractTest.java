@@ -41,6 +41,11 @@ class BlobReaderContractTest extends FailingPullStreamContract<Buffer> {
       }
 
       @Override
+      public void standBy() {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
       public void close() {
         // there is no snapshot
       }

@@ -16,7 +16,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -25,8 +24,7 @@ import org.junit.jupiter.api.Test;
 
 @UnitTest
 class ScanStreamContractTest extends FailingPullStreamContract<Entry> {
-  private final List<Runnable> timers = new CopyOnWriteArrayList<>();
-  private final DetachedScans detachedScans = new DetachedScans((delayMs, task) -> timers.add(task));
+  private final AtomicInteger standbys = new AtomicInteger();
   private final AtomicInteger closed = new AtomicInteger();
 
   @Override
@@ -57,10 +55,15 @@ class ScanStreamContractTest extends FailingPullStreamContract<Entry> {
       }
 
       @Override
+      public void standBy() {
+        standbys.incrementAndGet();
+      }
+
+      @Override
       public void close() {
         closed.incrementAndGet();
       }
-    }, detachedScans);
+    });
   }
 
   /** Returns a scan of ten entries whose reader has left it at the first one. */
@@ -86,18 +89,17 @@ class ScanStreamContractTest extends FailingPullStreamContract<Entry> {
     List<ReadStream<Entry>> scans = List.of(left(context, scan -> scan.handler(null).resume()),
         left(context, scan -> scan.handler(null).exceptionHandler(null).resume().pause()),
         left(context, scan -> scan.handler(null).exceptionHandler(null)).pause());
-    timers.forEach(Runnable::run);
     assertThat(scans).map(ScanStreamContractTest::countRest).containsOnly(9L);
     assertThat(closed).hasValue(0);
   }
 
   @Test
-  void onlyTheLatestDetachedScansKeepTheirSnapshots() {
-    Context context = TestSource.context(vertx);
-    List<ReadStream<Entry>> scans = IntStream.range(0, DetachedScans.MAX_SCANS + 2)
-        .mapToObj(i -> left(context, scan -> scan.handler(null).exceptionHandler(null).resume())).toList();
-    assertThat(closed).hasValue(2);
-    assertThat(countRest(scans.get(2))).isEqualTo(9);
+  void aScanWithoutHandlersWaitsOnStandby() {
+    ReadStream<Entry> scan = left(TestSource.context(vertx), each -> each.handler(null).exceptionHandler(null));
+
+    assertThat(standbys).hasPositiveValue();
+    assertThat(countRest(scan)).isEqualTo(9);
+    assertThat(closed).hasValue(0);
   }
 
   @Override
