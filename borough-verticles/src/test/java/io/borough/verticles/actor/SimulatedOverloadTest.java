@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Overload on virtual time, in which a call that blocks holds up every thread, as on a machine with one core. */
@@ -82,6 +83,20 @@ class SimulatedOverloadTest extends OverloadContract {
   @ValueSource(strings = {"actor/%d", "handled/%d"})
   void moreLongCallsThanAreBegunAtOnceAreAllAnswered(String partitions) {
     assertThatAllAreAnswered(2_500, number -> send(partitions.formatted(number), "long"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9, 500", "3, 1500"})
+  void callersWhoseRequestsAllEndJustInTimeAreNotRefused(int callers, long turnMs) {
+    scenario.await(borough.deployActor("slow", () -> new PartitionActor() {
+      @Override
+      public Future<Payload> turn(Turn turn) {
+        return vertx().timer(turnMs).mapEmpty();
+      }
+    }, new ActorOptions()));
+
+    assertThatAllAreAnswered(callers,
+        number -> send("slow", "").compose(first -> send("slow", "")).compose(second -> send("slow", "")));
   }
 
   @Test

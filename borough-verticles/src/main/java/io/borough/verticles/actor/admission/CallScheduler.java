@@ -17,10 +17,14 @@ import java.util.concurrent.TimeUnit;
  * they can still be refused. The scheduler measures that line and the calls, and asks {@link Lateness} about each
  * request. Several schedulers on one thread share it evenly, because each has a round of its own.
  *
+ * <p>The margins of {@link Lateness} also refuse requests that would end just in time. So they apply only during an
+ * overload, which begins with a request that its wait alone makes late, and lasts while requests are refused.
+ *
  * <p>Thread: the context. Bound: each waiter has a request that counts in the {@link RequestLimit}.
  */
 public final class CallScheduler {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(5); // after the last refusal
 
   private final Context context;
   private final Ticker ticker;
@@ -32,6 +36,7 @@ public final class CallScheduler {
   private Waiter next; // which has just left the line; null for none
   private int begunByNext;
   private long entries; // into the application's code
+  private long overloadEndNanos;
   private boolean moving; // a task is posted that moves the line
   private boolean awaitsRound;
   private boolean awaitsLook;
@@ -57,6 +62,7 @@ public final class CallScheduler {
     this.budget = new ThreadBudget(maxOpen);
     this.calls = new RecentMean(ticker.nanos());
     this.preparedCalls = new RecentMean(ticker.nanos());
+    this.overloadEndNanos = ticker.nanos();
   }
 
   /** Returns how long a waiter that joins the line now will wait; 0 when that is not known. */
@@ -67,6 +73,7 @@ public final class CallScheduler {
   /** Returns why a request that has just arrived, and is expected to wait for a time, is refused; or null. */
   public BoroughException refusalOfArrival(long waitNanos, long remainingNanos) {
     return Lateness.refusesArrival(waitNanos, calls.nanos(), remainingNanos)
+        && extendOverload(Lateness.wouldExpire(waitNanos, remainingNanos))
         ? Lateness.wouldWait(waitNanos, remainingNanos) : null;
   }
 
@@ -86,7 +93,18 @@ public final class CallScheduler {
     }
     long waitedNanos = ticker.nanos() - arrivedNanos;
     return Lateness.refusesBegin(neededNanos, waitedNanos, remainingNanos)
+        && extendOverload(Lateness.isExpiring(waitedNanos, remainingNanos))
         ? Lateness.hasWaited(waitedNanos, remainingNanos) : null;
+  }
+
+  /** Extends an overload that lasts or begins now, and returns whether there is one. */
+  private boolean extendOverload(boolean begins) {
+    long nowNanos = ticker.nanos();
+    boolean overloaded = begins || nowNanos - overloadEndNanos < 0;
+    if (overloaded) {
+      overloadEndNanos = nowNanos + OVERLOAD_NANOS;
+    }
+    return overloaded;
   }
 
   /** Returns whether a waiter may begin a call now. */

@@ -16,6 +16,16 @@ public final class Lateness {
 
   private Lateness() {}
 
+  /** Returns whether a request shows an overload, because its deadline would pass before its call begins. */
+  static boolean wouldExpire(long wait, long remaining) {
+    return wait > remaining;
+  }
+
+  /** Returns whether a request shows an overload, because it has waited for nineteen twentieths of its time. */
+  static boolean isExpiring(long waited, long remaining) {
+    return remaining < waited / 19;
+  }
+
   /**
    * Returns whether a request is refused when it arrives. A fifth of its time is left for the error of the estimates.
    *
