@@ -62,15 +62,15 @@ final class ActorLoads {
    */
   <T> Future<T> run(TurnRequest request, Function<Load, Future<T>> attempt) {
     Deadline until = Deadline.after(ticker, Math.min(MAX_WAIT_MS, request.longestMs() / 2));
-    return run(memory.newLoad(expectedBytes), !request.message().callStack().isEmpty(), until, attempt);
+    return run(memory.newLoad(expectedBytes), request.message().callStack().size(), until, attempt);
   }
 
-  private <T> Future<T> run(Load load, boolean nested, Deadline until, Function<Load, Future<T>> attempt) {
+  private <T> Future<T> run(Load load, int depth, Deadline until, Function<Load, Future<T>> attempt) {
     if (stopped) {
       return Future.failedFuture(TakenRequests.undeployed());
     }
     open.add(load);
-    return reserve(load, nested, until).compose(reserved -> attempt.apply(load).andThen(done -> learnFrom(load)))
+    return reserve(load, depth, until).compose(reserved -> attempt.apply(load).andThen(done -> learnFrom(load)))
         .transform(done -> {
           open.remove(load);
           load.close();
@@ -78,14 +78,14 @@ final class ActorLoads {
             return done.succeeded() ? Future.succeededFuture(done.result()) : Future.failedFuture(done.cause());
           }
           Load larger = memory.newLoad(Math.max(load.foundBytes(), expectedBytes));
-          return larger.expectedBytes() > load.expectedBytes() ? run(larger, nested, until, attempt)
+          return larger.expectedBytes() > load.expectedBytes() ? run(larger, depth, until, attempt)
               : Future.failedFuture(new NoMemory());
         });
   }
 
-  private Future<Void> reserve(Load load, boolean nested, Deadline until) {
+  private Future<Void> reserve(Load load, int depth, Deadline until) {
     Promise<Void> reserved = Contexts.promise(context);
-    if (load.reserveOrQueue(nested, () -> CallerContext.runLater(context, reserved::tryComplete))) {
+    if (load.reserveOrQueue(depth, () -> CallerContext.runLater(context, reserved::tryComplete))) {
       return Future.succeededFuture();
     }
     deadlines.add(context.owner(), reserved, Math.max(1, until.remainingMs()));

@@ -9,15 +9,17 @@ import io.borough.impl.memory.MemoryPlan;
 import io.borough.impl.probe.Probes;
 import io.borough.verticles.metrics.MetricRegistrar;
 import io.borough.verticles.metrics.MetricSource;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Bounds the state of the actors that a node cannot evict, because they have requests or open streams.
  *
  * <p>An activation reserves the bytes that it is expected to load, and waits while they exceed the limit. One that
  * loads more than was expected is stopped at twice the limit. An activation for which another turn waits goes first and
- * may exceed the limit by half, because that turn's actor may be what fills it.
+ * may exceed the limit by half, because that turn's actor may be what fills it. Each further turn in a chain of calls
+ * adds half as much again, so that the last actor of the chain finds room.
  *
  * <p>Actors with streams have a limit of their own, because they may stay for hours. So have the stored payloads of
  * timers and of the results of tasks, which would otherwise take the memory that their own actors wait for.
@@ -29,8 +31,9 @@ public final class ActiveMemory implements MetricSource {
   private final long maxStreamingBytes;
   private final long maxPayloadBytes;
   private final long countedBytes;
-  private final Set<Load> waiting = new LinkedHashSet<>();
-  private final Set<Load> awaitedByTurns = new LinkedHashSet<>();
+  private final NavigableSet<Load> waiting = new TreeSet<>(
+      Comparator.<Load>comparingInt(load -> -load.depth).thenComparingLong(load -> load.number));
+  private long queuedLoads; // so far
   private long bytes; // of actors with requests, and of loads
   private long streamingBytes;
   private long payloadBytes;
@@ -38,6 +41,8 @@ public final class ActiveMemory implements MetricSource {
   /** One attempt to load an actor, with the bytes that are reserved for it. */
   public final class Load {
     private final long expectedBytes;
+    private int depth;
+    private long number; // in the order of queueing; 0 unless the load was queued
     private Runnable granted;
     private long reservedBytes;
     private volatile long foundBytes;
@@ -50,27 +55,29 @@ public final class ActiveMemory implements MetricSource {
     /**
      * Reserves the expected bytes and returns true, or queues the load and returns false.
      *
-     * @param nested whether another turn waits for the actor
+     * @param callDepth how many turns wait for the actor, each for the next
      * @param whenReserved called with a lock held when a queued load has its bytes
      */
-    public boolean reserveOrQueue(boolean nested, Runnable whenReserved) {
+    public boolean reserveOrQueue(int callDepth, Runnable whenReserved) {
       if (expectedBytes == 0) {
         return true;
       }
       synchronized (ActiveMemory.this) {
-        if (awaitedByTurns.isEmpty() && (nested || waiting.isEmpty()) && tryReserve(nested)) {
+        depth = callDepth;
+        if ((waiting.isEmpty() || waiting.first().depth < depth) && tryReserve()) {
           return true;
         }
         granted = whenReserved;
-        (nested ? awaitedByTurns : waiting).add(this);
+        number = ++queuedLoads;
+        waiting.add(this);
         return false;
       }
     }
 
     /** An actor that is larger than the limit fits when the others leave half of it. */
-    private boolean tryReserve(boolean nested) {
-      long limit = nested ? maxBytes + maxBytes / 2 : maxBytes;
-      if (bytes + Math.min(expectedBytes, maxBytes / 2) > limit) {
+    private boolean tryReserve() {
+      long limit = 2 * maxBytes - (maxBytes >> depth);
+      if (bytes + Math.min(expectedBytes, maxBytes >> Math.max(1, depth)) > limit) {
         return false;
       }
       bytes += expectedBytes;
@@ -117,7 +124,6 @@ public final class ActiveMemory implements MetricSource {
       if (expectedBytes > 0) {
         synchronized (ActiveMemory.this) {
           waiting.remove(this);
-          awaitedByTurns.remove(this);
           count(-take(), 0);
         }
       }
@@ -151,22 +157,9 @@ public final class ActiveMemory implements MetricSource {
     bytes += more;
     streamingBytes += moreStreaming;
     assert bytes >= 0 && streamingBytes >= 0 || broken("the actors free more bytes than they have counted");
-    if (more <= 0 && grant(awaitedByTurns, true)) {
-      grant(waiting, false);
+    while (more <= 0 && !waiting.isEmpty() && waiting.first().tryReserve()) {
+      waiting.pollFirst().granted.run();
     }
-  }
-
-  /** Reserves for the loads at the head of a queue, and returns whether none is left. */
-  private boolean grant(Set<Load> queue, boolean nested) {
-    while (!queue.isEmpty()) {
-      Load next = queue.iterator().next();
-      if (!next.tryReserve(nested)) {
-        return false;
-      }
-      queue.remove(next);
-      next.granted.run();
-    }
-    return true;
   }
 
   /** Counts more bytes of a load, or returns false. A load goes on in any case while the others are in the limit. */
@@ -206,7 +199,7 @@ public final class ActiveMemory implements MetricSource {
   }
 
   private synchronized long waitingLoads() {
-    return waiting.size() + awaitedByTurns.size();
+    return waiting.size();
   }
 
   @Override
