@@ -67,6 +67,18 @@ class SubscribersTest {
   }
 
   @Test
+  void aBoundAboveTheShareOfTheHeapHolds() {
+    Subscribers<Buffer> room = new Subscribers<>(1_000_000, new UnreadItems(250_000));
+    room.add().pause().exceptionHandler(cause -> { }).handler(item -> { });
+
+    for (int i = 0; i < 9; i++) {
+      room.publish(Buffer.buffer(new byte[100_000]));
+    }
+
+    assertThat(room.count()).isEqualTo(1);
+  }
+
+  @Test
   void aReaderGetsAsMuchAsItAsksForAndThenTheEnd() {
     ReadStream<Buffer> reader = reader().pause();
     subscribers.publish(Buffer.buffer("a"));

@@ -53,12 +53,12 @@ public final class UnreadItems {
     return share;
   }
 
-  /** Returns how many bytes may wait for a reader now. */
+  /** Returns how many bytes may wait for a reader now. A reader's own bound may exceed the common one. */
   public int allowedBytes(int usualBytes) {
     if (bytes.get() > maxBytes) {
       freeCollected();
     }
-    return bytes.get() > maxBytes ? Math.min(usualBytes, SCARCE_BYTES) : usualBytes;
+    return bytes.get() > Math.max(maxBytes, usualBytes) ? Math.min(usualBytes, SCARCE_BYTES) : usualBytes;
   }
 
   private void freeCollected() {
