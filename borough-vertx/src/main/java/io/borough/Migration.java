@@ -179,7 +179,11 @@ public final class Migration {
         }
       }
       List<Entry> passed = rows.entries();
-      progress.put(part, rows.more() ? TableRange.cursorOf(passed.get(passed.size() - 1).key()) : ENDED);
+      if (!rows.more()) {
+        progress.put(part, ENDED);
+      } else if (!passed.isEmpty()) {
+        progress.put(part, TableRange.cursorOf(passed.get(passed.size() - 1).key()));
+      }
       hasLeftRows |= rows.more();
       rows.onPassed().run();
       return !rows.more();

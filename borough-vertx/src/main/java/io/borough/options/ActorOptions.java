@@ -267,7 +267,7 @@ public final class ActorOptions extends DeploymentOptions {
 
   /**
    * Sets whether a step of a migration that leaves rows is rehearsed, and fails if the migration's result depends on
-   * the number of steps. A message or task that each step repeats then begins once.
+   * the number of steps. A message or task that the last step supersedes, such as a running total, then begins once.
    *
    * @param rehearse true only if {@code migrateState} has <b>no effect outside of its turn</b>, because a rehearsal is
    *     told too early that a table has ended

@@ -311,6 +311,18 @@ class MigrationStepsTest {
   }
 
   @Test
+  void aMessageThatOnlyUnfinishedStepsRepeatIsNotLost() {
+    fill(2_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
+      if (!done) {
+        step.turn().sendAfter(Duration.ofDays(1), name, Payload.of("under way"));
+      }
+    }));
+    call();
+
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(1L);
+  }
+
+  @Test
   void randomKeysAreAcceptedAndHideNoFault() {
     Code copy = (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.drafts.put(UUID.randomUUID().toString(), euros);

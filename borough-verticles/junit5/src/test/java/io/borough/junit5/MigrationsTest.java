@@ -261,11 +261,24 @@ class MigrationsTest {
   void theStrictModeFindsAMessageThatProductionWouldSendInEachStep() {
     String name = "hall/repeating";
     Hall.MIGRATIONS.put(name, step -> step.forEachRow(table(step, "seats"), (seat, old) -> { })
-        .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(300), "plain/told", Payload.of("migrated"))));
+        .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(300), "plain/told", Payload.of("ended " + done))));
     Hall.fill(borough, name, 2);
 
     assertFails(send(name, "a"), ErrorCode.ACTIVATION_FAILED, "each step would repeat the messages to plain/told");
     repair(name);
+  }
+
+  @Test
+  void theStrictModeAcceptsAConstantMessageAfterEachStep() {
+    String name = "hall/constant";
+    Hall.MIGRATIONS.put(name, step -> step.from() > 0 ? Future.succeededFuture(true)
+        : step.forEachRow(table(step, "seats"), (seat, old) -> { })
+            .onSuccess(done -> step.turn().sendAfter(Duration.ofDays(300), "plain/once", Payload.of("migrated"))));
+    Hall.fill(borough, name, 3);
+
+    send(name, "a").await();
+
+    assertThat(borough.admin().pending("plain/once").await().rows()).map(row -> row.count()).containsExactly(1L);
   }
 
   @Test

@@ -20,8 +20,8 @@ import io.borough.verticles.actor.data.TurnData;
 import io.borough.verticles.actor.deadlock.DeadlockDetector;
 import io.borough.verticles.actor.memory.ActiveMemory.Load;
 import io.borough.verticles.actor.version.MigrationCheck;
-import io.borough.verticles.actor.version.StepOpening;
 import io.borough.verticles.actor.version.StepRehearsal;
+import io.borough.verticles.actor.version.StepRepeats;
 import io.borough.verticles.actor.version.StepRows;
 import io.borough.verticles.actor.version.VersionTroubles;
 import io.vertx.core.AsyncResult;
@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 /**
  * One step of a migration, which runs in the place of a request. Its write has the actor's writes and the partition's
  * next {@link StoredVersion}, and ends the pipeline. The next step reads that entry again, so each takes effect once. A
- * step that leaves rows passes a {@link StepOpening} first, or on request a {@link StepRehearsal}.
+ * step that leaves rows passes {@link StepRepeats} first, or on request a {@link StepRehearsal}.
  *
  * <p>Each run has an actor of its own, which no other call reaches. Thread: the runner's context.
  */
@@ -132,7 +132,7 @@ final class MigrationTurn implements StepRehearsal.Actors {
     } else if (shared.options().isRehearseMigrations()) {
       return new StepRehearsal(this, step, rows, begun, progress).check();
     }
-    return new StepOpening(this, step, rows, progress).repeated().compose(repeated -> !rows.isStrict()
+    return new StepRepeats(this, step, rows, begun, progress).find().compose(repeated -> !rows.isStrict()
         ? Future.succeededFuture(repeated)
         : new StepRehearsal(this, step, rows, begun, progress).checkOmitting(repeated).map(repeated));
   }

@@ -11,7 +11,7 @@ public interface TableWalks {
    * The rows of one step.
    *
    * @param entries with expiries in the turn's time
-   * @param more whether further rows follow; then there is at least one entry
+   * @param more whether further rows follow; then there is at least one entry, unless the run is discarded
    * @param onPassed to be run when the action has had all entries
    */
   record Rows(List<Entry> entries, boolean more, Runnable onPassed) {}

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,13 +46,15 @@ public final class StepRows implements TurnOrigin {
   private boolean beginsOpenWalk; // whether no former step has had rows of that walk
   private boolean writesBeforeResuming; // before a walk that a former step has begun
   private int writesAfterActions; // how many puts, deletions, clears and timers there were after the last action
-  private int outgoingAfterActions; // likewise, how many messages and tasks
+  private List<Mutation> outgoingAfterActions = List.of(); // the messages and tasks at that time
 
   private enum Run {
     STEP,
     /** The next step, until it asks for rows. */
     OPENING,
-    /** A rehearsal of the same step. */
+    /** The same step, whose unfinished walks get no rows. */
+    IDLE,
+    /** A rehearsal of the same step, or of the next one with its real rows. */
     REPEATED,
     /** A rehearsal of the next step, in which each table seems to end. */
     LAST,
@@ -85,6 +89,13 @@ public final class StepRows implements TurnOrigin {
   /** Returns the rows of a run that is broken off at its first walk. */
   StepRows none() {
     return new StepRows(Run.OPENING, size, List.of(), Map.of());
+  }
+
+  /** Returns the rows of this run, without those of the walks that it has not finished. */
+  StepRows idle() {
+    Map<Buffer, List<KeyRange>> withheld = new LinkedHashMap<>();
+    unfinished.forEach(each -> withheld.put(each.table, List.of()));
+    return new StepRows(Run.IDLE, size, List.of(), withheld);
   }
 
   StepRows repeated() {
@@ -126,6 +137,10 @@ public final class StepRows implements TurnOrigin {
 
   public boolean isStrict() {
     return strict;
+  }
+
+  boolean endsAtWalk() {
+    return run == Run.OPENING;
   }
 
   private boolean seemsToEnd() {
@@ -179,11 +194,13 @@ public final class StepRows implements TurnOrigin {
 
   private Future<Rows> walk(TurnData turn, Buffer table, Buffer after) {
     List<Mutation> before = outgoingOf(turn);
-    if (run == Run.OPENING) {
+    if (endsAtWalk()) {
       opening = opening == null ? before : opening;
       Throwable end = ErrorCode.UNAVAILABLE.failure("this step of the migration ends, and is run again");
       outcome.tryFail(end);
       return Future.failedFuture(end);
+    } else if (run == Run.IDLE && given.containsKey(table)) {
+      return Future.succeededFuture(new Rows(List.of(), true, () -> { }));
     }
     List<KeyRange> ranges = given.getOrDefault(table, List.of(KeyRange.prefix(table).gt(after)));
     return read(turn, table, ranges, replays(table) ? 2 * StepSizes.MAX_ROWS : limit).map(rows -> {
@@ -206,13 +223,19 @@ public final class StepRows implements TurnOrigin {
 
   private void countAfterActions(TurnData turn) {
     if (run == Run.STEP && hasMore()) {
-      outgoingAfterActions = outgoingOf(turn).size();
+      outgoingAfterActions = outgoingOf(turn);
       turn.collectWrites(writes -> writesAfterActions = writes.size());
     }
   }
 
   List<Mutation> opening() {
     return opening;
+  }
+
+  /** Returns the messages and tasks whose subjects the step has only after the actions of its unfinished walk. */
+  List<Mutation> closing(TurnData turn) {
+    Set<String> earlier = outgoingAfterActions.stream().map(StepEffects::subjectOf).collect(Collectors.toSet());
+    return outgoingOf(turn).stream().filter(write -> !earlier.contains(StepEffects.subjectOf(write))).toList();
   }
 
   boolean beginsOpenWalk() {
@@ -228,7 +251,7 @@ public final class StepRows implements TurnOrigin {
     } else if (!writesAhead(turn.mutations()).isEmpty()) {
       return "changes rows that its forEachRow has not reached";
     }
-    return turn.mutations().size() > writesAfterActions || outgoingOf(turn).size() > outgoingAfterActions
+    return turn.mutations().size() > writesAfterActions || outgoingOf(turn).size() > outgoingAfterActions.size()
         ? "writes or sends after a forEachRow that has completed with false" : null;
   }
 
