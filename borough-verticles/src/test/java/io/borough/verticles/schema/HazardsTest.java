@@ -119,7 +119,7 @@ class HazardsTest {
   }
 
   @Test
-  void aStoredResultIsJudgedAsStateIsWhateverItsNewFieldIsCalled() {
+  void aStoredResultThatLosesAFieldAfterAnUnrelatedOneHasComeIsAGuess() {
     record Quote(String item, long cents) {}
 
     record Both(String item, long cents, String amount) {}
@@ -132,7 +132,7 @@ class HazardsTest {
     assertThat(SchemaComparison.ofActor("p", List.of(Declaring.valueOf(Quote.class), Declaring.valueOf(Both.class)),
         Declaring.valueOf(Amount.class))).extracting(Difference::kind).contains(Difference.Kind.MISREADS_STATE);
     assertThat(harming(Holder.RESULT, "{'cents':5}", Quote.class, Both.class, Amount.class))
-        .containsExactly(Evidence.BYTES);
+        .containsExactly(Evidence.NONE);
     assertThat(harming(Holder.RESULT, "{'cents':5,'amount':'5'}", Quote.class, Both.class, Amount.class)).isEmpty();
     assertThat(harming(Holder.RESULT, "{'cents':5}", Quote.class, Both.class, Confirmed.class)).isEmpty();
   }

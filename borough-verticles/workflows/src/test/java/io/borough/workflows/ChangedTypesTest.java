@@ -157,11 +157,12 @@ class ChangedTypesTest {
   }
 
   @Test
-  void aFieldThatGoesAfterAnUnrelatedOneHasComeNeedsAConfirmation() {
+  void aFieldThatGoesAfterAnUnrelatedOneHasComeIsOnlyReported() {
     Order order = waitThroughTwoReleases();
 
-    assertThatThrownBy(() -> roll(Unrelated.Prices.class, Future::succeededFuture))
-        .hasMessageContainingAll("@JsonIgnoreProperties(\"cents\")", "points", "order/1");
+    roll(Unrelated.Prices.class, Future::succeededFuture);
+    assertThat(String.join("\n", cluster.takeFindings()))
+        .contains("@JsonIgnoreProperties(\"cents\")", "points", "order/1");
 
     roll(Confirmed.Prices.class, Future::succeededFuture);
     assertThat(resultOf(order)).isEqualTo("Confirmed[item=tea, points=0]");

@@ -46,9 +46,9 @@ final class FieldChanges {
   /**
    * A field that is gone, and the new field that may have taken its place.
    *
-   * @param anyName whether every new field of the same object counts as a renaming
+   * @param losesAll whether no field at all is still read
    */
-  record Move(Place lost, Place heir, boolean anyName) {
+  record Move(Place lost, Place heir, boolean losesAll) {
     private JsonPath common() {
       return lost.path.commonWith(heir.path);
     }
@@ -79,14 +79,14 @@ final class FieldChanges {
     }
 
     /** No value has two subtypes. */
-    private boolean isPossible() {
-      return isAlike() ? !from().text().startsWith("<") : isRenaming() && (anyName || keepsType());
+    private boolean isPossible(boolean anyType) {
+      return isAlike() ? !from().text().startsWith("<") : isRenaming() && (anyType || losesAll || keepsType());
     }
 
     /** Returns whether more than the coincidence of a removal and an addition speaks for this move. */
     boolean isEvident() {
       if (isRenaming()) {
-        return isAlike() || anyName;
+        return isAlike() || losesAll;
       }
       return lost.field.equals(heir.field) && from().hasOnlyFields() && to().hasOnlyFields() && keepsType();
     }
@@ -129,9 +129,9 @@ final class FieldChanges {
   /**
    * Returns the likeliest move of each field that an accepted form still reads, and a new one does not.
    *
-   * @param anyName as in a {@link Move}. It also holds when no field at all is still read
+   * @param anyType whether a new field of the same object may be the heir although its name and its type differ
    */
-  static List<Move> moves(Form written, Form accepted, Form read, boolean anyName) {
+  static List<Move> moves(Form written, Form accepted, Form read, boolean anyType) {
     Set<String> kept = placesOf(written, accepted).stream().filter(each -> each.read != null)
         .map(each -> each.path.text()).collect(Collectors.toSet());
     List<Place> fields = placesOf(written, read).stream().filter(each -> each.field != null).toList();
@@ -140,8 +140,8 @@ final class FieldChanges {
     Comparator<Move> likeliest = Comparator.comparing((Move move) -> !move.isEvident())
         .thenComparing(move -> !move.isAlike()).thenComparing(Move::distance).thenComparing(move -> !move.keepsType());
     return fields.stream().filter(each -> each.read == null && kept.contains(each.path.text())).limit(MAX_LOST)
-        .flatMap(lost -> added.stream().map(heir -> new Move(lost, heir, anyName || losesAll)).filter(Move::isPossible)
-            .min(likeliest).stream()).toList();
+        .flatMap(lost -> added.stream().map(heir -> new Move(lost, heir, losesAll))
+            .filter(move -> move.isPossible(anyType)).min(likeliest).stream()).toList();
   }
 
   /** Returns the maps whose keys are still read, but as texts, or as decimals whose equality counts their digits. */

@@ -187,7 +187,6 @@ public final class Hazards {
     return finding.path().isEmpty() ? "" : ", at " + finding.path();
   }
 
-  /** A finished step has the rule of declared state: a field may not go after another has come to its class. */
   private static List<FieldChanges.Move> moves(Holder holder, Change change) {
     return !change.written().isStructured() ? List.of()
         : FieldChanges.moves(change.written(), change.accepted(), change.read(), holder == Holder.RESULT);
