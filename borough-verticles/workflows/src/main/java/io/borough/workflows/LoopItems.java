@@ -42,7 +42,7 @@ final class LoopItems {
    */
   String causeOf(StepRow step, Set<Integer> values, List<StepRow> rounds) {
     Set<Integer> item = itemOfInput(values);
-    String cause = item.isEmpty() ? null : step.givenName() + "#" + Arguments.digestOf(item.toString());
+    String cause = causeOfItem(step, item);
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(item);
     if ((rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause)))
@@ -51,6 +51,15 @@ final class LoopItems {
     }
     long equal = rounds.stream().filter(other -> step.digest.equals(other.digest)).count();
     return step.givenName() + "#" + step.digest + "#" + (equal + 1);
+  }
+
+  private static String causeOfItem(StepRow step, Set<Integer> item) {
+    return item.isEmpty() ? null : step.givenName() + "#" + Arguments.digestOf(item.toString());
+  }
+
+  /** Returns whether an item of the input tells a step from the earlier rounds, and the values have that item. */
+  boolean isKnownByItem(StepRow step, Set<Integer> values) {
+    return step.cause != null && step.cause.equals(causeOfItem(step, itemOfInput(values)));
   }
 
   /** Returns whether the values include one of a signal, or one of just one item of a collection in an outcome. */

@@ -530,7 +530,6 @@ final class Replay<I, R> implements Flow {
       throw halt(FAULTY_CODE, null, "the name of a step has 1 to " + StepRow.MAX_NAME_BYTES
           + " bytes without # and control characters, and is not " + givenName);
     }
-    requireNo(matcher.obstacleTo(row));
     if (arguments != null) {
       Set<Integer> values = arguments.values();
       setValues(row, values);
@@ -538,6 +537,7 @@ final class Replay<I, R> implements Flow {
       row.cause = run.row.level < RunRow.LEVEL_13 ? null : items.causeOf(row, values,
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
+    requireNo(matcher.obstacleTo(row));
     begun.add(newStep(row, call));
     requireAtMost(MAX_STEPS, row.place + 1, "steps. Give each step a batch of items, or use child or continueWith",
         row);

@@ -125,8 +125,8 @@ final class StepMatcher {
     boolean isOutOfOrder = row != placed || met.length() > count;
     if (row.digest != null && !row.digest.equals(wanted.digest)) {
       changed.put(row, arguments);
-      if (hasOtherItems || isOutOfOrder || hasOther(row, row::hasTargetOf) || hasChangedPlaces(row)
-          || items.isOfAnotherItem(row, arguments.values())) {
+      if (hasOtherItems || isOutOfOrder || !keepsItem(row, arguments) && (hasOther(row, row::hasTargetOf)
+          || hasChangedPlaces(row) || items.isOfAnotherItem(row, arguments.values()))) {
         doubtful.add(row);
       }
     } else if (isOutOfOrder && row.kind != Kind.SLEEP && !isKnownByArguments(row)) {
@@ -140,6 +140,15 @@ final class StepMatcher {
     met.set(row.place);
     count++;
     return new Match(row, null);
+  }
+
+  /** Returns whether a changed step is still for its item of the input. Each replay asks this for each round. */
+  private boolean keepsItem(StepRow row, Arguments now) {
+    if (!now.digest().equals(row.digestOfSameItem) && items.isKnownByItem(row, now.values())
+        && !items.isOfAnotherItem(row, now.values()) && !hasChangedPlaces(row)) {
+      row.digestOfSameItem = now.digest();
+    }
+    return now.digest().equals(row.digestOfSameItem);
   }
 
   /** There is one, because each place before that of the step has taken a step of its own name. */
@@ -171,9 +180,16 @@ final class StepMatcher {
 
   /** Returns why a new step must not begin, or null. It may be the very step that a changed one was taken for. */
   WorkflowFailure obstacleTo(StepRow next) {
-    return changed.keySet().stream()
-        .filter(row -> row.hasTargetOf(next) && (row.hasNameOf(next) || row.digest.equals(next.digest))).findFirst()
-        .map(row -> CHANGED_CODE.at(row.name, otherArguments(row) + ADVICE)).orElse(null);
+    boolean hasOwnItem = !changed.isEmpty() && items.isKnownByItem(next, Scalars.parse(next.values));
+    return changed.keySet().stream().filter(row -> row.hasTargetOf(next)).filter(row -> row.digest.equals(next.digest)
+            || row.hasNameOf(next) && (!hasOwnItem || !keepsItem(row, changed.get(row)) || hasLostValueTo(row, next)))
+        .findFirst().map(row -> CHANGED_CODE.at(row.name, otherArguments(row) + ADVICE)).orElse(null);
+  }
+
+  private boolean hasLostValueTo(StepRow row, StepRow next) {
+    Set<Integer> shared = Scalars.parse(row.values);
+    shared.retainAll(Scalars.parse(next.values));
+    return !shared.isEmpty() && !changed.get(row).values().containsAll(shared);
   }
 
   /** Returns why the method must not read a result, or null: a list in it answers a list that had another order. */

@@ -61,6 +61,7 @@ final class StepRow {
   Duration limit; // not stored; after which a task that has not begun yet is to give up
   boolean isUndoBegun; // not stored
   boolean isResultChecked; // not stored
+  String digestOfSameItem; // of other arguments that are for the step's item of the input, or null; not stored
   Arguments arguments; // not stored; spares later replays their encoding
   int outcomeBytes; // not stored
   final DecodedResult decoded = new DecodedResult(); // not stored

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** A process reads the input's map in another order, and the steps of the loop over it do not have the map's keys. */
@@ -88,8 +89,49 @@ class InputOrderTest {
   /** Returns what the ids of the tasks follow from, in a run that begins anew as after a restore. */
   private List<String> causes(List<String> order, long fee) {
     entries.clear();
-    return advance(9, order, (flow, terms) -> terms.days().keySet().forEach(name -> book(flow, "pay", name, fee)))
-        .steps.stream().map(step -> step.cause).toList();
+    return advance(9, order, payEach(fee)).steps.stream().map(step -> step.cause).toList();
+  }
+
+  private static BiConsumer<Flow, Terms> payEach(long fee) {
+    return (flow, terms) -> terms.days().keySet().forEach(name -> book(flow, "pay", name, fee));
+  }
+
+  @Test
+  void aReleaseMayRaiseTheFeeInALoopOverTheInputUnlessTheOrderChangesToo() {
+    for (int begun = 1; begun <= 2; begun++) {
+      entries.clear();
+      advance(begun, FORWARD, payEach(1_500));
+      assertThat(advance(9, BACKWARD, payEach(1_700)).row.state).isEqualTo(BLOCKED);
+
+      Run<Terms, Void> run = advance(9, FORWARD, payEach(1_700));
+
+      assertThat(run.row.state).isEqualTo(SUCCEEDED);
+      assertThat(run.steps).hasSize(2);
+    }
+  }
+
+  @Test
+  void anInnerLoopInAnotherOrderIsNotTakenForARaisedFee() {
+    Function<List<Long>, BiConsumer<Flow, Terms>> nested = fees -> (flow, terms) ->
+        terms.days().keySet().forEach(name -> fees.forEach(fee -> book(flow, "pay", name, fee)));
+    advance(1, FORWARD, nested.apply(List.of(5L, 6L, 7L)));
+
+    Run<Terms, Void> run = advance(9, FORWARD, nested.apply(List.of(7L, 6L, 5L)));
+
+    assertThat(run.row.state).isEqualTo(BLOCKED);
+    assertThat(run.steps).hasSize(1);
+  }
+
+  @Test
+  void aValueThatMovesToTheNextItemIsNotTakenForARaisedFee() {
+    advance(1, FORWARD, payEach(5));
+
+    Run<Terms, Void> run = advance(9, FORWARD, (flow, terms) -> {
+      book(flow, "pay", "ann", 6);
+      book(flow, "pay", "bob", 5);
+    });
+
+    assertThat(run.row.state).isEqualTo(BLOCKED);
   }
 
   @Test
