@@ -15,7 +15,8 @@ import java.util.List;
 // snippet: shop-order
 public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> implements Order {
   static final WorkflowDeclaration<Purchase, Receipt> ORDER =
-      WorkflowDeclaration.of(Purchase.class, Receipt.class, OrderActor::run).deadline(Duration.ofMinutes(15));
+      WorkflowDeclaration.of(Purchase.class, Receipt.class, OrderActor::run).deadline(Duration.ofMinutes(15))
+          .versions(1, 2);
 
   public OrderActor() {
     super(ORDER);
@@ -24,6 +25,9 @@ public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> imp
   static Receipt run(Flow flow, Purchase order) {
     flow.call("reserve", Stock.class, "stock/" + order.product(), stock -> stock.reserve(order.count()))
         .undo(stock -> stock.add(order.count())).await();
+    if (flow.version() == 1) { // an order that an earlier release has started
+      return payWithoutReference(flow, order);
+    }
     String reference = flow.id();
     return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents(), reference))
         .giveUpAfter(Duration.ofMinutes(10)).undo(bank -> bank.cancel(reference)).await();
@@ -36,6 +40,12 @@ public final class OrderActor extends WorkflowActor<Order.Purchase, Receipt> imp
   /** Creates an actor that keeps an ended order for another time than a week. */
   public OrderActor(Duration keepFor) {
     super(ORDER.keepFor(keepFor));
+  }
+
+  /** Only its receipt finds such a charge, so the step cannot give up. */
+  private static Receipt payWithoutReference(Flow flow, Purchase order) {
+    return flow.task("pay", Payments.class, bank -> bank.charge(order.card(), order.cents()))
+        .undo((bank, receipt) -> bank.refund(receipt)).await();
   }
 
   @Override
