@@ -35,7 +35,8 @@ final class LoopItems {
   /**
    * Returns the {@link StepRow#cause} of a new step. After a restore a loop may have other items, or another order, so
    * the ids of its steps follow from their items. A step that got another id because a fee or a token has changed would
-   * have its effect twice. So all arguments count only where no item of the input tells the rounds apart.
+   * have its effect twice. So all arguments count only where neither an item of the input nor a signal tells the
+   * rounds apart.
    *
    * @param values the {@link Scalars} of the step's arguments
    * @param rounds the earlier steps of the same name
@@ -49,12 +50,33 @@ final class LoopItems {
         && !isOfAnOutcomesItem(others)) {
       return cause;
     }
+    String ofSignal = causeOfSignal(step, values, item);
+    if (ofSignal != null && rounds.stream().noneMatch(other -> ofSignal.equals(other.cause))) {
+      return ofSignal;
+    }
     long equal = rounds.stream().filter(other -> step.digest.equals(other.digest)).count();
     return step.givenName() + "#" + step.digest + "#" + (equal + 1);
   }
 
   private static String causeOfItem(StepRow step, Set<Integer> item) {
     return item.isEmpty() ? null : step.givenName() + "#" + Arguments.digestOf(item.toString());
+  }
+
+  /**
+   * Returns null unless the step has every value of the newest signal. With only some of them, such as an amount, it
+   * may have derived its receiver from the others.
+   */
+  private String causeOfSignal(StepRow step, Set<Integer> values, Set<Integer> itemOfInput) {
+    Set<Integer> signal = signals().reduce((older, newer) -> newer).map(Scalars::in).orElse(Set.of());
+    Set<Integer> others = new HashSet<>(values);
+    others.removeAll(signal);
+    others.removeAll(itemOfInput);
+    if (signal.isEmpty() || !values.containsAll(signal) || isOfAnOutcomesItem(others)) {
+      return null;
+    }
+    Set<Integer> identifying = new LinkedHashSet<>(values);
+    identifying.removeAll(others);
+    return causeOfItem(step, identifying) + "#signal";
   }
 
   /** Returns whether an item of the input tells a step from the earlier rounds, and the values have that item. */
