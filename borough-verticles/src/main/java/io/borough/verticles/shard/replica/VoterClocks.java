@@ -172,8 +172,9 @@ public final class VoterClocks {
     @Override
     public Long medianMs() {
       Collection<String> voters = replica.peers();
-      if (clocks.confirmOwnClock(voters, replica.self())) {
-        return clocks.node.wallMs(); // which has no error of measurement
+      long wallMs = clocks.node.wallMs(); // only once, because the clock may step before a second reading
+      if (clocks.confirmOwnClock(wallMs, voters, replica.self())) {
+        return wallMs; // which has no error of measurement
       }
       return medianOf(clocks.known(voters, replica.self()), voters.size());
     }
@@ -190,8 +191,8 @@ public final class VoterClocks {
   }
 
   /** Returns whether a majority's clocks equal this node's, as exactly as they were measured. */
-  private boolean confirmOwnClock(Collection<String> voters, String self) {
-    long ownMs = node.wallMs() - node.nanos() / MS;
+  private boolean confirmOwnClock(long wallMs, Collection<String> voters, String self) {
+    long ownMs = wallMs - node.nanos() / MS;
     int confirming = 0;
     for (String voter : voters) {
       Bounds measured = bounds.get(voter);

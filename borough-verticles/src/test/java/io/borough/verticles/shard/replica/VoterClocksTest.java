@@ -11,6 +11,7 @@ import io.borough.verticles.raft.ManualLoop;
 import io.borough.verticles.raft.ManualMessenger;
 import io.borough.verticles.raft.group.FakeReplica;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,32 @@ class VoterClocksTest {
       assertThat(clocks.roundTripNanos(replica.peers())).isZero();
     }
     assertThat(bus.calls(ConfirmTerms.class)).hasSize(4);
+  }
+
+  @Test
+  void anOwnClockThatStepsBetweenTwoReadingsIsOutvoted() {
+    ManualLoop loop = new ManualLoop();
+    ManualMessenger bus = new ManualMessenger(loop);
+    AtomicInteger readingsUntilStep = new AtomicInteger();
+    VoterClocks clocks = new VoterClocks(bus, BusId::new, new NodeClock() {
+      @Override
+      public long wallMs() {
+        return readingsUntilStep.getAndDecrement() > 0 ? NOON : 2 * NOON;
+      }
+
+      @Override
+      public long nanos() {
+        return 0;
+      }
+    });
+    Replica replica = new FakeReplica(loop, "abc").replica();
+    clocks.poll(List.of(replica));
+    bus.calls(ConfirmTerms.class).forEach(call -> call.reply(new TermsConfirmed(List.of(), NOON)));
+
+    for (int readings = 0; readings < 3; readings++) {
+      readingsUntilStep.set(readings);
+      assertThat(new VoterClocks.OfReplica(clocks, replica).medianMs()).isEqualTo(NOON);
+    }
   }
 
   @Test
