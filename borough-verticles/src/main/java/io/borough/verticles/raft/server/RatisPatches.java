@@ -7,7 +7,6 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import org.apache.ratis.server.RaftServer;
@@ -61,10 +60,6 @@ final class RatisPatches {
     ExitUtils.setTerminateOnUncaughtException(false);
     Thread.setDefaultUncaughtExceptionHandler(before);
     CHATTER.setLevel(Level.WARNING);
-    if (ForkJoinPool.commonPool().getParallelism() < 2) {
-      LOG.warn("the JVM's common pool has one thread, so that every asynchronous step of Raft starts a new one:"
-          + " start the JVM with -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 or more");
-    }
   }
 
   private RatisPatches() {}
