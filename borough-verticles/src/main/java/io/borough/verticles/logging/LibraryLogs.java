@@ -92,11 +92,21 @@ public enum LibraryLogs {
       }
       if (backend.isPresent()) {
         setLevels(backend.get(), defaults);
+        if (this == RATIS) {
+          quietOlderTerms(backend.get());
+        }
       } else {
         advise(LoggerFactory.getILoggerFactory().getClass().getName() + " is not known");
       }
     } catch (ReflectiveOperationException | IOException | RuntimeException | LinkageError e) { // another version
       advise(e.toString());
+    }
+  }
+
+  private static void quietOlderTerms(LogBackend backend) throws ReflectiveOperationException {
+    Logger logger = LoggerFactory.getLogger(DivisionLogger.NAME);
+    if (!(logger instanceof DivisionLogger)) {
+      backend.replace(LoggerFactory.getILoggerFactory(), new DivisionLogger(logger));
     }
   }
 

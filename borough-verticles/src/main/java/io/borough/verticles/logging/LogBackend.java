@@ -2,6 +2,7 @@ package io.borough.verticles.logging;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import org.slf4j.ILoggerFactory;
+import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
@@ -23,6 +25,9 @@ interface LogBackend {
 
   /** Sets the level of a logger, which those below it inherit. The level is INFO, WARN or ERROR. */
   void setLevel(String logger, Level level) throws ReflectiveOperationException;
+
+  /** Makes a factory return this logger for its name from now on, if the backend has no filters of its own. */
+  default void replace(ILoggerFactory factory, Logger logger) throws ReflectiveOperationException {}
 
   /** Returns the backend of a factory; empty for one that is not known here. */
   static Optional<LogBackend> of(ILoggerFactory factory) {
@@ -54,6 +59,15 @@ interface LogBackend {
     @Override
     public void setLevel(String logger, Level level) {
       System.setProperty(KEY + logger, level.name());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public void replace(ILoggerFactory factory, Logger logger) throws ReflectiveOperationException {
+      Field loggers = factory.getClass().getDeclaredField("loggerMap");
+      if (loggers.trySetAccessible()) {
+        ((Map<String, Logger>) loggers.get(factory)).put(logger.getName(), logger);
+      }
     }
   }
 

@@ -80,6 +80,7 @@ class LibraryLogsTest {
     assertThat(log.get("start")).contains("founds cluster").doesNotContain("cannot set the levels");
     assertThat(log.get("restarts")).doesNotContain("\tat ", "ERROR", "SEVERE");
     assertQuiet(log, RATIS, GRPC);
+    assertThat(String.join("", log.values())).contains("Lost leadership").doesNotContain("Failed to recognize");
     assertThat(log.get("probe")).contains("gRPC has failed").doesNotContain("a stream was closed");
     assertThat(log.get("probe")).as("a Hazelcast is the application's").contains("info of " + HAZELCAST);
   }
@@ -201,6 +202,7 @@ class LibraryLogsTest {
     List<String> path = new ArrayList<>(List.of(copyApplication().toString(), settings().toString()));
     Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> !entry.contains("test-classes") && !entry.endsWith("-tests.jar"))
+        .filter(entry -> !Path.of(entry).endsWith("dist/conf"))
         .filter(entry -> backend == Backend.SIMPLE || !entry.contains("slf4j-simple"))
         .forEach(path::add);
     for (String jar : backend.jars) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,6 +130,8 @@ final class LoggingApplication {
       logger.warn("warning of {}", name);
       logger.error("error of {}", name);
     }
+    RaftServer.Division.LOG.warn(DivisionLogger.OLDER_TERM, "a", "b", "APPEND_ENTRIES", 1, 2);
+    RaftServer.Division.LOG.warn("{}: Lost leadership on term: {}. Election timeout: {}ms", "a", 1, 1_500);
     java.util.logging.Logger grpc =
         java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler");
     grpc.warning("a stream was closed");
