@@ -46,6 +46,7 @@ final class ClusterJoin {
   private final LifeCheck life;
   private boolean founding; // or about to found
   private boolean busy; // a step is under way
+  private boolean saving;
   private boolean systemGroupOpen;
   private boolean confirmed; // the coordinator has seen this node's row since this start
   private boolean closed;
@@ -83,6 +84,14 @@ final class ClusterJoin {
     return waitingFor;
   }
 
+  /**
+   * Returns whether the node's record is being saved. The record may then name a cluster that this node's frames do not
+   * name yet, so that the other nodes would refuse its requests.
+   */
+  boolean isSaving() {
+    return saving;
+  }
+
   /** Begins no further step, and fails {@code ready} if it is not complete. */
   void close(BoroughException reason) {
     closed = true;
@@ -107,7 +116,7 @@ final class ClusterJoin {
         refuseForeignNodes(record);
       }
     }
-    if (refusal == null && !closed) {
+    if (refusal == null && !closed && !saving) {
       checkLife(record);
     }
     if (refusal == null && isRowUpToDate()) {
@@ -271,11 +280,13 @@ final class ClusterJoin {
 
   /** Saves the record before announcing it: a founder that forgot its cluster in a crash would found another one. */
   private Future<Void> save(NodeRecord record) {
+    saving = true;
     return context.<Void>executeBlocking(() -> {
       node.folder().save(record);
       return null;
     }).recover(failure -> Future.failedFuture(ErrorCode.DATA_DIR_UNUSABLE.failure("dataDir: " + failure.getMessage(),
-        failure))).onSuccess(saved -> node.liveNodes().setSelf(node.announcement()));
+        failure))).onComplete(ended -> saving = false)
+        .onSuccess(saved -> node.liveNodes().setSelf(node.announcement()));
   }
 
   private Future<?> join(NodeAnnouncement member) {

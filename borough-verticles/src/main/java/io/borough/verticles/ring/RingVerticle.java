@@ -218,7 +218,9 @@ public final class RingVerticle extends VerticleBase {
         compareFoundingOptions();
       }
       replicator.save();
-      replicator.pull();
+      if (!clusterJoin.isSaving()) {
+        replicator.pull();
+      }
       splits.observe();
       coordinate();
     }
