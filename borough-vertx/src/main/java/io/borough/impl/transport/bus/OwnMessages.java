@@ -92,6 +92,7 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
 
   /** Ends a consumer. To be called once. */
   public Future<Void> unregister(MessageConsumer<Object> consumer) {
+    MessageInternals.onDiscard(consumer, late -> { }); // or Vert.x warns of each message that is on its way
     Future<Void> ended = consumer.unregister();
     consumed.computeIfPresent(consumer.address(),
         (name, old) -> old.consumers == 1 ? null : new Consumed(old.arrival, old.consumers - 1));

@@ -249,7 +249,9 @@ public final class SocketCarrier implements Carrier {
 
   @Override
   public boolean disconnect(BusId peer) {
-    receiver.refused(peer.text(), "the peer does not read its replies");
+    if (peers.isConnected(peer)) { // otherwise its frames wait for a connection, and not for a reader
+      receiver.refused(peer.text(), "the peer does not read its replies");
+    }
     peers.giveUp(peer);
     return true;
   }

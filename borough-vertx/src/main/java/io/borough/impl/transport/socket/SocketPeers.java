@@ -51,6 +51,7 @@ final class SocketPeers {
   private final Set<SocketConnection> strangers = new LinkedHashSet<>(); // connections without a hello yet
   private final Set<String> ownAddresses = new HashSet<>();
   private final Set<String> failed = new HashSet<>(); // the addresses at which one of the first attempts has failed
+  private final Map<String, Deadline> ending = new HashMap<>(); // addresses of nodes that have just lost a connection
   private Set<String> known = Set.of(); // addresses to connect to
   private volatile Set<String> instances;
   private boolean lookedUp;
@@ -127,6 +128,12 @@ final class SocketPeers {
   /** Returns the connections with nodes that have said who they are. */
   List<SocketConnection> connections() {
     return peers.values().stream().flatMap(peer -> peer.connections().stream()).toList();
+  }
+
+  /** Returns whether there is any connection with a peer. */
+  boolean isConnected(BusId busId) {
+    SocketPeer peer = peers.get(busId);
+    return peer != null && !peer.hasNone();
   }
 
   void publish(byte[] announcement) {
@@ -229,10 +236,11 @@ final class SocketPeers {
     }
   }
 
+  /** The port of a process that is ending may still accept a connection, which is no refusal. */
   private void unanswered(SocketConnection connection) {
     dialed(connection);
     failWaiting(connection.dialed(), connection.lane());
-    if (!connection.dialed().isEmpty() && !connection.isGivenUp()) {
+    if (!connection.dialed().isEmpty() && !connection.isGivenUp() && !ending.containsKey(connection.dialed())) {
       receiver.refused(connection.dialed(),
           "it closed the connection and did not say who it is; it may have stopped, or use another transport or"
               + " other certificates");
@@ -240,6 +248,7 @@ final class SocketPeers {
   }
 
   private void lost(SocketConnection connection, SocketPeer peer) {
+    peer.addresses().forEach(address -> ending.put(address, Deadline.after(ticker, SILENCE_MS)));
     boolean mayHaveLost = peer.remove(connection, ticker.nanos());
     if (closed || peers.get(peer.identity().busId()) != peer) {
       return;
@@ -311,6 +320,7 @@ final class SocketPeers {
     long now = ticker.nanos();
     boolean wasPaused = (now - tickedNanos) / 1_000_000 > TICK_MS + STALL_MS;
     tickedNanos = now;
+    ending.values().removeIf(Deadline::hasPassed);
     for (SocketPeer peer : List.copyOf(peers.values())) {
       if (wasPaused) { // this process, and not the others
         peer.forgive(now);
