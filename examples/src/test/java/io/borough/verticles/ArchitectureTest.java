@@ -150,6 +150,7 @@ class ArchitectureTest {
         "Undeployer", "Deployed", "FailedMain", // the children and resources of verticles, and the threads of Vert.x
         "DerivingFuture", "LockWait", // the listeners of futures
         "NettyBuffers", "NettyChannels", "NodeTransport", // Netty
+        "Network", // the thread that accepts the test kit's connections
         "BusInternals", // the interceptors of the event bus
         "BoundedBuffer", // the ranges of a buffer
         "RemoteRequest", // the clustered event bus

@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
@@ -37,7 +38,7 @@ final class Network {
   private static final long REBIND_PAUSE_MS = 10;
 
   private final Vertx vertx = plainVertx();
-  private final Context context = vertx.getOrCreateContext();
+  private final Context context = onAcceptor((VertxInternal) vertx);
   private final NetClient dialer = vertx.createNetClient();
   private final List<Host> hosts = new CopyOnWriteArrayList<>();
   private final Set<Link> links = new HashSet<>();
@@ -46,6 +47,14 @@ final class Network {
   static Vertx plainVertx() {
     return Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setFileSystemOptions(
         new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)));
+  }
+
+  /**
+   * Returns a context on the thread that accepts connections, which only the internal API offers. Vert.x removes a
+   * server's event loop before it closes the port, and Netty warns of each connection that is accepted in between.
+   */
+  private static Context onAcceptor(VertxInternal vertx) {
+    return vertx.contextBuilder().withEventLoop(vertx.acceptorEventLoopGroup().next()).build();
   }
 
   /** Adds the place of a node, whose ports are closed. */
