@@ -13,11 +13,13 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <main.verticle>com.example.counter.MainVerticle</main.verticle>
+    <main.class>io.vertx.launcher.application.VertxApplication</main.class>
+    <http.port>8080</http.port> <!-- of "mvn compile exec:exec" -->
     <!-- The platform whose RocksDB library the jar gets, such as linux64; * is for all. See README.md. -->
     <natives>*</natives>
-    <!-- These flags shorten the start of a test's cluster. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${flags.commonPool} ${flags.java24}</argLine>
-    <flags.commonPool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2</flags.commonPool>
+    <!-- These flags shorten the start of a node, in tests and in "mvn compile exec:exec". -->
+    <flags.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</flags.quick>
+    <argLine>${flags.quick} ${flags.java24}</argLine>
     <flags.java24/>
 
     <borough.version>0.1.0-SNAPSHOT</borough.version>
@@ -196,7 +198,7 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
-                    <Main-Class>io.vertx.launcher.application.VertxApplication</Main-Class>
+                    <Main-Class>${main.class}</Main-Class>
                     <Main-Verticle>${main.verticle}</Main-Verticle>
                     <Multi-Release>true</Multi-Release>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
@@ -212,6 +214,16 @@
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.4</version>
         <executions>
+          <execution>
+            <id>default-cli</id> <!-- "mvn compile exec:exec" runs one node from target/classes -->
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>
+                ${flags.quick} ${flags.java24} -Dhttp.port=${http.port} -cp %classpath ${main.class} ${main.verticle}
+              </commandlineArgs>
+              <inheritIo>true</inheritIo>
+            </configuration>
+          </execution>
           <execution>
             <id>class-archive</id> <!-- for jvm.options; -Dexec.skip leaves it out -->
             <phase>package</phase>

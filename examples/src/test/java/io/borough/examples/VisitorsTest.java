@@ -26,13 +26,14 @@ class VisitorsTest {
 
   @Test
   @SmokeTest
-  void theCountGoesOnAtTheNextStartWithoutHazelcast() throws Exception {
+  void theCountGoesOnAtTheNextStartWithoutHazelcastOrAWarning() throws Exception {
     for (String count : new String[] {"1\n", "2\n"}) {
       Run run = run(inReadme(PROGRAM));
 
       assertThat(run.out()).as(run.err()).isEqualTo(count);
       assertThat(run.exitCode()).isZero();
       assertThat(run.err()).doesNotContainIgnoringCase("hazelcast").doesNotContain("--add-", "Exception");
+      assertThat(Warnings.in(run.err())).isEmpty();
     }
   }
 
@@ -54,7 +55,8 @@ class VisitorsTest {
         .redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().merge("PATH", Path.of(System.getProperty("java.home"), "bin").toString(),
         (path, java) -> java + File.pathSeparator + path);
-    builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+    builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1" + (Runtime.version().feature() < 24 ? ""
+        : " --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"));
     Process process = builder.start();
     try {
       assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("the process has ended").isTrue();

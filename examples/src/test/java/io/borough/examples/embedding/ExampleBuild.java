@@ -3,6 +3,7 @@ package io.borough.examples.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.examples.Warnings;
 import io.borough.verticles.NodeProvider;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class ExampleBuild {
     Path starter = copy(clone.resolve("examples/starter"), folder.resolve("starter"));
     assertThat(maven(starter, "package", "-Dnatives=" + natives))
         .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0")
-        .doesNotContain("INFO org.apache.ratis", "[WARNING]");
+        .doesNotContain("INFO org.apache.ratis").satisfies(output -> assertThat(Warnings.in(output)).isEmpty());
     return starter.resolve("target/app.jar");
   }
 

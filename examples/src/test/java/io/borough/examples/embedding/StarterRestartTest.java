@@ -2,6 +2,7 @@ package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.examples.Warnings;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.HttpApi;
@@ -38,6 +39,7 @@ import org.rocksdb.util.Environment;
 @LongTest
 class StarterRestartTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String RUN_EDIT = "mvn -q compile exec:exec";
   private static final int CLIENTS = 6;
   private static final long PACE_MS = 20;
 
@@ -81,6 +83,24 @@ class StarterRestartTest {
       process = command.start();
     }
 
+    void startByMaven(Path project) throws IOException {
+      List<String> words = new ArrayList<>(List.of(RUN_EDIT.split(" ")));
+      words.add("-Dhttp.port=" + httpPort);
+      if (Files.exists(folder.resolve("repository"))) { // otherwise the starter was built with the installed Borough
+        words.add("-Dmaven.repo.local=" + folder.resolve("repository"));
+      }
+      ProcessBuilder command = new ProcessBuilder(words).directory(project.toFile()).redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+      command.environment().remove("MAVEN_PROJECTBASEDIR"); // of the build that runs this test
+      process = command.start();
+    }
+
+    void kill() {
+      List<ProcessHandle> children = process.descendants().toList();
+      process.destroyForcibly().onExit().join();
+      children.forEach(ProcessHandle::destroyForcibly);
+    }
+
     void await(String path, String answer) throws IOException {
       Awaitility.await(path + " of " + log).atMost(LIMIT).pollInterval(Duration.ofMillis(200))
           .until(() -> http.send("GET", path, null),
@@ -100,11 +120,11 @@ class StarterRestartTest {
   }
 
   @AfterEach
-  void end() throws InterruptedException {
+  void end() {
     over = true;
     for (Application each : applications) {
       if (each.process != null) {
-        each.process.destroyForcibly().waitFor();
+        each.kill();
       }
     }
     clients.shutdownNow();
@@ -112,7 +132,7 @@ class StarterRestartTest {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void threeProcessesOfTheFatJarAreRestartedInTurnWithoutAFailedRequest() throws Exception {
+  void theFatJarRestartsWithoutAFailedRequestOrAWarningAndMavenRunsAnEdit() throws Exception {
     String built = System.getProperty("borough.starterJar", "");
     String library = Environment.getJniLibraryFileName("rocksdb");
     String natives = library.substring("librocksdbjni-".length(), library.indexOf('.'));
@@ -157,12 +177,34 @@ class StarterRestartTest {
       }
     }
     System.out.printf("%d requests, the slowest in %d ms%n", served.get(), slowestMs.get());
+    for (Application each : applications) { // while they have a majority
+      assertThat(Warnings.in(Files.readString(each.log))).isEmpty();
+    }
     for (Application each : applications) {
       each.stop();
       assertThat(Files.readString(each.log)).doesNotContain("\tat ");
       assertThat(Files.readAllLines(each.classes)).as("a class of replication, from the archive")
           .anyMatch(line -> line.contains(".GrpcServerProtocolService source: shared objects file"));
     }
+    runAnEdit(ExampleBuild.copy(jar.getParent().getParent(), folder.resolve("edited")), free.choose("port", 0, 0));
+  }
+
+  private void runAnEdit(Path project, int httpPort) throws IOException {
+    assertThat(project.resolve("README.md")).content().contains(RUN_EDIT);
+    Application alone = new Application(0, httpPort);
+    applications.add(alone);
+    alone.startByMaven(project);
+    alone.await("/ready", "UP");
+    assertThat(alone.call(0, "add", "[1]").body()).isEqualTo(json(1));
+    alone.kill();
+
+    Path actor = project.resolve("src/main/java/com/example/counter/CounterActor.java");
+    Files.writeString(actor, Files.readString(actor).replace("+ amount", "+ 10 * amount"));
+    alone.startByMaven(project);
+    alone.await("/ready", "UP");
+
+    assertThat(alone.call(0, "add", "[1]").body()).isEqualTo(json(11));
+    assertThat(Warnings.in(Files.readString(alone.log))).isEmpty();
   }
 
   private void awaitServed() {

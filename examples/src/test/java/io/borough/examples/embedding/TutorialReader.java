@@ -2,6 +2,7 @@ package io.borough.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.examples.Warnings;
 import io.borough.verticles.kit.HttpApi;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.launcher.application.VertxApplication;
@@ -107,20 +108,25 @@ final class TutorialReader implements AutoCloseable {
     }
   }
 
+  /** Starts the JVM that the command would; {@link StarterRestartTest} runs the command itself. */
   private void start(TutorialBlock block) throws IOException {
-    String started = match("\\$ java -jar target/app.jar\\n(.+)\\n", block.text()).group(1);
+    String started = match("\\$ mvn -q compile exec:exec\\n(.+)\\n", block.text()).group(1);
     close();
+    compiled = CompiledProject.compile(project, Files.createTempDirectory(folder, "classes"));
     int httpPort = new FreePorts(InetAddress.getLoopbackAddress()).choose("httpPort", 0, 0);
     http = new HttpApi("http://127.0.0.1:" + httpPort);
     Path log = folder.resolve("application.log");
     application = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.log.io.vertx.launcher=info", "-Dhttp.port=" + httpPort,
+        "--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow",
+        "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=warn",
         "-cp", compiled.classes() + File.pathSeparator + MainVerticleTest.classPath(),
         VertxApplication.class.getName(), "com.example.counter.MainVerticle")
         .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     Awaitility.await().atMost(LIMIT).until(() -> !application.isAlive()
         || Files.readString(log).contains(started) && http.send("GET", "/ready", null).status() == 200);
     assertThat(application.isAlive()).as(Files.readString(log)).isTrue();
+    assertThat(Warnings.in(Files.readString(log))).isEmpty();
   }
 
   /** Repeats a GET until its answer is the page's, because views, messages and tasks follow a write. */

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialTest {
   @Test
   void everyStepCompilesAndTheApplicationPassesItsTests(@TempDir Path folder) throws IOException {
-    List<TutorialBlock> blocks =
-        TutorialBlock.all().stream().takeWhile(block -> block.action() != Action.START).toList();
+    List<TutorialBlock> blocks = TutorialBlock.all().stream()
+        .filter(block -> !List.of(Action.START, Action.RESTART, Action.CURL).contains(block.action())).toList();
     TutorialBlock lastTest =
         blocks.stream().filter(block -> block.action() == Action.TEST).reduce((earlier, later) -> later).orElseThrow();
     try (TutorialReader reader = new TutorialReader(folder)) {
