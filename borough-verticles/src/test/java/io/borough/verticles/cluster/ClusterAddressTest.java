@@ -191,6 +191,14 @@ class ClusterAddressTest {
   }
 
   @Test
+  void optionsThatGetAHeaderAgainForEachRequestNeverGrowTooLarge() {
+    RequestOptions reused = new RequestOptions();
+    IntStream.rangeClosed(1, 5_000).forEach(request -> reused.addHeader("tag", "request " + request));
+
+    assertThat(await(client.request("tags", Payload.of(""), reused)).<String>body()).isEqualTo("[request 5000]");
+  }
+
+  @Test
   void aSendThatFailsIsLogged() {
     try (CapturedLog log = new CapturedLog()) {
       send(busOf(client), "refuses", 1);

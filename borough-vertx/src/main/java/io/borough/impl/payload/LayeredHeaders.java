@@ -70,9 +70,18 @@ public final class LayeredHeaders implements MultiMap {
     if (!name.startsWith(OVERRIDDEN)) {
       return headers.add(name, value);
     }
+    String overriding = name.substring(OVERRIDDEN.length());
+    if (!headers.contains(overriding)) { // a guard on a node of an earlier version may have removed it
+      return headers;
+    }
     LayeredHeaders layered = of(headers);
-    layered.overridden.add(name.substring(OVERRIDDEN.length()), value);
+    layered.overridden.add(overriding, value);
     return layered;
+  }
+
+  /** Returns the headers without their overridden values. */
+  public MultiMap withoutOverridden() {
+    return current;
   }
 
   @Override

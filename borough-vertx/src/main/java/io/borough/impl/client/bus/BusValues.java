@@ -43,10 +43,8 @@ final class BusValues {
     BodyCodec.Encoded encoded = BodyCodec.encode(asBody(body));
     Payload payload = Payload.of(body instanceof Buffer bytes ? bytes.copy()
         : BodyCodec.decodeKeepingText(encoded.kind(), encoded.typeName(), encoded.bytes()));
-    String action = headers.get(BusRequest.ACTION);
-    if (action != null) {
-      payload.headers().set(ServiceActor.METHOD, action);
-    }
+    // The last value counts, as it does for the receiver's interceptors.
+    headers.getAll(BusRequest.ACTION).forEach(action -> payload.headers().set(ServiceActor.METHOD, action));
     if (!headers.contains(ServiceActor.METHOD)) { // a sender may name it, and then gives the arguments as HTTP does
       payload.headers().set(BusTypes.CALL, body instanceof JsonObject || body instanceof Map ? BusTypes.FIELDS : "");
     }

@@ -131,7 +131,9 @@ public final class PayloadStreams {
     for (PayloadHeader header : headers) {
       bytes += header.name().length() + header.value().length();
     }
-    if (bytes > MAX_HEADER_BYTES) {
+    if (bytes > MAX_HEADER_BYTES && from instanceof LayeredHeaders layered) {
+      return headers(layered.withoutOverridden()); // options that are reused may have one for each former request
+    } else if (bytes > MAX_HEADER_BYTES) {
       throw ErrorCode.PAYLOAD_TOO_LARGE.failure("headers of " + bytes + " bytes; at most " + MAX_HEADER_BYTES);
     }
     return headers;
