@@ -35,7 +35,8 @@ import java.util.concurrent.Flow;
  * <p>When the actor is evicted, Borough fails the streams of its replies with {@code STREAM_RESET}, and their readers
  * ask again, as {@link Borough#follow} does. A reader that has not read what was published, and for whom more than
  * {@code maxWaitingBytes} wait, is dropped with a failure, so that it holds up nobody. While the unread items of
- * the whole process take more than that and more than a sixteenth of its heap, at most 4 KiB may wait for a reader.
+ * the whole process take more than a sixteenth of its heap, at most 4 KiB may wait for a reader. If {@code
+ * maxWaitingBytes} is itself above that sixteenth, it is the only bound.
  *
  * <p>Thread: the actor's context. Items are shared by all readers, and must not change after they were published.
  *
@@ -80,7 +81,7 @@ public final class Subscribers<T> {
       throw new IllegalArgumentException("maxWaitingBytes: " + maxWaitingBytes + " is less than 1");
     }
     this.maxWaitingBytes = maxWaitingBytes;
-    this.unread = unread;
+    this.unread = unread.forBoundOf(maxWaitingBytes);
   }
 
   /**

@@ -67,14 +67,16 @@ class SubscribersTest {
   }
 
   @Test
-  void aBoundAboveTheShareOfTheHeapHolds() {
-    Subscribers<Buffer> room = new Subscribers<>(1_000_000, new UnreadItems(250_000));
+  void aBoundAboveTheShareOfTheHeapHoldsAndTakesNothingFromOtherPublishers() {
+    UnreadItems unread = new UnreadItems(250_000);
+    Subscribers<Buffer> room = new Subscribers<>(1_000_000, unread);
     room.add().pause().exceptionHandler(cause -> { }).handler(item -> { });
 
     for (int i = 0; i < 9; i++) {
       room.publish(Buffer.buffer(new byte[100_000]));
     }
 
+    assertThat(unread.allowedBytes(10_000)).isEqualTo(10_000);
     assertThat(room.count()).isEqualTo(1);
   }
 

@@ -53,12 +53,17 @@ public final class UnreadItems {
     return share;
   }
 
-  /** Returns how many bytes may wait for a reader now. A reader's own bound may exceed the common one. */
+  /** Returns where a publisher counts. One whose single reader may exceed the common bound is exempt from it. */
+  public UnreadItems forBoundOf(int bytesOfReader) {
+    return bytesOfReader > maxBytes ? new UnreadItems(Long.MAX_VALUE) : this;
+  }
+
+  /** Returns how many bytes may wait for a reader now. */
   public int allowedBytes(int usualBytes) {
     if (bytes.get() > maxBytes) {
       freeCollected();
     }
-    return bytes.get() > Math.max(maxBytes, usualBytes) ? Math.min(usualBytes, SCARCE_BYTES) : usualBytes;
+    return bytes.get() > maxBytes ? Math.min(usualBytes, SCARCE_BYTES) : usualBytes;
   }
 
   private void freeCollected() {
