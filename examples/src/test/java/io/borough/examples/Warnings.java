@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 public final class Warnings {
   private static final Pattern WARNING = Pattern.compile("WARN|ERROR|SEVERE|SLF4J\\(|\\[(warning|error)|[Ww]arning:");
   private static final Pattern TIMED = Pattern.compile(
-      "BlockedThreadChecker|EventLoopWatchdog|JvmPause|Lost leadership on term|lastRpcResponseTime");
+      "BlockedThreadChecker|EventLoopWatchdog|JvmPause|Lost leadership on term|lastRpcResponseTime|and are DOWN");
 
   private Warnings() {}
 
