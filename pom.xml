@@ -82,7 +82,7 @@
     <flags.threads>${flags.commonPool} ${flags.recorder}</flags.threads>
     <!-- Otherwise Netty loads the flight recorder's metadata on an event loop, with its first buffer. -->
     <flags.recorder>-Dio.netty.jfr.enabled=false</flags.recorder>
-    <!-- With two cores the common pool has one thread, and then every asynchronous step of Ratis starts another. -->
+    <!-- With two cores the common pool has one thread, and then a CompletableFuture starts one for each step. -->
     <flags.commonPool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2</flags.commonPool>
     <!-- Stdout is for the line that says that a node is ready: the JVM's own words go to stderr with the log. -->
     <flags.output>-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr ${flags.logging}</flags.output>

@@ -45,7 +45,7 @@ class SubscribersTest {
   /** Each is within its own bound, and thousands of them would fill the heap. */
   @Test
   void slowReadersOfManyPublishersAreDroppedWhenTheyHoldTooMuchTogether() {
-    UnreadItems unread = new UnreadItems(250_000);
+    UnreadItems unread = new UnreadItems(280_000);
     List<Subscribers<Buffer>> rooms = new ArrayList<>();
     List<ReadStream<Buffer>> slow = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
