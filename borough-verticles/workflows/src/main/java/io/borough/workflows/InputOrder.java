@@ -38,6 +38,12 @@ final class InputOrder {
     return json.length() + 56L * values.size();
   }
 
+  Set<Integer> keysAndValues() {
+    Set<Integer> all = Scalars.keysIn(json);
+    all.addAll(values);
+    return all;
+  }
+
   List<List<Set<Integer>>> collections() {
     return Scalars.collectionsIn(json);
   }

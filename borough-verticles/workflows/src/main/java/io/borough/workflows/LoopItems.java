@@ -63,19 +63,22 @@ final class LoopItems {
   }
 
   /**
-   * Returns null unless the step has every value of the newest signal. With only some of them, such as an amount, it
-   * may have derived its receiver from the others.
+   * Returns null unless the step has every value of the newest signal, and one of them is a text. An amount does not
+   * tell for whom the step is. Only arguments that are neither in the signal nor in the input are taken for tokens.
    */
   private String causeOfSignal(StepRow step, Set<Integer> values, Set<Integer> itemOfInput) {
-    Set<Integer> signal = signals().reduce((older, newer) -> newer).map(Scalars::in).orElse(Set.of());
+    Buffer newest = signals().reduce((older, newer) -> newer).orElse(Buffer.buffer());
+    Set<Integer> signal = Scalars.in(newest);
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(signal);
     others.removeAll(itemOfInput);
-    if (signal.isEmpty() || !values.containsAll(signal) || isOfAnOutcomesItem(others)) {
+    if (signal.stream().allMatch(Scalars::isNumber) || !values.containsAll(signal) || isOfAnOutcomesItem(others)) {
       return null;
     }
+    others.removeAll(run.inputOrder().keysAndValues());
     Set<Integer> identifying = new LinkedHashSet<>(values);
     identifying.removeAll(others);
+    identifying.addAll(Scalars.keysIn(newest));
     return causeOfItem(step, identifying) + "#signal";
   }
 

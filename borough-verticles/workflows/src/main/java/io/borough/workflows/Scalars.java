@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -54,6 +55,21 @@ final class Scalars {
   /** Returns a new set with the hashes of all values, without the names of fields. */
   static Set<Integer> in(Buffer json) {
     return read(json, items -> { }).hashes;
+  }
+
+  /** Returns a new, sorted set with the hashes of the keys of maps. JSON does not tell them from names of fields. */
+  static Set<Integer> keysIn(Buffer json) {
+    Set<Integer> keys = new TreeSet<>();
+    try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
+      while (parser.nextToken() != null) {
+        if (parser.hasToken(JsonToken.FIELD_NAME)) {
+          keys.add(hashOf(parser.currentName()));
+        }
+      }
+      return keys;
+    } catch (IOException e) { // whoever decodes the value reports that
+      return new TreeSet<>();
+    }
   }
 
   /** Returns each array and object that a loop could go through, as the hashes of each of its items. */

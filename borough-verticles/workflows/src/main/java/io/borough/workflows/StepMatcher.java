@@ -7,6 +7,7 @@ import io.borough.workflows.StepRow.Kind;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ final class StepMatcher {
   private final BitSet met = new BitSet(); // by the index in the list
   private final Set<StepRow> doubtful = new LinkedHashSet<>();
   private final Map<StepRow, Arguments> changed = new LinkedHashMap<>(); // with those that the method has now
+  private final Map<StepRow, Change> changes = new HashMap<>(); // of those changed steps that have been compared
   private boolean hasOtherItems;
   private int count;
 
@@ -45,6 +47,13 @@ final class StepMatcher {
   record Match(StepRow row, WorkflowFailure blockage) {
     static Match none(StepRow concerned, String why) {
       return new Match(null, CHANGED_CODE.at(concerned.name, why));
+    }
+  }
+
+  /** The {@link Scalars} in which a step's arguments differ from the stored ones. */
+  private record Change(Set<Integer> lost, Set<Integer> gained) {
+    boolean tradesWith(Change other) {
+      return !Collections.disjoint(lost, other.gained) || !Collections.disjoint(gained, other.lost);
     }
   }
 
@@ -68,7 +77,7 @@ final class StepMatcher {
   /** Returns whether the method may mean another step than the one that it has got. */
   boolean isDoubtful(StepRow row) {
     return doubtful.contains(row)
-        || hasChanged(row) && stored.stream().anyMatch(other -> hasArgumentsOf(row, other));
+        || hasChanged(row) && (stored.stream().anyMatch(other -> hasArgumentsOf(row, other)) || hasTradedValue(row));
   }
 
   /** Returns whether the method now gives a changed step the call with which another step has begun. */
@@ -126,7 +135,7 @@ final class StepMatcher {
     if (row.digest != null && !row.digest.equals(wanted.digest)) {
       changed.put(row, arguments);
       if (hasOtherItems || isOutOfOrder || !keepsItem(row, arguments) && (hasOther(row, row::hasTargetOf)
-          || hasChangedPlaces(row) || items.isOfAnotherItem(row, arguments.values()))) {
+          || hasChangedPlaces(row) || hasTradedValue(row) || items.isOfAnotherItem(row, arguments.values()))) {
         doubtful.add(row);
       }
     } else if (isOutOfOrder && row.kind != Kind.SLEEP && !isKnownByArguments(row)) {
@@ -145,7 +154,7 @@ final class StepMatcher {
   /** Returns whether a changed step is still for its item of the input. Each replay asks this for each round. */
   private boolean keepsItem(StepRow row, Arguments now) {
     if (!now.digest().equals(row.digestOfSameItem) && items.isKnownByItem(row, now.values())
-        && !items.isOfAnotherItem(row, now.values()) && !hasChangedPlaces(row)) {
+        && !items.isOfAnotherItem(row, now.values()) && !hasChangedPlaces(row) && !hasTradedValue(row)) {
       row.digestOfSameItem = now.digest();
     }
     return now.digest().equals(row.digestOfSameItem);
@@ -160,6 +169,22 @@ final class StepMatcher {
   /** Returns whether a call has moved between this changed step and another one, whatever their names are. */
   private boolean hasChangedPlaces(StepRow row) {
     return changed.keySet().stream().anyMatch(other -> hasArgumentsOf(row, other) || hasArgumentsOf(other, row));
+  }
+
+  /** Returns whether a value has moved between this changed step and another one of its name. */
+  private boolean hasTradedValue(StepRow row) {
+    return changed.keySet().stream()
+        .anyMatch(other -> other != row && other.hasNameOf(row) && changeOf(row).tradesWith(changeOf(other)));
+  }
+
+  private Change changeOf(StepRow step) {
+    return changes.computeIfAbsent(step, row -> {
+      Set<Integer> lost = Scalars.parse(row.values);
+      Set<Integer> gained = changed.get(row).values();
+      lost.removeAll(gained);
+      gained.removeAll(Scalars.parse(row.values));
+      return new Change(lost, gained);
+    });
   }
 
   /**

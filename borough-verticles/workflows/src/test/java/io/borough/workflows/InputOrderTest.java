@@ -135,6 +135,20 @@ class InputOrderTest {
   }
 
   @Test
+  void aValueThatMovesBetweenStoredStepsIsNotTakenForARaisedFee() {
+    Function<List<Long>, BiConsumer<Flow, Terms>> paying = amounts -> (flow, terms) -> {
+      book(flow, "pay", "ann", amounts.get(0));
+      book(flow, "pay", "bob", amounts.get(1));
+    };
+    advance(2, FORWARD, paying.apply(List.of(5L, 6L)));
+
+    for (List<Long> moved : List.of(List.of(6L, 5L), List.of(7L, 5L), List.of(6L, 7L))) {
+      assertThat(advance(9, FORWARD, paying.apply(moved)).row.state).as("%s", moved).isEqualTo(BLOCKED);
+    }
+    assertThat(advance(9, FORWARD, paying.apply(List.of(7L, 8L))).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
   void theTaskForAnItemOfTheInputKeepsItsIdWhateverItsOtherArgumentsAre() {
     List<String> first = causes(FORWARD, 1_500);
 

@@ -7,15 +7,21 @@ import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A run begins anew, as after a restore, and makes a payment for each signal. */
 @UnitTest
 class SignalledTaskIdsTest {
   private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
-  private static final Signal<Approval> APPROVED = Signal.of("approved", Approval.class);
+  private static final Payroll NOBODY = new Payroll(Map.of());
+
+  record Payroll(Map<String, String> ibans) {}
 
   record Approval(String person, long cents) {}
 
@@ -24,21 +30,33 @@ class SignalledTaskIdsTest {
   }
 
   /** Returns what the ids of the payments follow from. */
-  private static List<String> causes(String token, UnaryOperator<String> accountOf, String... persons) {
-    WorkflowDeclaration<String, Void> code = WorkflowDeclaration.of(String.class, Void.class, (flow, input) -> {
+  private static <T> List<String> causes(Payroll input, Class<T> type, List<?> signals, BiConsumer<Flow, T> round) {
+    Signal<T> approved = Signal.of("approved", type);
+    WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.of(Payroll.class, Void.class, (flow, payroll) -> {
       while (true) {
-        Approval approval = flow.signal(APPROVED).await();
-        String account = accountOf.apply(approval.person());
-        flow.task("pay", Bank.class, bank -> bank.pay(account, approval.cents(), token));
+        round.accept(flow, flow.signal(approved).await());
       }
-    }).signals(APPROVED);
-    Run<String, Void> run = new Run<>(code, () -> "payroll", Run.rowOfNew(code, "id", Instant.EPOCH), new TreeMap<>());
+    }).signals(approved);
+    Run<Payroll, Void> run = new Run<>(code, () -> input, Run.rowOfNew(code, "id", Instant.EPOCH), new TreeMap<>());
     run.row.level = RunRow.LEVEL_13;
-    for (String person : persons) {
-      run.signal(APPROVED.name(), Json.encodeToBuffer(new Approval(person, 100)));
+    for (Object signal : signals) {
+      run.signal(approved.name(), Json.encodeToBuffer(signal));
       run.advance(NOW);
     }
     return run.steps.stream().filter(StepRow::hasEffect).map(step -> step.cause).toList();
+  }
+
+  private static List<String> causes(String token, UnaryOperator<String> accountOf, String... persons) {
+    return causes(NOBODY, Approval.class, Stream.of(persons).map(person -> new Approval(person, 100)).toList(),
+        (flow, approval) -> pay(flow, accountOf.apply(approval.person()), approval.cents(), token));
+  }
+
+  private static void pay(Flow flow, String account, long cents, String text) {
+    flow.task("pay", Bank.class, bank -> bank.pay(account, cents, text));
+  }
+
+  private static void assertDiffersByPerson(Function<String, List<String>> causesOf) {
+    assertThat(causesOf.apply("bob")).hasSize(1).doesNotContainAnyElementsOf(causesOf.apply("cat"));
   }
 
   @Test
@@ -58,5 +76,29 @@ class SignalledTaskIdsTest {
   void anEqualAmountDoesNotMakeTheTaskOfAnotherPersonTheSame() {
     assertThat(causes("token", person -> "account/" + person, "bob")).hasSize(1)
         .doesNotContainAnyElementsOf(causes("token", person -> "account/" + person, "ann"));
+  }
+
+  @Test
+  void aSignalledAmountAloneDoesNotIdentifyATask() {
+    assertDiffersByPerson(person ->
+        causes(NOBODY, Long.class, List.of(200L), (flow, cents) -> pay(flow, person, cents, "token")));
+  }
+
+  @Test
+  void theKeysOfASignalsMapIdentifyATask() {
+    for (String value : List.of("100", "DE01")) {
+      assertDiffersByPerson(person -> causes(NOBODY, Payroll.class, List.of(new Payroll(Map.of(person, value))),
+          (flow, signal) -> signal.ibans().forEach((key, text) -> pay(flow, "account/" + key, 100, text))));
+    }
+  }
+
+  @Test
+  void aValueOfTheInputIdentifiesATaskBesideASignal() {
+    Payroll input = new Payroll(Map.of("ann", "DE01", "bob", "DE02"));
+    Function<List<String>, List<String>> causesOf = ibans -> causes(input, String.class, List.of("2027-01"),
+        (flow, month) -> ibans.forEach(iban -> pay(flow, iban, 100, month)));
+    List<String> first = causesOf.apply(List.of("DE01", "DE02"));
+
+    assertThat(causesOf.apply(List.of("DE02", "DE01"))).containsExactly(first.get(1), first.get(0));
   }
 }
