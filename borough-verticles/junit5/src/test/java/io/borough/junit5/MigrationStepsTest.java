@@ -323,6 +323,115 @@ class MigrationStepsTest {
   }
 
   @Test
+  void theLastOutsideEffectOfAStepIsThatOfItsRealRows() {
+    Map<Long, Long> archive = new ConcurrentHashMap<>();
+    fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
+      archive.put(shop.total.get(), shop.sum);
+      shop.total.update(part -> part + 1);
+      tell(step, "archived");
+    }));
+
+    assertSends(1);
+    assertThat(archive).isEqualTo(Map.of(0L, 1_000L, 1L, 1L));
+  }
+
+  @Test
+  void aStepFailsIfItsRealRowsFailAfterARunWithoutRows() {
+    AtomicLong lastSum = new AtomicLong(-1);
+    assertFails(1_001, "the archive is down", (step, shop) -> shop.toCents(step).compose(done -> {
+      tell(step, "archived");
+      return lastSum.getAndSet(shop.sum) == 0 ? Future.failedFuture("the archive is down")
+          : Future.succeededFuture(done);
+    }));
+  }
+
+  @Test
+  void aStepWhoseMessageTheNextStepLacksNeverRunsWithoutRows() {
+    Queue<Long> sums = new ConcurrentLinkedQueue<>();
+    fill(1_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
+      sums.add(shop.sum);
+      tell(step, "sum " + shop.sum);
+    }));
+
+    assertSends(2);
+    assertThat(sums).doesNotContain(0L);
+  }
+
+  /** A trial run cannot make that call, so no run with the real rows could follow. */
+  @Test
+  void aStepThatChangesAnotherPartitionNeverRunsWithoutRows() {
+    Queue<Long> sums = new ConcurrentLinkedQueue<>();
+    fill(1_001, (step, shop) -> shop.toCents(step).compose(done -> {
+      sums.add(shop.sum);
+      tell(step, "migrated");
+      return done ? Future.succeededFuture(true)
+          : step.turn().otherPartition("log of " + name).put(Buffer.buffer("busy"), Buffer.buffer()).map(false);
+    }));
+
+    assertSends(2);
+    assertThat(sums).doesNotContain(0L);
+  }
+
+  @Test
+  void constantMessagesBeforeAndAfterAWalkReachOneReceiverOnce() {
+    fill(2_001, (step, shop) -> {
+      tell(step, "started");
+      return shop.toCents(step).onSuccess(done -> tell(step, "migrated"));
+    });
+
+    assertSends(2);
+  }
+
+  @Test
+  void aConstantMessageWhileAWalkReadsIsSentOnce() {
+    fill(2_001, (step, shop) -> {
+      Future<Boolean> walk = shop.toCents(step);
+      tell(step, "migrated");
+      return walk;
+    });
+
+    assertSends(1);
+  }
+
+  @Test
+  void aMessageOfTheFirstStepIsNotLeftToAnEqualOneAtTheEnd() {
+    fill(1_001, (step, shop) -> step.takeValue("rate", Codec.int64(), rate -> tell(step, "toggle"))
+        .compose(taken -> shop.toCents(step)).onSuccess(done -> {
+          if (done) {
+            tell(step, "toggle");
+          }
+        }));
+
+    assertSends(2);
+  }
+
+  @Test
+  void aMessageAfterAWalkIsNotLeftToAnEqualOneOfARow() {
+    fill(1_001, (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
+      if (id.equals("01000")) {
+        tell(step, "count");
+      }
+    }).onSuccess(done -> {
+      if (!done) {
+        tell(step, "count");
+      }
+    }));
+
+    assertSends(2);
+  }
+
+  @Test
+  void equalSumsOfFormerStepsAreAllSentBesideAConstantMessage() {
+    fill(2_001, (step, shop) -> shop.toCents(step).onSuccess(done -> {
+      step.turn().send("office", Payload.of("migrated"));
+      tell(step, "former sum " + shop.total.get());
+      shop.total.set(shop.sum);
+    }));
+
+    assertSends(3);
+  }
+
+  @Test
   void randomKeysAreAcceptedAndHideNoFault() {
     Code copy = (step, shop) -> step.forEachRow(shop.orders, (id, euros) -> {
       shop.drafts.put(UUID.randomUUID().toString(), euros);
@@ -512,6 +621,16 @@ class MigrationStepsTest {
 
   private static boolean allEnded(CompositeFuture walks) {
     return !walks.list().contains(false);
+  }
+
+  private void tell(Migration step, String text) {
+    step.turn().sendAfter(Duration.ofDays(1), name, Payload.of(text));
+  }
+
+  /** Migrates, and counts the messages of {@link #tell}. */
+  private void assertSends(long messages) {
+    call();
+    assertThat(borough.admin().pending(name).await().rows()).map(row -> row.count()).containsExactly(messages);
   }
 
   private void rehearse() {

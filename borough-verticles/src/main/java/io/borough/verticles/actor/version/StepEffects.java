@@ -8,6 +8,7 @@ import io.borough.impl.command.OutboxChange;
 import io.borough.impl.command.TaskChange;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -54,6 +55,19 @@ final class StepEffects {
   private static Mutation uncaused(Mutation write) {
     return write instanceof OutboxChange.Send send ? new OutboxChange.Send(send.receiver(),
         StoredMessage.of(send.message()).causedBy(null).toBuffer(), send.delayMs()) : write;
+  }
+
+  /** Returns the messages and tasks that are left when each of the others has cancelled one that equals it. */
+  static List<Mutation> without(List<Mutation> outgoing, List<Mutation> others) {
+    Map<Mutation, Integer> counts = new HashMap<>();
+    others.forEach(write -> counts.merge(uncaused(write), 1, Integer::sum));
+    List<Mutation> left = new ArrayList<>();
+    for (Mutation write : outgoing) {
+      if (counts.merge(uncaused(write), -1, Integer::sum) < 0) {
+        left.add(write);
+      }
+    }
+    return left;
   }
 
   /** Returns the key of a put or a deletion, or null. */

@@ -7,10 +7,10 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.verticles.actor.data.TurnData;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>Those before the walk were begun without any of its rows. To learn whether the next step has them again, that
  *       step is run on the state that it will really meet, and broken off when it asks for rows.
- *   <li>Those after the walk must also come when the step is run again without rows, and then when the next step is
- *       run on its real rows.
+ *   <li>The others must also come when the next step is run on its real rows, and then when this step is run without
+ *       rows. That run may overwrite an effect outside of the turn, so a run with the step's real rows follows it.
  * </ul>
  *
  * <p>These runs are discarded, and none is told of an end that the table does not have. Thread: the runner's context.
@@ -33,69 +33,105 @@ import java.util.stream.Collectors;
  */
 public record StepRepeats(StepRehearsal.Actors actors, TurnData data, StepRows rows, Map<String, String> begun,
     Map<String, String> progress) {
-  // In the progress while each step of a walk has left something out. Other builds take them for ended parts.
-  private static final String REPEATS_OPENING = "repeats";
-  private static final String REPEATS_CLOSING = "repeats-closing";
+  // Begin the marks in the progress, one for each subject whose messages or tasks have been the same since the walk's
+  // first step. Other builds take the marks for ended parts.
+  private static final String REPEATS_OPENING = "repeats-opening-";
+  private static final String REPEATS_CLOSING = "repeats-closing-";
+
+  /** A discarded run, with the messages and tasks that it has outside of its actions. One that has failed has none. */
+  private record Trial(List<Mutation> outgoing, BoroughException failure) {}
 
   /** Returns which messages and tasks the step is to leave out. */
   public Future<Predicate<Mutation>> find() {
-    return whileUnbroken(REPEATS_OPENING, rows.opening(), this::repeatedOpening)
-        .compose(before -> whileUnbroken(REPEATS_CLOSING, rows.closing(data), this::repeatedClosing).map(before::or));
+    progress.keySet().removeIf(part -> part.startsWith(REPEATS_OPENING) || part.startsWith(REPEATS_CLOSING));
+    List<Mutation> outgoing = StepRows.outgoingOf(data);
+    return repeatedOpening().compose(repeated -> {
+      Set<String> omitted = agreeing(repeated, rows.opening(), outgoing);
+      Set<String> candidates = unbroken(REPEATS_CLOSING, outgoing);
+      candidates.removeAll(omitted);
+      candidates.removeAll(subjectsOf(rows.outgoingOfActions()));
+      subjectsOf(rows.opening()).stream().filter(subject -> !repeated.contains(subject)).forEach(candidates::remove);
+      return repeatedClosing(candidates, outgoing).map(closing -> {
+        omitted.addAll(closing);
+        return write -> omitted.contains(StepEffects.subjectOf(write));
+      });
+    });
   }
 
-  /** What the walk's first step has not repeated may tell of the rows of an earlier step, and so is never left out. */
-  private Future<Predicate<Mutation>> whileUnbroken(String mark, List<Mutation> candidates,
-      Function<List<Mutation>, Future<Set<String>>> repeatedSubjects) {
-    boolean unbroken = progress.remove(mark) != null || rows.beginsOpenWalk();
-    if (!unbroken || candidates.isEmpty()) {
-      return Future.succeededFuture(write -> false);
+  /** What has changed since the walk's first step may tell of the rows of an earlier step, and so is never left out. */
+  private Set<String> unbroken(String kind, List<Mutation> outgoing) {
+    Set<String> subjects = subjectsOf(outgoing);
+    subjects.removeIf(subject -> !rows.beginsOpenWalk() && !begun.containsKey(markOf(kind, subject)));
+    return subjects;
+  }
+
+  private void mark(String kind, Set<String> subjects) {
+    subjects.forEach(subject -> progress.put(markOf(kind, subject), ""));
+  }
+
+  private static String markOf(String kind, String subject) {
+    return kind + Integer.toHexString(subject.hashCode());
+  }
+
+  /** Returns the subjects for which the next step has the same messages and tasks before its walk. */
+  private Future<Set<String>> repeatedOpening() {
+    Set<String> candidates = unbroken(REPEATS_OPENING, rows.opening());
+    return candidates.isEmpty() ? Future.succeededFuture(candidates) : run(rows.none(), true).map(next -> {
+      Set<String> repeated = agreeing(candidates, rows.opening(), next.outgoing);
+      mark(REPEATS_OPENING, repeated);
+      return repeated;
+    });
+  }
+
+  /** Returns the subjects whose messages and tasks the next step has again, and this step has without its rows too. */
+  private Future<Set<String>> repeatedClosing(Set<String> candidates, List<Mutation> outgoing) {
+    if (candidates.isEmpty() || rows.hasCalledOthers()) { // a trial cannot make those calls
+      return Future.succeededFuture(Set.of());
     }
-    return repeatedSubjects.apply(candidates).map(subjects -> {
-      if (!subjects.isEmpty()) {
-        progress.put(mark, "");
-      }
-      return write -> subjects.contains(StepEffects.subjectOf(write));
+    return run(rows.repeated(), true).compose(next -> {
+      candidates.removeAll(subjectsOf(StepEffects.without(outgoing, next.outgoing)));
+      return candidates.isEmpty() ? Future.succeededFuture(candidates) : runWithoutRows().map(idle -> {
+        Set<String> constant = agreeing(candidates, outgoing, idle.outgoing);
+        mark(REPEATS_CLOSING, agreeing(constant, outgoing, next.outgoing));
+        return constant;
+      });
     });
   }
 
-  private Future<Set<String>> repeatedOpening(List<Mutation> opening) {
-    Set<String> subjects = agreeing(opening, effectsOf(data.command(1).mutations()));
-    return run(rows.none(), true).map(next -> {
-      subjects.retainAll(agreeing(opening, next));
-      return subjects;
-    });
+  /** Fails, so that the step is not written, unless a run with the real rows has succeeded afterwards. */
+  private Future<Trial> runWithoutRows() {
+    return run(rows.idle(), false).compose(idle -> run(rows.repeated(), false)
+        .compose(real -> real.failure == null ? Future.succeededFuture(idle) : Future.failedFuture(real.failure)));
   }
 
-  private Future<Set<String>> repeatedClosing(List<Mutation> closing) {
-    return run(rows.idle(), false).map(idle -> agreeing(closing, idle)).compose(subjects -> subjects.isEmpty()
-        ? Future.succeededFuture(subjects) : run(rows.repeated(), true).map(next -> {
-          closing.stream().filter(write -> !next.has(write)).map(StepEffects::subjectOf).forEach(subjects::remove);
-          return subjects;
-        }));
-  }
-
-  /** Returns the subjects for which other effects have just these messages and tasks. */
-  private static Set<String> agreeing(List<Mutation> outgoing, StepEffects other) {
-    StepEffects own = effectsOf(outgoing);
-    return outgoing.stream().map(StepEffects::subjectOf).distinct().filter(subject -> own.agreesOn(subject, other))
-        .collect(Collectors.toSet());
-  }
-
-  /** Runs this step again, or the one that follows. A run that fails has no effects. */
-  private Future<StepEffects> run(StepRows given, boolean follows) {
+  /** Runs this step again, or the one that follows. */
+  private Future<Trial> run(StepRows given, boolean follows) {
     TurnData trial = given.serve(data.rehearsal(given, follows));
     return actors.migrate(trial, given, new HashMap<>(follows ? progress : begun)).transform(done -> {
       trial.end();
       BoroughException failure = trial.abortOrFailureOf(done.succeeded() ? done.result() : done);
       if (given.endsAtWalk() && given.opening() != null) {
-        return Future.succeededFuture(effectsOf(given.opening()));
+        return Future.succeededFuture(new Trial(given.opening(), null));
       } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
         return Future.failedFuture(failure); // says nothing about the migration, so the step is repeated
       }
       BoroughException smaller = done.failed() || trial.isTooLarge() ? actors.shrink() : null; // failed: out of time
-      return smaller != null ? Future.failedFuture(smaller) : Future.succeededFuture(
-          effectsOf(failure != null || given.endsAtWalk() ? List.of() : trial.command(1).mutations()));
+      List<Mutation> outgoing = failure != null || given.endsAtWalk() ? List.of()
+          : StepEffects.without(StepRows.outgoingOf(trial), given.outgoingOfActions());
+      return smaller != null ? Future.failedFuture(smaller) : Future.succeededFuture(new Trial(outgoing, failure));
     });
+  }
+
+  /** Returns a new set with those of the subjects for which two runs have the same messages and tasks. */
+  private static Set<String> agreeing(Set<String> subjects, List<Mutation> one, List<Mutation> other) {
+    StepEffects first = effectsOf(one);
+    StepEffects second = effectsOf(other);
+    return subjects.stream().filter(subject -> first.agreesOn(subject, second))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static Set<String> subjectsOf(List<Mutation> outgoing) {
+    return outgoing.stream().map(StepEffects::subjectOf).collect(Collectors.toCollection(HashSet::new));
   }
 
   private static StepEffects effectsOf(List<Mutation> writes) {

@@ -20,8 +20,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +36,7 @@ public final class StepRows implements TurnOrigin {
   private final Map<Buffer, List<KeyRange>> given; // by table, in the place of the rows behind the cursor
   private final Map<Buffer, Walk> walks = new LinkedHashMap<>(); // by table
   private final List<Unfinished> unfinished = new ArrayList<>();
+  private final List<Mutation> outgoingOfActions = new ArrayList<>(); // the messages and tasks for single rows
   private final Promise<Boolean> outcome = Promise.promise(); // of a run that may be broken off
   private int limit;
   private boolean hasCalledOthers;
@@ -46,7 +45,7 @@ public final class StepRows implements TurnOrigin {
   private boolean beginsOpenWalk; // whether no former step has had rows of that walk
   private boolean writesBeforeResuming; // before a walk that a former step has begun
   private int writesAfterActions; // how many puts, deletions, clears and timers there were after the last action
-  private List<Mutation> outgoingAfterActions = List.of(); // the messages and tasks at that time
+  private int outgoingAfterActions; // likewise, how many messages and tasks
 
   private enum Run {
     STEP,
@@ -216,14 +215,17 @@ public final class StepRows implements TurnOrigin {
     });
   }
 
-  private static List<Mutation> outgoingOf(TurnData turn) {
+  /** Returns a turn's messages and tasks. */
+  static List<Mutation> outgoingOf(TurnData turn) {
     return !turn.hasMessagesOrTasks() ? List.of()
         : turn.command(1).mutations().stream().filter(write -> !StepEffects.subjectOf(write).isEmpty()).toList();
   }
 
-  private void countAfterActions(TurnData turn) {
+  private void countAfterActions(TurnData turn, List<Mutation> beforeActions) {
+    List<Mutation> outgoing = outgoingOf(turn);
+    outgoingOfActions.addAll(StepEffects.without(outgoing, beforeActions));
     if (run == Run.STEP && hasMore()) {
-      outgoingAfterActions = outgoingOf(turn);
+      outgoingAfterActions = outgoing.size();
       turn.collectWrites(writes -> writesAfterActions = writes.size());
     }
   }
@@ -232,10 +234,8 @@ public final class StepRows implements TurnOrigin {
     return opening;
   }
 
-  /** Returns the messages and tasks whose subjects the step has only after the actions of its unfinished walk. */
-  List<Mutation> closing(TurnData turn) {
-    Set<String> earlier = outgoingAfterActions.stream().map(StepEffects::subjectOf).collect(Collectors.toSet());
-    return outgoingOf(turn).stream().filter(write -> !earlier.contains(StepEffects.subjectOf(write))).toList();
+  List<Mutation> outgoingOfActions() {
+    return outgoingOfActions;
   }
 
   boolean beginsOpenWalk() {
@@ -251,7 +251,7 @@ public final class StepRows implements TurnOrigin {
     } else if (!writesAhead(turn.mutations()).isEmpty()) {
       return "changes rows that its forEachRow has not reached";
     }
-    return turn.mutations().size() > writesAfterActions || outgoingOf(turn).size() > outgoingAfterActions.size()
+    return turn.mutations().size() > writesAfterActions || outgoingOf(turn).size() > outgoingAfterActions
         ? "writes or sends after a forEachRow that has completed with false" : null;
   }
 
@@ -273,8 +273,9 @@ public final class StepRows implements TurnOrigin {
       Buffer end = more ? found.get(count - 1).key() : null;
       walks.put(table,
           new Walk(ranges.get(0).lte(end), count, more ? KeyRange.prefix(table).gt(end) : null, seen.size()));
+      List<Mutation> beforeActions = outgoingOf(turn);
       return Future.succeededFuture(new Rows(withExpiries(turn, found.subList(0, count), seen), more && !seemsToEnd(),
-          () -> countAfterActions(turn)));
+          () -> countAfterActions(turn, beforeActions)));
     }, cause -> most > 1 && Failures.of(cause).code() == ErrorCode.BATCH_TOO_LARGE && ranges.size() == 1
         ? read(turn, table, ranges, Math.max(1, most / 10)) : Future.failedFuture(cause));
   }
