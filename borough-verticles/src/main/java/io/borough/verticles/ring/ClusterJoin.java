@@ -12,6 +12,7 @@ import io.borough.impl.message.RingMessages.BootstrapRequest;
 import io.borough.impl.message.RingMessages.JoinRequest;
 import io.borough.impl.message.RingMessages.RingReply;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ClusterIds;
 import io.borough.impl.topology.Ring;
 import io.borough.impl.topology.RingNode;
 import io.borough.impl.topology.ShardId;
@@ -227,7 +228,8 @@ final class ClusterJoin {
           }
           LOG.info("Node {} founds cluster {}: {}", node.nodeId(), node.options().getClusterName(), choice.why());
           Environment environment = node.ticker().environment();
-          return save(node.record().founderOf(environment.uuid().toString(), environment.uuid()));
+          String clusterId = ClusterIds.of(environment.uuid(), node.own().featureLevel());
+          return save(node.record().founderOf(clusterId, environment.uuid()));
         })
         .onComplete(ended -> founding = false));
   }

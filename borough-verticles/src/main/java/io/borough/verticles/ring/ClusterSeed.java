@@ -5,6 +5,7 @@ import io.borough.error.Failures;
 import io.borough.impl.command.Command.Condition;
 import io.borough.impl.message.Ack;
 import io.borough.impl.message.RaftMessages.OpenGroup;
+import io.borough.impl.topology.ClusterIds;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.NodeId;
 import io.borough.impl.topology.Ring;
@@ -64,7 +65,8 @@ public final class ClusterSeed {
   }
 
   private static Ring plan(BoroughOptions options, List<RingNode> nodes, int firstLeader) {
-    Ring ring = Ring.founded(options.getClusterName(), UUID.randomUUID().toString(), nodes.get(0), UUID.randomUUID(),
+    String clusterId = ClusterIds.of(UUID.randomUUID(), nodes.get(0).featureLevel());
+    Ring ring = Ring.founded(options.getClusterName(), clusterId, nodes.get(0), UUID.randomUUID(),
         options.getShards(), UUID::randomUUID).withRedundancy(options.getRedundancy());
     for (RingNode node : nodes) {
       ring = ring.withNode(node);

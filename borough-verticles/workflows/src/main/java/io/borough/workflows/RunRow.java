@@ -20,6 +20,7 @@ final class RunRow {
   final int version;
   final Instant started;
   int level; // LEVEL_13, or 0 for a run that has started below it and keeps the ids of level 12
+  boolean idsByPosition; // whether a run of level 13 keeps those ids too
   long number; // of events
   WorkflowState state = WorkflowState.RUNNING;
   Instant deadline; // null when there is none, or when it is void
@@ -58,7 +59,8 @@ final class RunRow {
         .with("state", state).with("number", number).with("started", started).with("deadline", deadline)
         .with("ended", ended).with("open", open).with("cancelled", cancelled).with("failure", failure)
         .with("blockedBy", blockedBy).with("refusedSettlement", refusedSettlement).with("level", level)
-        .with("round", round > 1 && level >= LEVEL_13 ? round : null).with("firstInput", firstInput);
+        .with("round", round > 1 && level >= LEVEL_13 ? round : null).with("firstInput", firstInput)
+        .with("idsByPosition", idsByPosition);
     if (parent != null) {
       json.with("parent", parent.partition()).with("parentStep", parent.step())
           .with("parentRevision", parent.revision()).with("reported", reported)
@@ -76,6 +78,7 @@ final class RunRow {
     }
     RunRow row = new RunRow(json.required("id"), fields.getInteger("version"), json.time("started"));
     row.level = fields.getInteger("level", 0);
+    row.idsByPosition = fields.getBoolean("idsByPosition", false);
     row.number = fields.getLong("number");
     row.state = WorkflowState.valueOf(json.required("state"));
     row.deadline = json.time("deadline");

@@ -29,7 +29,7 @@ final class StepWork {
     }
   }
 
-  static void write(Turn turn, String runId, Run.Changes<?, ?> changes) {
+  static void write(Turn turn, RunRow run, Run.Changes<?, ?> changes) {
     for (StepRow step : changes.abandoned) {
       if (step.kind == Kind.TASK) {
         turn.cancelTask(step.name);
@@ -42,19 +42,20 @@ final class StepWork {
         turn.cancelTimer(TIMERS + step.name);
       }
     }
-    changes.begun.forEach(step -> begin(turn, runId, step));
+    changes.begun.forEach(step -> begin(turn, run, step));
     turn.setCause(null); // below feature level 12 this also fails a start that has begun no step
     changes.cancelledChildren.forEach(step -> ChildMessages.cancel(turn, step)); // behind a start of this turn
   }
 
   /** The run's id and the step's cause or name determine the ids of the step's work, whichever event begins it. */
-  private static void begin(Turn turn, String runId, NewStep begun) {
+  private static void begin(Turn turn, RunRow run, NewStep begun) {
     StepRow step = begun.row();
     Consumer<Callbacks> ended = self -> self.stepEnded(step.number, step.revision);
-    String cause = runId + " " + (step.cause == null ? step.name : step.cause);
+    boolean isByPosition = run.idsByPosition || step.cause == null;
+    String cause = run.id + " " + (isByPosition ? step.name : step.cause);
     turn.setCause(cause);
     if (step.kind == Kind.TASK) {
-      begun.call().startTask(turn, step.name, step.cause == null ? step.name : step.givenName())
+      begun.call().startTask(turn, step.name, isByPosition ? step.name : step.givenName())
           .onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);
     } else if (step.kind == Kind.CALL) {
       begun.call().ask(turn, step.partition).onSuccess(Callbacks.class, ended).onFailure(Callbacks.class, ended);

@@ -215,6 +215,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   private Void begin(RunRow row, SortedMap<String, Buffer> entries, boolean isCancelled) {
     run = runOf(row, entries);
     row.level = turn().featureLevel() >= RunRow.LEVEL_13 ? RunRow.LEVEL_13 : 0;
+    row.idsByPosition = row.level >= RunRow.LEVEL_13 && !declaration.hasIdsByArguments(turn().foundingLevel());
     if (isCancelled) {
       run.cancel(now());
     } else if (row.deadline != null) {
@@ -486,7 +487,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   }
 
   private void writeWork(Run.Changes<I, R> changes) {
-    StepWork.write(turn(), run.row.id, changes);
+    StepWork.write(turn(), run.row, changes);
     if (changes.endsDeadline) {
       turn().cancelTimer(deadlineTimer());
     }

@@ -31,6 +31,7 @@ public final class WorkflowDeclaration<I, R> {
   final Duration deadline; // null for none
   final Duration keepFor;
   final boolean blocksOnChanges;
+  private final Boolean idsByArguments; // null for the cluster's default
 
   /** A declared value, with a codec that needs no turn. */
   record Stored<T>(ValueDeclaration<T> value, Codec<T> codec, Class<?> type) {
@@ -48,7 +49,8 @@ public final class WorkflowDeclaration<I, R> {
   }
 
   private WorkflowDeclaration(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method,
-      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, boolean blocksOnChanges) {
+      List<Signal<?>> signals, List<Integer> versions, Duration deadline, Duration keepFor, boolean blocksOnChanges,
+      Boolean idsByArguments) {
     this.input = input;
     this.result = result;
     this.method = method;
@@ -57,6 +59,7 @@ public final class WorkflowDeclaration<I, R> {
     this.deadline = deadline;
     this.keepFor = keepFor;
     this.blocksOnChanges = blocksOnChanges;
+    this.idsByArguments = idsByArguments;
   }
 
   /**
@@ -95,7 +98,7 @@ public final class WorkflowDeclaration<I, R> {
 
   private static <I, R> WorkflowDeclaration<I, R> of(Stored<I> input, Stored<R> result, BiFunction<Flow, I, R> method) {
     return new WorkflowDeclaration<>(input, result, Objects.requireNonNull(method, "method"), List.of(), List.of(1),
-        null, DEFAULT_KEEP_FOR, false);
+        null, DEFAULT_KEEP_FOR, false, null);
   }
 
   /**
@@ -107,7 +110,8 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> signals(Signal<?>... all) {
     List<Signal<?>> listed = List.of(all);
     require(listed.stream().map(Signal::name).distinct().count() == all.length, "two signals have the same name");
-    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, blocksOnChanges);
+    return new WorkflowDeclaration<>(input, result, method, listed, versions, deadline, keepFor, blocksOnChanges,
+        idsByArguments);
   }
 
   /**
@@ -120,7 +124,8 @@ public final class WorkflowDeclaration<I, R> {
   public WorkflowDeclaration<I, R> versions(int... all) {
     List<Integer> sorted = IntStream.of(all).distinct().sorted().boxed().toList();
     require(!sorted.isEmpty() && sorted.get(0) >= 1, "versions are one or more numbers from 1 on, and not " + sorted);
-    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, blocksOnChanges);
+    return new WorkflowDeclaration<>(input, result, method, signals, sorted, deadline, keepFor, blocksOnChanges,
+        idsByArguments);
   }
 
   /**
@@ -132,7 +137,8 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> deadline(Duration afterStart) {
     require(afterStart.compareTo(Duration.ZERO) > 0, "the deadline is " + afterStart + ", and not more than zero");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, blocksOnChanges);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, afterStart, keepFor, blocksOnChanges,
+        idsByArguments);
   }
 
   /**
@@ -144,7 +150,8 @@ public final class WorkflowDeclaration<I, R> {
    */
   public WorkflowDeclaration<I, R> keepFor(Duration afterEnd) {
     require(!afterEnd.isNegative(), "keepFor is " + afterEnd + ", and not zero or more");
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, blocksOnChanges);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, afterEnd, blocksOnChanges,
+        idsByArguments);
   }
 
   /**
@@ -156,7 +163,28 @@ public final class WorkflowDeclaration<I, R> {
    * @return the new declaration
    */
   public WorkflowDeclaration<I, R> blockOnChangedArguments() {
-    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, true);
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, true, idsByArguments);
+  }
+
+  /**
+   * Sets how new runs derive the task ids of a loop's steps. The default is true in a cluster that was founded at
+   * feature level 13 or later, and false in an older one. Below feature level 13 the ids always follow positions.
+   *
+   * <p>Take a backup after you change this setting. A run that starts again after the restore of an earlier backup gets
+   * other ids than it had, so its tasks may take effect twice.
+   *
+   * @param byArguments true if the ids follow the steps' items, which may then differ or come in another order after a
+   *     restore; false if they follow the steps' positions, whatever their arguments are
+   * @return the new declaration
+   */
+  public WorkflowDeclaration<I, R> taskIdsByArguments(boolean byArguments) {
+    return new WorkflowDeclaration<>(input, result, method, signals, versions, deadline, keepFor, blocksOnChanges,
+        byArguments);
+  }
+
+  /** The default must not follow the present level, at which a restore may start a run of level 12 again. */
+  boolean hasIdsByArguments(int foundingLevel) {
+    return idsByArguments != null ? idsByArguments : foundingLevel >= RunRow.LEVEL_13;
   }
 
   private static void require(boolean valid, String message) {

@@ -525,6 +525,11 @@ public final class TurnData extends ReadableData
   }
 
   @Override
+  public int foundingLevel() {
+    return calls().foundingLevel();
+  }
+
+  @Override
   public String storedNameOf(Class<?> type) {
     return rules.storedNameOf(type);
   }

@@ -2,6 +2,7 @@ package io.borough.verticles.backup.store;
 
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.topology.ClusterIds;
 import io.borough.info.BackupInfo;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,9 +17,9 @@ import java.util.UUID;
 public final class Lineage {
   private Lineage() {}
 
-  /** Returns an id for a cluster that is restored from another. It has 74 bits of a new random id. */
+  /** Returns an id for a cluster that is restored from another. It keeps the family and the founding level. */
   public static String successorOf(String clusterId, UUID fresh) {
-    String random = fresh.toString();
+    String random = ClusterIds.of(fresh, ClusterIds.foundingLevelOf(clusterId));
     return random.substring(0, random.lastIndexOf('-') + 1) + familyOf(clusterId);
   }
 

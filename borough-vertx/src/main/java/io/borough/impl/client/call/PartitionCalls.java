@@ -35,6 +35,7 @@ import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadRequest;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.topology.BusId;
+import io.borough.impl.topology.ClusterIds;
 import io.borough.impl.topology.Feature;
 import io.borough.impl.topology.FeatureLevel;
 import io.borough.impl.topology.Ring;
@@ -134,6 +135,12 @@ public final class PartitionCalls {
   /** Returns the cluster's feature level. */
   public int featureLevel() {
     return node.parts().routes().featureLevel();
+  }
+
+  /** See {@link ClusterIds#foundingLevelOf}. */
+  public int foundingLevel() {
+    return featureLevel() < FeatureLevel.LEVEL_13 ? FeatureLevel.BASE
+        : ClusterIds.foundingLevelOf(node.parts().routes().ring().clusterId());
   }
 
   /** Returns the cluster's id if its work has {@linkplain Cause causes}, and null below feature level 12. */

@@ -21,6 +21,7 @@ import io.borough.verticles.backup.store.BackupId;
 import io.borough.verticles.backup.store.BackupStores;
 import io.borough.verticles.backup.store.BackupTarget;
 import io.borough.verticles.backup.store.Chain;
+import io.borough.verticles.backup.store.Manifest;
 import io.borough.verticles.offline.Restore;
 import io.borough.verticles.simulation.Scenario;
 import io.borough.verticles.simulation.cluster.SimulatedCluster;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -77,6 +79,8 @@ class SimulatedStepsTest {
     Future<Void> remind(String timer);
 
     Future<Void> startOwnTask(String key);
+
+    Future<Void> startLater(String partition);
   }
 
   interface Bank {
@@ -112,6 +116,12 @@ class SimulatedStepsTest {
     @Override
     public Future<Void> startOwnTask(String key) {
       turn().callTask(key, Bank.class, bank -> bank.book("own"));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> startLater(String partition) {
+      turn().sendAfter(Duration.ofSeconds(30), Order.class, partition, other -> other.start(""));
       return Future.succeededFuture();
     }
 
@@ -241,21 +251,50 @@ class SimulatedStepsTest {
     List.of("ann", "bob", "bob", "cat").forEach(name -> order(run -> run.name(name)));
     await(SUCCEEDED);
 
-    try (BackupTarget from = new BackupTarget(BackupStores.open("--from", backups()))) {
-      cluster = cluster.replace();
-      Chain.Route route = Chain.Route.of(from.manifest(BackupId.parse(backup)));
-      new Restore(from, route, bytes -> { }, cluster.world().start("restore").ticker().environment())
-          .into(cluster.firstDataFolder(), route.base().clusterName());
-    }
     fee = 1_700;
-    cluster.start(1);
-    call(node -> node.admin().resume());
+    restore(backup, UnaryOperator.identity());
     List.of("dan", "eve", "cat", "ann").forEach(name -> order(run -> run.name(name)));
     await(SUCCEEDED);
 
     assertThat(effects.values()).filteredOn(effect -> !effect.startsWith("log"))
         .containsExactly("ann", "bob", "bob", "cat", "fee 1500", "dan", "eve");
     assertThat(effects.values()).filteredOn(effect -> effect.startsWith("log cat")).hasSize(1);
+  }
+
+  /** The first cluster stands for one of level 12: its ids follow positions, and its manifest has a random UUID. */
+  @Test
+  void aRunThatStartsAgainFromTheBackupOfAnOlderClusterRepeatsNoPayment() throws IOException {
+    start(flow -> List.of("ann", "bob", "cat").forEach(name -> book(flow, "pay", name).await()));
+    await(SUCCEEDED);
+    effects.clear();
+    WorkflowDeclaration<String, Void> byDefault = code;
+    code = byDefault.taskIdsByArguments(false);
+    order(run -> run.startLater("order/2"));
+    String backup = call(node -> node.admin().backup()).id();
+    assertThat(effects).isEmpty();
+    scenario.until(PATIENCE, () -> effects.size() == 3);
+    Map<String, String> paid = Map.copyOf(effects);
+    effects.clear();
+
+    code = byDefault;
+    restore(backup, clusterId -> clusterId.replace("-800d-", "-400d-"));
+    scenario.until(PATIENCE, () -> effects.size() == 3);
+
+    assertThat(effects).isEqualTo(paid);
+  }
+
+  private void restore(String backup, UnaryOperator<String> clusterId) throws IOException {
+    try (BackupTarget from = new BackupTarget(BackupStores.open("--from", backups()))) {
+      cluster = cluster.replace();
+      Manifest stored = from.manifest(BackupId.parse(backup));
+      Chain.Route route = Chain.Route.of(new Manifest(stored.clusterName(), clusterId.apply(stored.clusterId()),
+          stored.number(), stored.timeMs(), stored.featureLevel(), stored.ringEpoch(), stored.redundancy(),
+          stored.addedBytes(), stored.shards()));
+      new Restore(from, route, bytes -> { }, cluster.world().start("restore").ticker().environment())
+          .into(cluster.firstDataFolder(), stored.clusterName());
+    }
+    cluster.start(1);
+    call(node -> node.admin().resume());
   }
 
   @Test
