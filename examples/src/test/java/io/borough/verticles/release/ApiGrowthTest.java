@@ -18,18 +18,10 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class ApiGrowthTest {
   /** The types that the next release adds, within {@code io.borough}. Its record empties this list. */
-  private static final List<String> INTENDED = List.of("BoroughVerticle",
-      "Channel",
-      "ExposedAddress", "PartitionSender", "options.BusOptions",
-      "info.BlobInfo",
-      "ViewReading",
-      "workflows.OrderReport",
-      "ItemStream");
+  private static final List<String> INTENDED = List.of();
 
   /** The new members of hidden types that cannot be elsewhere. The next record empties this list. */
-  private static final List<String> INTENDED_MEMBERS = List.of(
-      "io.borough.codec.JsonValues.toNormalized(Object[], java.util.List)",
-      "io.borough.codec.JsonValues.toNormalized(Object[], java.util.List<reflect.Type>)");
+  private static final List<String> INTENDED_MEMBERS = List.of();
 
   private static final Path SOURCES = Path.of("..", "borough-vertx", "src", "main", "java");
   private static final Pattern HIDDEN_TYPE =
