@@ -16,6 +16,7 @@
   <description>Packs the distribution, the examples and a README into a .tar.gz, and tests the packages</description>
 
   <properties>
+    <archive.phase>package</archive.phase>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Which native library of RocksDB is packed: host, all, or the end of one's name, such as linux-aarch64. -->
@@ -52,7 +53,7 @@
         <executions>
           <execution>
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${archive.phase}</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -99,4 +100,21 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- This module is built after the demo has printed its result, which should stay the last output. -->
+      <id>demo</id>
+      <properties>
+        <maven.test.skip>${skipTests}</maven.test.skip>
+        <archive.phase>none</archive.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>archive</id>
+      <properties>
+        <archive.phase>package</archive.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>
