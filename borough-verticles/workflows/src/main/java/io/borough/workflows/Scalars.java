@@ -57,12 +57,16 @@ final class Scalars {
     return read(json, items -> { }).hashes;
   }
 
-  /** Returns a new, sorted set with the hashes of the keys of maps. JSON does not tell them from names of fields. */
+  /**
+   * Returns a new, sorted set with the hashes of the keys of maps. JSON does not tell them from names of fields, so a
+   * key with null or false is left out: a release may have added that field.
+   */
   static Set<Integer> keysIn(Buffer json) {
     Set<Integer> keys = new TreeSet<>();
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
       while (parser.nextToken() != null) {
-        if (parser.hasToken(JsonToken.FIELD_NAME)) {
+        if (parser.hasToken(JsonToken.FIELD_NAME) && parser.nextToken() != JsonToken.VALUE_NULL
+            && !parser.hasToken(JsonToken.VALUE_FALSE)) {
           keys.add(hashOf(parser.currentName()));
         }
       }

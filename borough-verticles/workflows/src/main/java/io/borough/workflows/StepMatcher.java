@@ -52,8 +52,14 @@ final class StepMatcher {
 
   /** The {@link Scalars} in which a step's arguments differ from the stored ones. */
   private record Change(Set<Integer> lost, Set<Integer> gained) {
+    /** A number that moves only one way is no evidence, because a raised price may equal another's former price. */
     boolean tradesWith(Change other) {
-      return !Collections.disjoint(lost, other.gained) || !Collections.disjoint(gained, other.lost);
+      return !Collections.disjoint(lost, other.gained) && !Collections.disjoint(gained, other.lost)
+          || givesTextTo(other) || other.givesTextTo(this);
+    }
+
+    private boolean givesTextTo(Change other) {
+      return lost.stream().anyMatch(value -> !Scalars.isNumber(value) && other.gained.contains(value));
     }
   }
 
@@ -171,10 +177,10 @@ final class StepMatcher {
     return changed.keySet().stream().anyMatch(other -> hasArgumentsOf(row, other) || hasArgumentsOf(other, row));
   }
 
-  /** Returns whether a value has moved between this changed step and another one of its name. */
+  /** Returns whether a value has moved between this changed step and another one of its name and target. */
   private boolean hasTradedValue(StepRow row) {
-    return changed.keySet().stream()
-        .anyMatch(other -> other != row && other.hasNameOf(row) && changeOf(row).tradesWith(changeOf(other)));
+    return changed.keySet().stream().filter(other -> other != row && other.hasNameOf(row) && other.hasTargetOf(row))
+        .anyMatch(other -> changeOf(row).tradesWith(changeOf(other)));
   }
 
   private Change changeOf(StepRow step) {

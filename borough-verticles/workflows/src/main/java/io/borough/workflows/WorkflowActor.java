@@ -64,7 +64,8 @@ import java.util.function.Supplier;
  * <p>A subclass may override the methods of {@link Workflow} to check the input or the caller, and then call them. It
  * may declare state other than {@code input}, {@code result}, {@code run}, {@code steps} and {@code signal.*}, which is
  * cleared with the run. Its own timers must call methods, and must not have the ids {@code clear}, {@code version-*},
- * {@code run:*}, {@code step:*} or {@code settle:*}. Its own tasks must not have the names of steps as their keys.
+ * {@code run:*}, {@code step:*} or {@code settle:*}. Its own tasks must not have the names of steps as their keys. A run
+ * without {@linkplain WorkflowDeclaration#taskIdsByArguments task ids by arguments} also reserves {@code deadline}.
  *
  * @param <I> the input
  * @param <R> the result
@@ -224,8 +225,9 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
     return write(null, run.advance(moment()));
   }
 
+  /** The ids of the work that {@link #advanced} begins at the deadline follow from the timer's id. */
   private String deadlineTimer() {
-    return run.row.level >= RunRow.LEVEL_13 ? DEADLINE_TIMER : LEVEL_12_DEADLINE_TIMER;
+    return run.row.level >= RunRow.LEVEL_13 && !run.row.idsByPosition ? DEADLINE_TIMER : LEVEL_12_DEADLINE_TIMER;
   }
 
   private String versionTimer() {

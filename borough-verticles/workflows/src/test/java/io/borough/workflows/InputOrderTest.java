@@ -142,10 +142,9 @@ class InputOrderTest {
     };
     advance(2, FORWARD, paying.apply(List.of(5L, 6L)));
 
-    for (List<Long> moved : List.of(List.of(6L, 5L), List.of(7L, 5L), List.of(6L, 7L))) {
-      assertThat(advance(9, FORWARD, paying.apply(moved)).row.state).as("%s", moved).isEqualTo(BLOCKED);
-    }
-    assertThat(advance(9, FORWARD, paying.apply(List.of(7L, 8L))).row.state).isEqualTo(SUCCEEDED);
+    assertThat(advance(9, FORWARD, paying.apply(List.of(6L, 5L))).row.state).isEqualTo(BLOCKED);
+    assertThat(advance(9, FORWARD, paying.apply(List.of(6L, 7L))).row.state).as("each is raised by one")
+        .isEqualTo(SUCCEEDED);
   }
 
   @Test

@@ -25,6 +25,8 @@ class SignalledTaskIdsTest {
 
   record Approval(String person, long cents) {}
 
+  record NotedApproval(String person, long cents, String note, boolean urgent) {}
+
   interface Bank {
     Future<Void> pay(String account, long cents, String token);
   }
@@ -76,6 +78,13 @@ class SignalledTaskIdsTest {
   void anEqualAmountDoesNotMakeTheTaskOfAnotherPersonTheSame() {
     assertThat(causes("token", person -> "account/" + person, "bob")).hasSize(1)
         .doesNotContainAnyElementsOf(causes("token", person -> "account/" + person, "ann"));
+  }
+
+  @Test
+  void aSignalMayGainFieldsWithoutValues() {
+    assertThat(causes(NOBODY, NotedApproval.class, List.of(new NotedApproval("ann", 100, null, false)),
+        (flow, approval) -> pay(flow, approval.person(), approval.cents(), "token")))
+        .isEqualTo(causes("token", person -> person, "ann"));
   }
 
   @Test

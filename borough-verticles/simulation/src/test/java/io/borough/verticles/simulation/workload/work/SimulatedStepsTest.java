@@ -283,6 +283,18 @@ class SimulatedStepsTest {
     assertThat(effects).isEqualTo(paid);
   }
 
+  /** The id of a timer is part of the ids of the work that its turn begins, such as a task of {@code advanced}. */
+  @Test
+  void aRunWithTheIdsOfLevel12HasItsDeadlineTimerToo() {
+    start(flow -> flow.signal(NAME).await());
+    code = code.taskIdsByArguments(false);
+
+    call(node -> node.service(Order.class, "order/2").start(""));
+
+    assertThat(call(node -> node.partition("order/2").timers(null, 9)).stream()).map(timer -> timer.id())
+        .contains("deadline");
+  }
+
   private void restore(String backup, UnaryOperator<String> clusterId) throws IOException {
     try (BackupTarget from = new BackupTarget(BackupStores.open("--from", backups()))) {
       cluster = cluster.replace();
