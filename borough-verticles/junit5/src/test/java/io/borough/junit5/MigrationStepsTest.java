@@ -239,6 +239,7 @@ class MigrationStepsTest {
 
   @Test
   void withoutARehearsalEachStepRunsOnceAndADoubtIsOnlyLogged() {
+    cluster.roll(MigrationStepsTest::deploy); // other tests may have used up the node's limit of these warnings
     AtomicLong runs = new AtomicLong();
     PrintStream err = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();

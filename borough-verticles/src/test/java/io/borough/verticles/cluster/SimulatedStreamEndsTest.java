@@ -17,6 +17,7 @@ import io.borough.error.HandlerException;
 import io.borough.impl.stream.StreamTransport;
 import io.borough.impl.topology.ShardId;
 import io.borough.options.RequestOptions;
+import io.borough.options.StorageOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.WatchedStream;
 import io.borough.verticles.simulation.CalmPhase;
@@ -142,7 +143,12 @@ class SimulatedStreamEndsTest {
   }
 
   private void start(int nodes) {
-    cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2).getStream()
+    start(nodes, StorageOptions.DEFAULT_MAX_OPEN_SCANS);
+  }
+
+  private void start(int nodes, int maxOpenScans) {
+    cluster = scenario.cluster().options(options -> options.setShards(1).setRedundancy(2)
+            .setStorage(options.getStorage().setMaxOpenScans(maxOpenScans)).getStream()
             .setWindowBytes(WINDOW_BYTES).setMaxFrameBytes(WINDOW_BYTES / 4))
         .onStart(node -> node.borough().requestHandler(request -> handler.apply(request))
             .deployActor(Server.ACTOR + "/*", () -> new PartitionActor() {
@@ -387,7 +393,7 @@ class SimulatedStreamEndsTest {
 
   @Test
   void aScanAndAChannelAreReleasedThroughAWrapperOfTheApplication() {
-    start(1);
+    start(1, 1);
     for (int i = 0; i < 10; i++) {
       scenario.await(client.borough().partition("rows").put(Buffer.buffer("k" + i), Buffer.buffer(new byte[10_000])));
     }
@@ -400,11 +406,11 @@ class SimulatedStreamEndsTest {
     reply.streamNames().forEach(name -> reply.items(name, Buffer.class).close());
     run(2_000);
     Future<Void> written = texts.write("late");
-    Future<Void> rest = Future.future(end ->
-        scan.exceptionHandler(end::fail).endHandler(end::complete).handler(entry -> { }).resume());
+    Future<Long> nextScan = leader.call(node ->
+        node.partition("rows").scan(new ScanOptions().setPageSize(1)).collect(Collectors.counting()));
     run(500);
     assertThat(codeOf(written)).isEqualTo(ErrorCode.STREAM_RESET);
-    assertThat(codeOf(rest)).isEqualTo(ErrorCode.SCAN_EXPIRED);
+    assertThat(nextScan.result()).as("the only place for a scan is free").isEqualTo(10);
   }
 
   @ParameterizedTest
