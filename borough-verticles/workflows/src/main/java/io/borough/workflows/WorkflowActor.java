@@ -64,8 +64,8 @@ import java.util.function.Supplier;
  * <p>A subclass may override the methods of {@link Workflow} to check the input or the caller, and then call them. It
  * may declare state other than {@code input}, {@code result}, {@code run}, {@code steps} and {@code signal.*}, which is
  * cleared with the run. Its own timers must call methods, and must not have the ids {@code clear}, {@code version-*},
- * {@code run:*}, {@code step:*} or {@code settle:*}. Its own tasks must not have the names of steps as their keys. A run
- * without {@linkplain WorkflowDeclaration#taskIdsByArguments task ids by arguments} also reserves {@code deadline}.
+ * {@code run:*}, {@code step:*} or {@code settle:*}. Its own tasks must not have the names of steps as their keys. A
+ * run without {@linkplain WorkflowDeclaration#taskIdsByArguments task ids by arguments} also reserves {@code deadline}.
  *
  * @param <I> the input
  * @param <R> the result
