@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +33,8 @@ public enum PreviousBuild {
   WITHOUT_LEVELS("9eb0ca9", "borough.buildWithoutLevels");
 
   private static final Path DISTRIBUTION = Path.of("borough-verticles", "target", "borough");
-  private static final String ARCHIVE = "borough-verticles/archive";
+  private static final List<String> EXAMPLES_AND_DEPENDENTS =
+      List.of("examples", "borough-verticles/archive", "borough-verticles/simulation");
   private static final long BUILD_MINUTES = 10;
 
   private final String commit;
@@ -65,8 +67,9 @@ public enum PreviousBuild {
       Path repository = Path.of("").toAbsolutePath().getParent().getParent(); // of borough-verticles/tools
       run(repository, "git", "archive", "--output=" + archive, commit); // a shallow clone does not have it
       run(source, "tar", "xf", archive.toString());
-      // The archive needs the examples. Older commits have no archive.
-      String without = Files.exists(source.resolve(ARCHIVE)) ? "!examples,!" + ARCHIVE : "!examples";
+      String without = EXAMPLES_AND_DEPENDENTS.stream()
+          .filter(module -> Files.exists(source.resolve(module).resolve("pom.xml"))) // older commits have fewer
+          .map(module -> "!" + module).collect(Collectors.joining(","));
       run(source, "mvn", "-B", "-ntp", "package", "-DskipTests", "-Dexec.skip", "-Dspotless.check.skip",
           "-Dcheckstyle.skip", "-pl", without);
       Files.move(source.resolve(DISTRIBUTION), kept);
