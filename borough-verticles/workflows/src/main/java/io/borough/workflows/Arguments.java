@@ -1,5 +1,6 @@
 package io.borough.workflows;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.borough.ServiceCall;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -57,6 +58,12 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
     byte[] bytes = json.getBytes();
     Arrays.sort(bytes);
     return HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(values().hashCode());
+  }
+
+  /** Returns whether a text occurs in the receiver's name or in the arguments, also as a part of a longer text. */
+  boolean mentions(String text) {
+    return partition != null && partition.contains(text)
+        || json.toString().contains(new String(JsonStringEncoder.getInstance().quoteAsString(text)));
   }
 
   boolean isReusable() {

@@ -39,7 +39,7 @@ final class InputOrder {
   }
 
   Set<Integer> keysAndValues() {
-    Set<Integer> all = Scalars.keysIn(json);
+    Set<Integer> all = Scalars.keysIn(json, key -> true);
     all.addAll(values);
     return all;
   }

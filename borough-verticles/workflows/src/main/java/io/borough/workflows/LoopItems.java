@@ -38,10 +38,10 @@ final class LoopItems {
    * have its effect twice. So all arguments count only where neither an item of the input nor a signal tells the
    * rounds apart.
    *
-   * @param values the {@link Scalars} of the step's arguments
    * @param rounds the earlier steps of the same name
    */
-  String causeOf(StepRow step, Set<Integer> values, List<StepRow> rounds) {
+  String causeOf(StepRow step, Arguments arguments, List<StepRow> rounds) {
+    Set<Integer> values = arguments.values();
     Set<Integer> item = itemOfInput(values);
     String cause = causeOfItem(step, item);
     Set<Integer> others = new HashSet<>(values);
@@ -50,7 +50,7 @@ final class LoopItems {
         && !isOfAnOutcomesItem(others)) {
       return cause;
     }
-    String ofSignal = causeOfSignal(step, values, item);
+    String ofSignal = causeOfSignal(step, arguments, item);
     if (ofSignal != null && rounds.stream().noneMatch(other -> ofSignal.equals(other.cause))) {
       return ofSignal;
     }
@@ -66,7 +66,8 @@ final class LoopItems {
    * Returns null unless the step has every value of the newest signal, and one of them is a text. An amount does not
    * tell for whom the step is. Only arguments that are neither in the signal nor in the input are taken for tokens.
    */
-  private String causeOfSignal(StepRow step, Set<Integer> values, Set<Integer> itemOfInput) {
+  private String causeOfSignal(StepRow step, Arguments arguments, Set<Integer> itemOfInput) {
+    Set<Integer> values = arguments.values();
     Buffer newest = signals().reduce((older, newer) -> newer).orElse(Buffer.buffer());
     Set<Integer> signal = Scalars.in(newest);
     Set<Integer> others = new HashSet<>(values);
@@ -78,7 +79,7 @@ final class LoopItems {
     others.removeAll(run.inputOrder().keysAndValues());
     Set<Integer> identifying = new LinkedHashSet<>(values);
     identifying.removeAll(others);
-    identifying.addAll(Scalars.keysIn(newest));
+    identifying.addAll(Scalars.keysIn(newest, arguments::mentions));
     return causeOfItem(step, identifying) + "#signal";
   }
 

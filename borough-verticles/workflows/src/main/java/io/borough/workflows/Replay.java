@@ -531,10 +531,9 @@ final class Replay<I, R> implements Flow {
           + " bytes without # and control characters, and is not " + givenName);
     }
     if (arguments != null) {
-      Set<Integer> values = arguments.values();
-      setValues(row, values);
+      setValues(row, arguments.values());
       row.content = arguments.content();
-      row.cause = run.row.level < RunRow.LEVEL_13 ? null : items.causeOf(row, values,
+      row.cause = items.causeOf(row, arguments,
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
     requireNo(matcher.obstacleTo(row));

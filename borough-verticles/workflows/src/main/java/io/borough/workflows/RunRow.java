@@ -10,7 +10,7 @@ final class RunRow {
   static final String VALUE = "run";
   static final String KEY = ":" + VALUE;
 
-  /** From this feature level on, a new run gives its steps {@link StepRow#cause causes}, and renames one timer. */
+  /** From this feature level on, a new run's ids may follow its steps' {@link StepRow#cause causes}. */
   static final int LEVEL_13 = 13;
 
   private static final int FORMAT = 1; // of this value and of the steps
@@ -42,6 +42,11 @@ final class RunRow {
     this.id = id;
     this.version = version;
     this.started = started;
+  }
+
+  /** Returns whether the ids of the run's work follow the names of its steps, and not their causes. */
+  boolean hasIdsOfLevel12() {
+    return level < LEVEL_13 || idsByPosition;
   }
 
   /** Returns an id that a restored cluster repeats. Its first digits are new, since applications may shorten it. */

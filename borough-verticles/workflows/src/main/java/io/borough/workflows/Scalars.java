@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,16 +59,20 @@ final class Scalars {
   }
 
   /**
-   * Returns a new, sorted set with the hashes of the keys of maps. JSON does not tell them from names of fields, so a
-   * key with null or false is left out: a release may have added that field.
+   * Returns a new, sorted set with the hashes of the keys of maps. JSON does not tell them from names of fields.
+   *
+   * @param keepsEmpty decides about a key whose value is null or false, which may be a field that a release has added
    */
-  static Set<Integer> keysIn(Buffer json) {
+  static Set<Integer> keysIn(Buffer json, Predicate<String> keepsEmpty) {
     Set<Integer> keys = new TreeSet<>();
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
       while (parser.nextToken() != null) {
-        if (parser.hasToken(JsonToken.FIELD_NAME) && parser.nextToken() != JsonToken.VALUE_NULL
-            && !parser.hasToken(JsonToken.VALUE_FALSE)) {
-          keys.add(hashOf(parser.currentName()));
+        if (parser.hasToken(JsonToken.FIELD_NAME)) {
+          String key = parser.currentName();
+          JsonToken value = parser.nextToken();
+          if (value != JsonToken.VALUE_NULL && value != JsonToken.VALUE_FALSE || keepsEmpty.test(key)) {
+            keys.add(hashOf(key));
+          }
         }
       }
       return keys;

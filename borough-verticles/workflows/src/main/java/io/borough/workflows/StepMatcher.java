@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,6 +61,15 @@ final class StepMatcher {
 
     private boolean givesTextTo(Change other) {
       return lost.stream().anyMatch(value -> !Scalars.isNumber(value) && other.gained.contains(value));
+    }
+
+    /** Returns whether the steps have gained just the values that they have lost. Raised prices gain a new highest. */
+    static boolean areRotation(List<Change> changes) {
+      Set<Integer> lost = new HashSet<>();
+      Set<Integer> gained = new HashSet<>();
+      changes.forEach(change -> lost.addAll(change.lost));
+      changes.forEach(change -> gained.addAll(change.gained));
+      return !lost.isEmpty() && lost.equals(gained);
     }
   }
 
@@ -179,8 +189,9 @@ final class StepMatcher {
 
   /** Returns whether a value has moved between this changed step and another one of its name and target. */
   private boolean hasTradedValue(StepRow row) {
-    return changed.keySet().stream().filter(other -> other != row && other.hasNameOf(row) && other.hasTargetOf(row))
-        .anyMatch(other -> changeOf(row).tradesWith(changeOf(other)));
+    List<Change> alike = changed.keySet().stream().filter(other -> other.hasNameOf(row) && other.hasTargetOf(row))
+        .map(this::changeOf).toList();
+    return alike.stream().anyMatch(changeOf(row)::tradesWith) || Change.areRotation(alike);
   }
 
   private Change changeOf(StepRow step) {

@@ -38,7 +38,7 @@ final class StepRow {
   String values; // the Scalars of those arguments, or of a wait's length
   String content; // of those arguments in any order, if they have a list
   String order; // the InputOrder at the step's beginning, if the input has one of those values
-  String cause; // what the ids of the step's work follow from, or null when that is its name
+  String cause; // the step's item, signal or digest, from which ids by arguments follow; null when that is its name
   StoredUndo undo; // null until its arguments are known
   Instant began;
   long revision; // of the turn that began the step, which tells its callbacks from those before a drop or a rewind

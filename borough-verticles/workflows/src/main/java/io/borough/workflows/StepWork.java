@@ -51,7 +51,7 @@ final class StepWork {
   private static void begin(Turn turn, RunRow run, NewStep begun) {
     StepRow step = begun.row();
     Consumer<Callbacks> ended = self -> self.stepEnded(step.number, step.revision);
-    boolean isByPosition = run.idsByPosition || step.cause == null;
+    boolean isByPosition = run.hasIdsOfLevel12() || step.cause == null;
     String cause = run.id + " " + (isByPosition ? step.name : step.cause);
     turn.setCause(cause);
     if (step.kind == Kind.TASK) {

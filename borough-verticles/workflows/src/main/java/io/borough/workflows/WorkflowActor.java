@@ -227,7 +227,7 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
 
   /** The ids of the work that {@link #advanced} begins at the deadline follow from the timer's id. */
   private String deadlineTimer() {
-    return run.row.level >= RunRow.LEVEL_13 && !run.row.idsByPosition ? DEADLINE_TIMER : LEVEL_12_DEADLINE_TIMER;
+    return run.row.hasIdsOfLevel12() ? LEVEL_12_DEADLINE_TIMER : DEADLINE_TIMER;
   }
 
   private String versionTimer() {
@@ -531,6 +531,10 @@ public abstract class WorkflowActor<I, R> extends ServiceActor implements Workfl
   /**
    * Runs at the end of each turn that stores an event of the run. A subclass may write its own state here, such as a
    * summary for a view or a feed. An exception fails the turn, so the event is not stored until an attempt succeeds.
+   *
+   * <p>The id of a task that begins here follows from the turn's event. After a restore another event may end the run,
+   * for example a late sleep's timer instead of the deadline's. So call {@link io.borough.Turn#setCause} first, with
+   * the run's id and its state, if such a task must keep its id.
    *
    * @param status the status after the event
    */

@@ -22,11 +22,12 @@ import org.junit.jupiter.api.Test;
 @UnitTest
 class InputOrderTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-  private static final Map<String, Long> DAYS = Map.of("ann", 1L, "bob", 30L);
+  private static final Map<String, Long> DAYS = Map.of("ann", 1L, "bob", 30L, "cat", 90L);
   private static final List<String> FORWARD = List.of("ann", "bob");
   private static final List<String> BACKWARD = List.of("bob", "ann");
 
   private final SortedMap<String, Buffer> entries = new TreeMap<>();
+  private int levelOfRun = RunRow.LEVEL_13;
 
   record Terms(Map<String, Long> days) {}
 
@@ -44,7 +45,7 @@ class InputOrderTest {
     order.forEach(name -> input.days().put(name, DAYS.get(name)));
     Run<Terms, Void> run = new Run<>(code, () -> input,
         entries.isEmpty() ? Run.rowOfNew(code, "id", NOW) : RunRow.read(entries.get(RunRow.KEY)), entries);
-    run.row.level = RunRow.LEVEL_13;
+    run.row.level = levelOfRun;
     for (int i = 0; i < events; i++) {
       List.copyOf(run.open()).forEach(step -> run.succeeded(step, Buffer.buffer("null"), NOW));
       run.advance(new Run.Moment(NOW, 1, RunRow.LEVEL_13, step -> { })).rows
@@ -111,6 +112,14 @@ class InputOrderTest {
   }
 
   @Test
+  void aReleaseMayRaiseTheFeeInARunThatHasStartedBelowLevel13() {
+    levelOfRun = 0;
+    advance(1, FORWARD, payEach(1_500));
+
+    assertThat(advance(9, FORWARD, payEach(1_700)).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
   void anInnerLoopInAnotherOrderIsNotTakenForARaisedFee() {
     Function<List<Long>, BiConsumer<Flow, Terms>> nested = fees -> (flow, terms) ->
         terms.days().keySet().forEach(name -> fees.forEach(fee -> book(flow, "pay", name, fee)));
@@ -145,6 +154,17 @@ class InputOrderTest {
     assertThat(advance(9, FORWARD, paying.apply(List.of(6L, 5L))).row.state).isEqualTo(BLOCKED);
     assertThat(advance(9, FORWARD, paying.apply(List.of(6L, 7L))).row.state).as("each is raised by one")
         .isEqualTo(SUCCEEDED);
+  }
+
+  @Test
+  void numbersThatRotateAmongStoredStepsAreNotTakenForRaisedFees() {
+    List<String> persons = List.of("ann", "bob", "cat");
+    Function<List<Long>, BiConsumer<Flow, Terms>> seating = seats -> (flow, terms) ->
+        persons.forEach(name -> book(flow, "seat", name, seats.get(persons.indexOf(name))));
+    advance(3, persons, seating.apply(List.of(5L, 6L, 7L)));
+
+    assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 5L))).row.state).isEqualTo(BLOCKED);
+    assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 8L))).row.state).isEqualTo(SUCCEEDED);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +27,8 @@ class SignalledTaskIdsTest {
   record Approval(String person, long cents) {}
 
   record NotedApproval(String person, long cents, String note, boolean urgent) {}
+
+  record Decision(String month, Map<String, Boolean> bonuses) {}
 
   interface Bank {
     Future<Void> pay(String account, long cents, String token);
@@ -99,6 +102,21 @@ class SignalledTaskIdsTest {
       assertDiffersByPerson(person -> causes(NOBODY, Payroll.class, List.of(new Payroll(Map.of(person, value))),
           (flow, signal) -> signal.ibans().forEach((key, text) -> pay(flow, "account/" + key, 100, text))));
     }
+  }
+
+  @Test
+  void aKeyOfASignalsMapIdentifiesATaskAlthoughItsValueIsFalse() {
+    for (String prefix : List.of("", "account/")) {
+      assertDiffersByPerson(person -> causes(NOBODY, Decision.class,
+          List.of(new Decision("2027-01", Map.of(person + " \"jr\"", false))),
+          (flow, signal) -> signal.bonuses().keySet().forEach(key -> pay(flow, prefix + key, 100, signal.month()))));
+    }
+  }
+
+  @Test
+  void aKeyOfTheInputIdentifiesATaskBesideASignalAlthoughItsValueIsNull() {
+    assertDiffersByPerson(person -> causes(new Payroll(Collections.singletonMap(person, null)), String.class,
+        List.of("2027-01"), (flow, month) -> pay(flow, person, 100, month)));
   }
 
   @Test
