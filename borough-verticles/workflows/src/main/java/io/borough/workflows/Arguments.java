@@ -1,6 +1,5 @@
 package io.borough.workflows;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.borough.ServiceCall;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -60,10 +59,13 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
     return HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(values().hashCode());
   }
 
-  /** Returns whether a text occurs in the receiver's name or in the arguments, also as a part of a longer text. */
-  boolean mentions(String text) {
-    return partition != null && partition.contains(text)
-        || json.toString().contains(new String(JsonStringEncoder.getInstance().quoteAsString(text)));
+  /** Returns the receiver's name and the texts in the arguments. */
+  Set<String> texts() {
+    Set<String> texts = Scalars.textsIn(json);
+    if (partition != null) {
+      texts.add(partition);
+    }
+    return texts;
   }
 
   boolean isReusable() {

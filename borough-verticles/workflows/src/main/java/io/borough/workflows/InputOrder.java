@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,8 +40,8 @@ final class InputOrder {
   }
 
   Set<Integer> keysAndValues() {
-    Set<Integer> all = Scalars.keysIn(json, key -> true);
-    all.addAll(values);
+    Set<Integer> all = new HashSet<>(values);
+    Scalars.keysIn(json).forEach(key -> all.add(Scalars.hashOf(key)));
     return all;
   }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -38,10 +39,10 @@ final class LoopItems {
    * have its effect twice. So all arguments count only where neither an item of the input nor a signal tells the
    * rounds apart.
    *
+   * @param values those of the arguments
    * @param rounds the earlier steps of the same name
    */
-  String causeOf(StepRow step, Arguments arguments, List<StepRow> rounds) {
-    Set<Integer> values = arguments.values();
+  String causeOf(StepRow step, Arguments arguments, Set<Integer> values, List<StepRow> rounds) {
     Set<Integer> item = itemOfInput(values);
     String cause = causeOfItem(step, item);
     Set<Integer> others = new HashSet<>(values);
@@ -50,7 +51,7 @@ final class LoopItems {
         && !isOfAnOutcomesItem(others)) {
       return cause;
     }
-    String ofSignal = causeOfSignal(step, arguments, item);
+    String ofSignal = causeOfSignal(step, arguments, values, item);
     if (ofSignal != null && rounds.stream().noneMatch(other -> ofSignal.equals(other.cause))) {
       return ofSignal;
     }
@@ -66,10 +67,10 @@ final class LoopItems {
    * Returns null unless the step has every value of the newest signal, and one of them is a text. An amount does not
    * tell for whom the step is. Only arguments that are neither in the signal nor in the input are taken for tokens.
    */
-  private String causeOfSignal(StepRow step, Arguments arguments, Set<Integer> itemOfInput) {
-    Set<Integer> values = arguments.values();
-    Buffer newest = signals().reduce((older, newer) -> newer).orElse(Buffer.buffer());
-    Set<Integer> signal = Scalars.in(newest);
+  private String causeOfSignal(StepRow step, Arguments arguments, Set<Integer> values, Set<Integer> itemOfInput) {
+    StepRow newest = awaited.stream().filter(each -> each.signal != 0 && run.inbox.valueOf(each) != null)
+        .reduce((older, newer) -> newer).orElse(null);
+    Set<Integer> signal = newest == null ? Set.of() : Scalars.in(run.inbox.valueOf(newest));
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(signal);
     others.removeAll(itemOfInput);
@@ -79,8 +80,32 @@ final class LoopItems {
     others.removeAll(run.inputOrder().keysAndValues());
     Set<Integer> identifying = new LinkedHashSet<>(values);
     identifying.removeAll(others);
-    identifying.addAll(Scalars.keysIn(newest, arguments::mentions));
+    Set<String> keys = keysOfSignal(newest);
+    keys.stream().map(Scalars::hashOf).sorted().forEach(identifying::add);
+    Set<String> texts = arguments.texts();
+    texts.removeIf(text -> identifying.contains(Scalars.hashOf(text)));
+    keys.stream().filter(key -> texts.stream().anyMatch(text -> hasWord(text, key))) // as in "account/" + key
+        .map(key -> Scalars.hashOf("#" + key)).sorted().forEach(identifying::add);
     return causeOfItem(step, identifying) + "#signal";
+  }
+
+  /**
+   * Returns the keys of a signal's maps, and the names of its fields. A release may have added a field that has its
+   * default value. The normalized form lacks such a field, but has each key of a map.
+   */
+  private Set<String> keysOfSignal(StepRow wait) {
+    Buffer json = run.inbox.valueOf(wait);
+    Signal<?> declared =
+        run.declaration.signals.stream().filter(each -> each.name().equals(wait.givenName())).findFirst().orElseThrow();
+    Set<String> keys = Scalars.keysIn(json);
+    keys.retainAll(Scalars.keysIn(Arguments.callWith(declared.codec.decode(json)).normalizedArguments()));
+    return keys;
+  }
+
+  /** Returns whether a word occurs without a letter or a digit beside it, which is unlikely in a random token. */
+  private static boolean hasWord(String text, String word) {
+    return text.contains(word)
+        && Pattern.compile("(?<![\\p{L}\\p{N}])" + Pattern.quote(word) + "(?![\\p{L}\\p{N}])").matcher(text).find();
   }
 
   /** Returns whether an item of the input tells a step from the earlier rounds, and the values have that item. */

@@ -531,9 +531,10 @@ final class Replay<I, R> implements Flow {
           + " bytes without # and control characters, and is not " + givenName);
     }
     if (arguments != null) {
-      setValues(row, arguments.values());
+      Set<Integer> values = arguments.values();
+      setValues(row, values);
       row.content = arguments.content();
-      row.cause = items.causeOf(row, arguments,
+      row.cause = items.causeOf(row, arguments, values,
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
     requireNo(matcher.obstacleTo(row));

@@ -13,9 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,26 +56,27 @@ final class Scalars {
     return read(json, items -> { }).hashes;
   }
 
-  /**
-   * Returns a new, sorted set with the hashes of the keys of maps. JSON does not tell them from names of fields.
-   *
-   * @param keepsEmpty decides about a key whose value is null or false, which may be a field that a release has added
-   */
-  static Set<Integer> keysIn(Buffer json, Predicate<String> keepsEmpty) {
-    Set<Integer> keys = new TreeSet<>();
+  /** Returns a new set with the keys of maps. JSON does not tell them from names of fields. */
+  static Set<String> keysIn(Buffer json) {
+    return tokensIn(json, JsonToken.FIELD_NAME);
+  }
+
+  /** Returns a new set with the texts that are values. */
+  static Set<String> textsIn(Buffer json) {
+    return tokensIn(json, JsonToken.VALUE_STRING);
+  }
+
+  private static Set<String> tokensIn(Buffer json, JsonToken kind) {
+    Set<String> tokens = new HashSet<>();
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
       while (parser.nextToken() != null) {
-        if (parser.hasToken(JsonToken.FIELD_NAME)) {
-          String key = parser.currentName();
-          JsonToken value = parser.nextToken();
-          if (value != JsonToken.VALUE_NULL && value != JsonToken.VALUE_FALSE || keepsEmpty.test(key)) {
-            keys.add(hashOf(key));
-          }
+        if (parser.hasToken(kind)) {
+          tokens.add(parser.getText());
         }
       }
-      return keys;
+      return tokens;
     } catch (IOException e) { // whoever decodes the value reports that
-      return new TreeSet<>();
+      return new HashSet<>();
     }
   }
 

@@ -4,11 +4,13 @@ import static io.borough.workflows.Blockage.CHANGED_CODE;
 
 import io.borough.ServiceCall;
 import io.borough.workflows.StepRow.Kind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,22 +56,26 @@ final class StepMatcher {
   /** The {@link Scalars} in which a step's arguments differ from the stored ones. */
   private record Change(Set<Integer> lost, Set<Integer> gained) {
     /** A number that moves only one way is no evidence, because a raised price may equal another's former price. */
-    boolean tradesWith(Change other) {
-      return !Collections.disjoint(lost, other.gained) && !Collections.disjoint(gained, other.lost)
-          || givesTextTo(other) || other.givesTextTo(this);
+    boolean tradesWith(List<Change> others) {
+      return others.stream().anyMatch(other -> givesTextTo(other) || other.givesTextTo(this)) || rotatesWith(others);
     }
 
     private boolean givesTextTo(Change other) {
       return lost.stream().anyMatch(value -> !Scalars.isNumber(value) && other.gained.contains(value));
     }
 
-    /** Returns whether the steps have gained just the values that they have lost. Raised prices gain a new highest. */
-    static boolean areRotation(List<Change> changes) {
-      Set<Integer> lost = new HashSet<>();
-      Set<Integer> gained = new HashSet<>();
-      changes.forEach(change -> lost.addAll(change.lost));
-      changes.forEach(change -> gained.addAll(change.gained));
-      return !lost.isEmpty() && lost.equals(gained);
+    /** Follows each lost value to the steps that have gained it, and returns whether that leads back to this step. */
+    private boolean rotatesWith(List<Change> others) {
+      Map<Integer, List<Change>> takers = new HashMap<>();
+      for (Change other : others) {
+        other.gained.forEach(value -> takers.computeIfAbsent(value, absent -> new ArrayList<>()).add(other));
+      }
+      Deque<Integer> moving = new ArrayDeque<>(lost);
+      while (!moving.isEmpty() && !gained.contains(moving.peek())) {
+        Objects.requireNonNullElse(takers.remove(moving.poll()), List.<Change>of())
+            .forEach(taker -> moving.addAll(taker.lost));
+      }
+      return !moving.isEmpty();
     }
   }
 
@@ -189,9 +195,8 @@ final class StepMatcher {
 
   /** Returns whether a value has moved between this changed step and another one of its name and target. */
   private boolean hasTradedValue(StepRow row) {
-    List<Change> alike = changed.keySet().stream().filter(other -> other.hasNameOf(row) && other.hasTargetOf(row))
-        .map(this::changeOf).toList();
-    return alike.stream().anyMatch(changeOf(row)::tradesWith) || Change.areRotation(alike);
+    return changeOf(row).tradesWith(changed.keySet().stream()
+        .filter(other -> other != row && other.hasNameOf(row) && other.hasTargetOf(row)).map(this::changeOf).toList());
   }
 
   private Change changeOf(StepRow step) {

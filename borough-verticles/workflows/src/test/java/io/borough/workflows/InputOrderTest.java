@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,8 @@ class InputOrderTest {
 
   interface Bank {
     Future<Void> book(String text, long amount);
+
+    Future<Void> seat(String person, long number, long fee);
   }
 
   /** Starts or loads the run, and lets it take some events. */
@@ -165,6 +168,17 @@ class InputOrderTest {
 
     assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 5L))).row.state).isEqualTo(BLOCKED);
     assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 8L))).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
+  void aRaisedFeeDoesNotHideNumbersThatRotate() {
+    List<String> persons = List.of("ann", "bob", "cat");
+    BiFunction<List<Long>, Long, BiConsumer<Flow, Terms>> seating = (seats, fee) -> (flow, terms) -> persons.forEach(
+        name -> flow.task("seat", Bank.class, bank -> bank.seat(name, seats.get(persons.indexOf(name)), fee)).await());
+    advance(3, persons, seating.apply(List.of(5L, 6L, 7L), 1_500L));
+
+    assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 5L), 1_700L)).row.state).isEqualTo(BLOCKED);
+    assertThat(advance(9, persons, seating.apply(List.of(6L, 7L, 8L), 1_700L)).row.state).isEqualTo(SUCCEEDED);
   }
 
   @Test

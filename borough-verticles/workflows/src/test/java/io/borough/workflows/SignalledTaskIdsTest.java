@@ -91,6 +91,25 @@ class SignalledTaskIdsTest {
   }
 
   @Test
+  void theNameOfAFieldWithoutAValueMayOccurInAnArgument() {
+    assertThat(causes(NOBODY, NotedApproval.class, List.of(new NotedApproval("ann", 100, null, false)),
+        (flow, approval) -> pay(flow, approval.person(), approval.cents(), "urgent/note/9cents0")))
+        .isEqualTo(causes("token", person -> person, "ann"));
+  }
+
+  @Test
+  void theTasksForTheKeysOfASignalsMapKeepTheirIdsInAnotherOrder() {
+    List<Decision> signal = List.of(new Decision("2027-01", Map.of("ann", true, "bob", true)));
+    for (String account : List.of("account/%s", "%s@example.com")) {
+      Function<List<String>, List<String>> causesOf = keys -> causes(NOBODY, Decision.class, signal,
+          (flow, decision) -> keys.forEach(key -> pay(flow, account.formatted(key), 100, decision.month())));
+      List<String> first = causesOf.apply(List.of("ann", "bob"));
+
+      assertThat(causesOf.apply(List.of("bob", "ann"))).containsExactly(first.get(1), first.get(0));
+    }
+  }
+
+  @Test
   void aSignalledAmountAloneDoesNotIdentifyATask() {
     assertDiffersByPerson(person ->
         causes(NOBODY, Long.class, List.of(200L), (flow, cents) -> pay(flow, person, cents, "token")));
