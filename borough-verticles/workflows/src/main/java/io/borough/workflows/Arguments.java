@@ -8,10 +8,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What a task or a call is asked to do, in the form in which two replays compare it.
@@ -23,6 +25,7 @@ import java.util.Set;
  */
 record Arguments(String partition, Buffer json, String digest, Source source) {
   private static final int MAX_REUSED_BYTES = 512;
+  private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.+-]+");
 
   /** All that the digest follows from. Comparing it is far cheaper than encoding each step in each replay. */
   private record Source(String method, String partition, List<?> objects, List<Instant> times) {}
@@ -59,9 +62,10 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
     return HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(values().hashCode());
   }
 
-  /** Returns the receiver's name and the texts in the arguments. */
+  /** Returns the receiver's name and the texts in the arguments, without times, which differ after a restore. */
   Set<String> texts() {
-    Set<String> texts = Scalars.textsIn(json);
+    Set<String> texts = new HashSet<>();
+    Scalars.textsIn(json).forEach(text -> texts.add(TIME.matcher(text).replaceAll(" ")));
     if (partition != null) {
       texts.add(partition);
     }

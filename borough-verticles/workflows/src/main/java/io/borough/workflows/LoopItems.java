@@ -89,17 +89,28 @@ final class LoopItems {
     return causeOfItem(step, identifying) + "#signal";
   }
 
-  /**
-   * Returns the keys of a signal's maps, and the names of its fields. A release may have added a field that has its
-   * default value. The normalized form lacks such a field, but has each key of a map.
-   */
+  /** Returns the keys of a signal's maps and the names of its fields, but no field that a release may have added. */
   private Set<String> keysOfSignal(StepRow wait) {
     Buffer json = run.inbox.valueOf(wait);
-    Signal<?> declared =
-        run.declaration.signals.stream().filter(each -> each.name().equals(wait.givenName())).findFirst().orElseThrow();
-    Set<String> keys = Scalars.keysIn(json);
-    keys.retainAll(Scalars.keysIn(Arguments.callWith(declared.codec.decode(json)).normalizedArguments()));
+    Set<String> keys = Scalars.keysWithValuesIn(json);
+    Set<String> empty = Scalars.keysIn(json);
+    empty.removeAll(keys);
+    if (!empty.isEmpty()) {
+      empty.retainAll(normalizedKeys(wait.givenName(), json));
+      keys.addAll(empty);
+    }
     return keys;
+  }
+
+  /** The normalized form has each key of a map, and lacks the fields that are null or false. */
+  private Set<String> normalizedKeys(String signal, Buffer json) {
+    Signal<?> declared =
+        run.declaration.signals.stream().filter(each -> each.name().equals(signal)).findFirst().orElseThrow();
+    try {
+      return Scalars.keysIn(Arguments.callWith(declared.codec.decode(json)).normalizedArguments());
+    } catch (RuntimeException e) { // whatever Jackson or a getter throws; the method itself need not encode the signal
+      return Set.of();
+    }
   }
 
   /** Returns whether a word occurs without a letter or a digit beside it, which is unlikely in a random token. */

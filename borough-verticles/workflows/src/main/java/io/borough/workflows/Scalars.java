@@ -58,23 +58,33 @@ final class Scalars {
 
   /** Returns a new set with the keys of maps. JSON does not tell them from names of fields. */
   static Set<String> keysIn(Buffer json) {
-    return tokensIn(json, JsonToken.FIELD_NAME);
+    return collect(json, JsonParser::currentName);
+  }
+
+  /** Returns a new set with those of the {@link #keysIn keys} whose value is neither null nor false. */
+  static Set<String> keysWithValuesIn(Buffer json) {
+    return collect(json, parser ->
+        parser.hasToken(JsonToken.VALUE_NULL) || parser.hasToken(JsonToken.VALUE_FALSE) ? null : parser.currentName());
   }
 
   /** Returns a new set with the texts that are values. */
   static Set<String> textsIn(Buffer json) {
-    return tokensIn(json, JsonToken.VALUE_STRING);
+    return collect(json, parser -> parser.hasToken(JsonToken.VALUE_STRING) ? parser.getText() : null);
   }
 
-  private static Set<String> tokensIn(Buffer json, JsonToken kind) {
-    Set<String> tokens = new HashSet<>();
+  private interface Picker {
+    /** Returns the text to collect for the parser's current value, or null. */
+    String pick(JsonParser parser) throws IOException;
+  }
+
+  private static Set<String> collect(Buffer json, Picker picker) {
+    Set<String> found = new HashSet<>();
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
-      while (parser.nextToken() != null) {
-        if (parser.hasToken(kind)) {
-          tokens.add(parser.getText());
-        }
+      while (parser.nextValue() != null) {
+        found.add(picker.pick(parser));
       }
-      return tokens;
+      found.remove(null);
+      return found;
     } catch (IOException e) { // whoever decodes the value reports that
       return new HashSet<>();
     }

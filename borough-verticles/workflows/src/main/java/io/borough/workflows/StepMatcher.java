@@ -5,12 +5,12 @@ import static io.borough.workflows.Blockage.CHANGED_CODE;
 import io.borough.ServiceCall;
 import io.borough.workflows.StepRow.Kind;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,26 +57,40 @@ final class StepMatcher {
   /** The {@link Scalars} in which a step's arguments differ from the stored ones. */
   private record Change(Set<Integer> lost, Set<Integer> gained) {
     /** A number that moves only one way is no evidence, because a raised price may equal another's former price. */
-    boolean tradesWith(List<Change> others) {
-      return others.stream().anyMatch(other -> givesTextTo(other) || other.givesTextTo(this)) || rotatesWith(others);
+    boolean tradesWith(Change other) {
+      return !Collections.disjoint(lost, other.gained) && !Collections.disjoint(gained, other.lost)
+          || givesTextTo(other) || other.givesTextTo(this);
     }
 
     private boolean givesTextTo(Change other) {
       return lost.stream().anyMatch(value -> !Scalars.isNumber(value) && other.gained.contains(value));
     }
 
-    /** Follows each lost value to the steps that have gained it, and returns whether that leads back to this step. */
-    private boolean rotatesWith(List<Change> others) {
-      Map<Integer, List<Change>> takers = new HashMap<>();
+    /**
+     * Follows the lost values to each step that has gained just those, and returns whether that leads back to this
+     * step. What has changed in all steps, as a fee does, is left out.
+     */
+    boolean rotatesWith(List<Change> others) {
+      Change common = new Change(new HashSet<>(lost), new HashSet<>(gained));
       for (Change other : others) {
-        other.gained.forEach(value -> takers.computeIfAbsent(value, absent -> new ArrayList<>()).add(other));
+        common.lost.retainAll(other.lost);
+        common.gained.retainAll(other.gained);
       }
-      Deque<Integer> moving = new ArrayDeque<>(lost);
-      while (!moving.isEmpty() && !gained.contains(moving.peek())) {
-        Objects.requireNonNullElse(takers.remove(moving.poll()), List.<Change>of())
-            .forEach(taker -> moving.addAll(taker.lost));
+      Map<Set<Integer>, List<Change>> takers =
+          others.stream().map(other -> other.without(common)).collect(Collectors.groupingBy(Change::gained));
+      Change own = without(common);
+      Deque<Change> givers = new ArrayDeque<>(List.of(own));
+      while (!givers.isEmpty() && !givers.peek().lost.equals(own.gained)) {
+        givers.addAll(Objects.requireNonNullElse(takers.remove(givers.poll().lost), List.of()));
       }
-      return !moving.isEmpty();
+      return !givers.isEmpty() && !own.gained.isEmpty();
+    }
+
+    private Change without(Change common) {
+      Change rest = new Change(new HashSet<>(lost), new HashSet<>(gained));
+      rest.lost.removeAll(common.lost);
+      rest.gained.removeAll(common.gained);
+      return rest;
     }
   }
 
@@ -195,8 +210,9 @@ final class StepMatcher {
 
   /** Returns whether a value has moved between this changed step and another one of its name and target. */
   private boolean hasTradedValue(StepRow row) {
-    return changeOf(row).tradesWith(changed.keySet().stream()
-        .filter(other -> other != row && other.hasNameOf(row) && other.hasTargetOf(row)).map(this::changeOf).toList());
+    List<Change> others = changed.keySet().stream()
+        .filter(other -> other != row && other.hasNameOf(row) && other.hasTargetOf(row)).map(this::changeOf).toList();
+    return others.stream().anyMatch(changeOf(row)::tradesWith) || changeOf(row).rotatesWith(others);
   }
 
   private Change changeOf(StepRow step) {

@@ -171,6 +171,18 @@ class InputOrderTest {
   }
 
   @Test
+  void twoRaisedNumbersOfEachStepAreNotTakenForARotation() {
+    Function<Long, BiConsumer<Flow, Terms>> raised = by -> (flow, terms) -> {
+      flow.task("seat", Bank.class, bank -> bank.seat("ann", 101 + by, 110 + by)).await();
+      flow.task("seat", Bank.class, bank -> bank.seat("bob", 102 + by, 105 + by)).await();
+      flow.task("seat", Bank.class, bank -> bank.seat("cat", 106 + by, 109 + by)).await();
+    };
+    advance(3, List.of("ann", "bob", "cat"), raised.apply(0L));
+
+    assertThat(advance(9, List.of("ann", "bob", "cat"), raised.apply(1L)).row.state).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
   void aRaisedFeeDoesNotHideNumbersThatRotate() {
     List<String> persons = List.of("ann", "bob", "cat");
     BiFunction<List<Long>, Long, BiConsumer<Flow, Terms>> seating = (seats, fee) -> (flow, terms) -> persons.forEach(

@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
 import io.vertx.core.json.Json;
@@ -28,10 +29,18 @@ class SignalledTaskIdsTest {
 
   record NotedApproval(String person, long cents, String note, boolean urgent) {}
 
+  record Renamed(@JsonAlias("person") String payee, long cents, String note, boolean urgent) {
+    public int getNoteLength() {
+      return note.length();
+    }
+  }
+
   record Decision(String month, Map<String, Boolean> bonuses) {}
 
   interface Bank {
     Future<Void> pay(String account, long cents, String token);
+
+    Future<Void> payAt(String account, String month, Instant time);
   }
 
   /** Returns what the ids of the payments follow from. */
@@ -107,6 +116,22 @@ class SignalledTaskIdsTest {
 
       assertThat(causesOf.apply(List.of("bob", "ann"))).containsExactly(first.get(1), first.get(0));
     }
+  }
+
+  @Test
+  void aKeyThatOccursInATimeDoesNotChangeTheId() {
+    List<Decision> signal = List.of(new Decision("2027-01", Map.of("17", true, "23", true)));
+    Function<String, List<String>> causesAt = time -> causes(NOBODY, Decision.class, signal, (flow, decision) ->
+        flow.task("pay", Bank.class, bank -> bank.payAt("account/17", decision.month(), Instant.parse(time))));
+
+    assertThat(causesAt.apply("2027-01-02T14:23:05Z")).hasSize(1).isEqualTo(causesAt.apply("2027-01-02T14:31:05Z"));
+  }
+
+  @Test
+  void aStoredSignalKeepsItsIdInAClassWithARenamedFieldAndAGetterThatThrows() {
+    assertThat(causes(NOBODY, Renamed.class, List.of(new NotedApproval("ann", 100, null, false)),
+        (flow, approval) -> pay(flow, approval.payee(), approval.cents(), "token")))
+        .isEqualTo(causes("token", person -> person, "ann"));
   }
 
   @Test
