@@ -32,6 +32,17 @@ enum RunAction {
     return Stream.of(values()).filter(action -> action.timer().equals(id)).findFirst().orElse(null);
   }
 
+  /** Returns whether a run's stored refusal, which may be null or another order's, can be one of this action. */
+  boolean mayBeRefusedBy(WorkflowFailure refusal) {
+    return refusal != null && switch (refusal.reason()) {
+      case "NOT_RETRYABLE" -> this == RETRY;
+      case "NOT_RESTARTABLE" -> this == RESTART;
+      case "RUN_ENDED" -> this != RESTART;
+      case "OTHER_RUN" -> false; // the ids tell that
+      default -> true;
+    };
+  }
+
   /** Takes an order and returns true, or shows its refusal in the status. The caller begins a restart's round. */
   boolean take(Run<?, ?> run, Buffer order, Run.Moment at) {
     try {

@@ -69,19 +69,28 @@ final class RunOrders {
 
   /** Judges by the order's effect where it can, because all orders and settlements share one stored refusal. */
   private static Void requireTaken(RunAction action, RunRow before, RunRow after) {
-    WorkflowFailure why = after.refusedSettlement;
+    WorkflowFailure why = action.mayBeRefusedBy(after.refusedSettlement) ? after.refusedSettlement : null;
     boolean isTaken = switch (action) {
-      case RETRY -> why == null && after.number > before.number;
+      case RETRY -> why == null && after.number > before.number
+          && !(before.state.hasEnded() && after.id.equals(before.id));
       case RESTART -> !after.id.equals(before.id);
       case TERMINATE -> after.state.hasEnded() && after.failure != null && after.failure.reason().equals("TERMINATED");
     };
     if (!RunRow.areRoundsOfOneRun(before.id, after.id)) {
       throw refusal(409, "OTHER_RUN", "the partition has the run " + after.id + " now");
     } else if (!isTaken) {
-      throw why == null ? refusal(409, "INVALID_SETTLEMENT", "the run has not taken the order")
-          : refusal(why.status(), why.reason(), why.message());
+      throw why == null ? refusalByState(action, after) : refusal(why.status(), why.reason(), why.message());
     }
     return null;
+  }
+
+  /** Stands in for a stored refusal that another order has replaced. */
+  private static HandlerException refusalByState(RunAction action, RunRow run) {
+    if (action == RunAction.RESTART) {
+      return refusal(409, "NOT_RESTARTABLE", "the run has refused the restart. Repeat the order to learn why");
+    }
+    return run.state.hasEnded() ? refusal(409, "RUN_ENDED", "the run has ended as " + run.state)
+        : refusal(409, "INVALID_SETTLEMENT", "the run has not taken the order");
   }
 
   /** The refusal is the run's, so a caller's turn that lets it pass has not refused by itself. */

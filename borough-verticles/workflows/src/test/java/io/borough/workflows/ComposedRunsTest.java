@@ -285,6 +285,21 @@ class ComposedRunsTest {
   }
 
   @Test
+  void ordersThatComeTogetherGetTheirOwnRefusals() {
+    start((flow, input) -> {
+      flow.commit("final");
+      throw new HandlerException(409, "NO", "no");
+    });
+    awaitRun(name, FAILED);
+    for (int round = 0; round < 10; round++) {
+      List<Future<Void>> orders =
+          List.of(Workflows.retry(borough, name), Workflows.restart(borough, name), Workflows.terminate(borough, name));
+
+      assertThat(orders).map(ComposedRunsTest::refusal).containsExactly("RUN_ENDED", "NOT_RESTARTABLE", "RUN_ENDED");
+    }
+  }
+
+  @Test
   void aTerminationEndsABlockedRunThatHasCommittedAndCancelsItsChild() {
     start((flow, input) -> {
       flow.commit("final");
