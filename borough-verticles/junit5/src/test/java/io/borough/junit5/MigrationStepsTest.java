@@ -22,6 +22,8 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
+import io.borough.verticles.actor.data.ReadableData;
+import io.borough.verticles.actor.version.StepRows;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -121,6 +123,8 @@ class MigrationStepsTest {
     return Future.all(
         node.deployActor("shop/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(1_500).setMaxOutbox(1_500)),
         node.deployActor("rehearsed/*", Shop::new, new ActorOptions().setVersion(1).setRehearseMigrations(true)),
+        node.deployActor("stalled/*", Shop::new,
+            new ActorOptions().setVersion(1).setRehearseMigrations(true).setTurnTimeoutMs(1_000)),
         node.deployActor("small/*", Shop::new, new ActorOptions().setVersion(1).setMaxTasks(2)),
         node.deployActor("hasty/*", Shop::new, new ActorOptions().setVersion(1).setTurnTimeoutMs(1_000)));
   }
@@ -601,6 +605,25 @@ class MigrationStepsTest {
     await(() -> borough.request(name, Payload.of("")).map(true).otherwise(false).await());
 
     assertThat(rows("orders")).hasSize(40).containsOnly(100L);
+  }
+
+  @Test
+  void aRehearsalThatExceedsItsTimeIsNoEvidenceOfAWrongWrite() {
+    name = "stalled/rehearsal";
+    AtomicLong runs = new AtomicLong();
+    fill(2, (step, shop) -> {
+      ((StepRows) ((ReadableData) step.turn()).origin()).useFewRows(); // so the step cannot shrink
+      return runs.incrementAndGet() == 2 ? NEVER.future().map(true)
+          : shop.toCents(step).onSuccess(done -> shop.orders.put("zero", 0L));
+    });
+
+    await(() -> {
+      String outcome = borough.request(name, Payload.of("")).map("done").otherwise(Throwable::getMessage).await();
+      assertThat(outcome).doesNotContain("ahead of a forEachRow");
+      return outcome.equals("done");
+    });
+
+    assertThat(rows("orders")).containsExactly(100L, 100L, 0L);
   }
 
   @Test

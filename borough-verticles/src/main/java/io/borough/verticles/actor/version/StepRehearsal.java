@@ -47,9 +47,13 @@ public final class StepRehearsal {
     BoroughException shrink();
   }
 
-  /** A run that has ended; one that has failed has no writes. */
+  /**
+   * A run that has ended; one that has failed has no writes.
+   *
+   * @param isCutOff whether its time has ended it
+   */
   private record Run(TurnData data, StepRows rows, Map<String, String> progress, List<Mutation> writes, boolean ended,
-      BoroughException failure) {}
+      BoroughException failure, boolean isCutOff) {}
 
   /**
    * Takes a step that has succeeded, and has left rows.
@@ -61,7 +65,7 @@ public final class StepRehearsal {
       Map<String, String> reached) {
     this.actors = actors;
     this.begun = begun;
-    this.step = new Run(data, rows, reached, data.command(1).mutations(), false, null);
+    this.step = new Run(data, rows, reached, data.command(1).mutations(), false, null, false);
   }
 
   /**
@@ -107,13 +111,17 @@ public final class StepRehearsal {
       } else if (failure instanceof UnavailableException || failure instanceof UnknownOutcomeException) {
         throw failure; // says nothing about the migration
       }
-      return Future.succeededFuture(failure != null ? new Run(data, rows, progress, List.of(), false, failure)
-          : new Run(data, rows, progress, data.command(1).mutations(), done.result().result(), null));
+      return Future.succeededFuture(failure != null
+          ? new Run(data, rows, progress, List.of(), false, failure, done.failed())
+          : new Run(data, rows, progress, data.command(1).mutations(), done.result().result(), null, false));
     });
   }
 
   private Future<Predicate<Mutation>> judge(Run last, Run both) {
     List<Mutation> ahead = step.rows.writesAhead(step.writes);
+    if (!ahead.isEmpty() && (last.isCutOff || both.isCutOff)) { // the writes may be right, and must be checked
+      throw ErrorCode.UNAVAILABLE.failure("a rehearsal has not finished within its time, so the step is run again");
+    }
     boolean comparable = both.ended && !both.rows.hasCalledOthers() && !last.rows.hasCalledOthers();
     for (Mutation write : ahead) {
       Buffer key = StepEffects.keyOf(write);
