@@ -381,6 +381,22 @@ class BlockedRunTest {
   }
 
   @Test
+  void ordersThatComeTogetherByHttpGetTheirOwnRefusals() {
+    startDuring(DOWN, List.of("welcome-race/ada"));
+    await(Workflows.terminate(node, "welcome-race/ada"));
+    for (int round = 0; round < 10; round++) {
+      try (RawHttp restart = new RawHttp(port); RawHttp retry = new RawHttp(port)) {
+        restart.request("POST", "/partitions/welcome-race%2Fada/run/restart", new byte[0],
+            "Authorization: Bearer " + admin);
+        retry.request("POST", "/partitions/welcome-race%2Fada/run/retry", new byte[0],
+            "Authorization: Bearer " + admin);
+
+        assertThat(List.of(restart.read().code(), retry.read().code())).containsExactly("NOT_RESTARTABLE", "RUN_ENDED");
+      }
+    }
+  }
+
+  @Test
   void thePagesOfAPatternHaveEachRunOnce() {
     List<String> blocked = numbered("welcome-http/", 20);
     startDuring(DOWN, blocked);

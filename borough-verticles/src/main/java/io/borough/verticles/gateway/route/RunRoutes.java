@@ -45,6 +45,17 @@ public final class RunRoutes {
     String word() {
       return name().toLowerCase(Locale.ROOT);
     }
+
+    /** Returns whether a run's stored refusal, which may be null or another order's, can be one of this order. */
+    boolean mayBeRefusedBy(JsonObject refusal) {
+      return refusal != null && switch (refusal.getString("reason", "")) {
+        case "NOT_RETRYABLE" -> this == RETRY;
+        case "NOT_RESTARTABLE" -> this == RESTART;
+        case "RUN_ENDED" -> this != RESTART;
+        case "OTHER_RUN" -> false; // the ids tell that
+        default -> true;
+      };
+    }
   }
 
   public RunRoutes(GatewayNode node, HeldResponses responses) {
@@ -185,20 +196,33 @@ public final class RunRoutes {
 
   /** Judges by the order's effect where it can, because all orders and settlements share one stored refusal. */
   private static Void requireTaken(Order order, JsonObject before, JsonObject after) {
-    JsonObject why = after.getJsonObject("refusedSettlement");
+    JsonObject stored = after.getJsonObject("refusedSettlement");
+    JsonObject why = order.mayBeRefusedBy(stored) ? stored : null;
+    boolean isSameRound = after.getString("id").equals(before.getString("id"));
     boolean isTaken = switch (order) {
-      case RETRY -> why == null && after.getLong("number") > before.getLong("number");
-      case RESTART -> !after.getString("id").equals(before.getString("id"));
+      case RETRY -> why == null && after.getLong("number") > before.getLong("number")
+          && !(before.containsKey("ended") && isSameRound);
+      case RESTART -> !isSameRound;
       case TERMINATE -> after.containsKey("ended")
           && "TERMINATED".equals(after.getJsonObject("failure", JsonObject.of()).getString("reason"));
     };
     if (!RunJson.areRoundsOfOneRun(before.getString("id"), after.getString("id"))) {
       throw otherRun(after);
     } else if (!isTaken) {
-      throw why != null ? RunJson.refusal(why)
-          : new HandlerException(409, "INVALID_SETTLEMENT", "the run has not taken the order");
+      throw why != null ? RunJson.refusal(why) : refusalByState(order, after);
     }
     return null;
+  }
+
+  /** Stands in for a stored refusal that another order has replaced. */
+  private static HandlerException refusalByState(Order order, JsonObject run) {
+    if (order == Order.RESTART) {
+      return new HandlerException(409, "NOT_RESTARTABLE",
+          "the run has refused the restart. Repeat the order to learn why");
+    }
+    return run.containsKey("ended")
+        ? new HandlerException(409, "RUN_ENDED", "the run has ended as " + run.getString("state"))
+        : new HandlerException(409, "INVALID_SETTLEMENT", "the run has not taken the order");
   }
 
   /** Visits the next runs of a pattern, within bounds of names, runs, bytes and time. Belongs to the event loop. */
