@@ -4,6 +4,7 @@ import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.borough.impl.codec.LostFields;
+import io.borough.impl.codec.MapKeys;
 import io.borough.impl.recording.RecordedCall;
 import io.borough.impl.recording.RecordedQuestion;
 import io.borough.impl.recording.RecordedTask;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -174,6 +176,21 @@ public final class ServiceCall<R> {
   public Buffer normalizedArguments() {
     try {
       return JsonValues.toNormalized(recorded.arguments(), recorded.method().arguments());
+    } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
+      throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Encodes the arguments, as their objects are now, to find the keys of their maps at any depth. JSON does not tell
+   * those from the names of fields. An object with a {@code JsonAnyGetter} counts as a map.
+   *
+   * @return the keys as JSON has them, in a new set
+   * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
+   */
+  public Set<String> argumentMapKeys() {
+    try {
+      return MapKeys.in(recorded.arguments());
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }

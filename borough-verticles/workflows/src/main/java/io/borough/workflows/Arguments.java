@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -62,9 +63,14 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
     return HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(values().hashCode());
   }
 
-  /** Returns the receiver's name and the texts in the arguments, without times, which differ after a restore. */
-  Set<String> texts() {
-    Set<String> texts = new HashSet<>();
+  /**
+   * Returns the receiver's name, and the texts and the keys of maps in the arguments. It leaves out times, which differ
+   * after a restore.
+   *
+   * @param call the one that has these arguments
+   */
+  Set<String> texts(ServiceCall<?> call) {
+    Set<String> texts = new HashSet<>(json.toString().contains("{") ? mapKeysOf(call::argumentObjects) : Set.of());
     Scalars.textsIn(json).forEach(text -> texts.add(TIME.matcher(text).replaceAll(" ")));
     if (partition != null) {
       texts.add(partition);
@@ -86,6 +92,15 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
 
   static <T> ServiceCall<Void> callWith(T value) {
     return ServiceCall.of(Encoder.class, encoder -> encoder.encode(value));
+  }
+
+  /** Returns the keys of the maps in a value, or none if the value cannot be decoded or encoded. */
+  static Set<String> mapKeysOf(Supplier<?> decoder) {
+    try {
+      return callWith(decoder.get()).argumentMapKeys();
+    } catch (RuntimeException e) { // whatever Jackson or a getter throws; the method itself need not encode the value
+      return Set.of();
+    }
   }
 
   /** Returns a digest that ignores the order of maps and sets. */

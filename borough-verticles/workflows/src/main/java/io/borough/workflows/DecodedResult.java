@@ -38,7 +38,12 @@ final class DecodedResult {
   }
 
   static <T> boolean isImmutable(T value) {
-    return value == null || IMMUTABLE.get(value.getClass());
+    return value == null || isImmutableClass(value.getClass());
+  }
+
+  /** Returns whether the objects of a class are immutable, and so have no collections. */
+  static boolean isImmutableClass(Class<?> type) {
+    return IMMUTABLE.get(type);
   }
 
   private static boolean isImmutable(Class<?> type, int nesting) {

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +48,10 @@ final class InputOrder {
 
   List<List<Set<Integer>>> collections() {
     return Scalars.collectionsIn(json);
+  }
+
+  Mentions mentions(Supplier<?> decoder) {
+    return new Mentions(json, decoder, true);
   }
 
   /** Returns what a new step with these {@link Scalars} stores, or null when the order cannot concern the step. */

@@ -395,8 +395,16 @@ final class Replay<I, R> implements Flow {
   }
 
   private <T> T valueOf(StepRow row, Signal<T> signal) {
-    return row.decoded.get(() -> read(row,
-        () -> signal.codec.decode(Objects.requireNonNull(run.inbox.valueOf(row), "its signal is gone"))));
+    return outcomeOf(row, run.inbox.valueOf(row),
+        json -> signal.codec.decode(Objects.requireNonNull(json, "its signal is gone")));
+  }
+
+  private <T> T outcomeOf(StepRow row, Buffer json, Function<Buffer, T> decoder) {
+    T value = row.decoded.get(() -> read(row, () -> decoder.apply(json)));
+    if (!DecodedResult.isImmutable(value)) {
+      items.addOutcome(row, json, () -> decoder.apply(json));
+    }
+    return value;
   }
 
   private StepRow meetWait(String name, Kind kind, Duration limit) {
@@ -534,7 +542,7 @@ final class Replay<I, R> implements Flow {
       Set<Integer> values = arguments.values();
       setValues(row, values);
       row.content = arguments.content();
-      row.cause = items.causeOf(row, arguments, values,
+      row.cause = items.causeOf(row, () -> arguments.texts(call), values,
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
     requireNo(matcher.obstacleTo(row));
@@ -719,7 +727,7 @@ final class Replay<I, R> implements Flow {
       if (loss != null) {
         warn(CHANGED_RESULT.at(row.name, loss));
       }
-      T value = row.decoded.get(() -> read(row, () -> call.readResult(row.result)));
+      T value = outcomeOf(row, row.result, call::readResult);
       requireNo(value == null ? null : matcher.obstacleToResult(row));
       return value;
     }

@@ -8,11 +8,14 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,6 +29,7 @@ import java.util.zip.CRC32;
 final class Scalars {
   private static final int MAX_STORED = 32;
   private static final int DIGITS = 8;
+  private static final int SHARED = -1;
   private static final JsonFactory PARSERS = new JsonFactory();
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,4})?");
 
@@ -53,7 +57,7 @@ final class Scalars {
 
   /** Returns a new set with the hashes of all values, without the names of fields. */
   static Set<Integer> in(Buffer json) {
-    return read(json, items -> { }).hashes;
+    return read(json, Set.of(), items -> { }).hashes;
   }
 
   /** Returns a new set with the keys of maps. JSON does not tell them from names of fields. */
@@ -70,6 +74,15 @@ final class Scalars {
   /** Returns a new set with the texts that are values. */
   static Set<String> textsIn(Buffer json) {
     return collect(json, parser -> parser.hasToken(JsonToken.VALUE_STRING) ? parser.getText() : null);
+  }
+
+  /** Returns a new set with the texts that are values, and with the numbers as they are written. */
+  static Set<String> textsAndNumbersIn(Buffer json) {
+    return collect(json, parser -> isTextOrNumber(parser.currentToken()) ? parser.getText() : null);
+  }
+
+  private static boolean isTextOrNumber(JsonToken token) {
+    return token == JsonToken.VALUE_STRING || token != null && token.isNumeric();
   }
 
   private interface Picker {
@@ -92,25 +105,31 @@ final class Scalars {
 
   /** Returns each array and object that a loop could go through, as the hashes of each of its items. */
   static List<List<Set<Integer>>> collectionsIn(Buffer json) {
+    return collectionsIn(json, Set.of());
+  }
+
+  /** Returns the same collections, but an object that has only the given keys is a map, whose entries have values. */
+  static List<List<Set<Integer>>> collectionsIn(Buffer json, Set<String> mapKeys) {
     List<List<Set<Integer>>> collections = new ArrayList<>();
-    read(json, collections::add);
+    read(json, mapKeys, collections::add);
     return collections;
   }
 
-  private static Node read(Buffer json, Consumer<List<Set<Integer>>> collections) {
+  private static Node read(Buffer json, Set<String> mapKeys, Consumer<List<Set<Integer>>> collections) {
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
       parser.nextToken();
-      return read(parser, collections);
+      return read(parser, mapKeys, collections);
     } catch (IOException e) { // whoever decodes the value reports that
       return new Node(new HashSet<>(), null);
     }
   }
 
-  private static Node read(JsonParser parser, Consumer<List<Set<Integer>>> collections) throws IOException {
+  private static Node read(JsonParser parser, Set<String> mapKeys, Consumer<List<Set<Integer>>> collections)
+      throws IOException {
     Set<Integer> hashes = new LinkedHashSet<>();
     JsonToken token = parser.currentToken();
     if (token == null || !token.isStructStart()) {
-      if (token == JsonToken.VALUE_STRING || token != null && token.isNumeric()) {
+      if (isTextOrNumber(token)) {
         hashes.add(hashOf(parser.getText()));
       }
       return new Node(hashes, null);
@@ -119,24 +138,53 @@ final class Scalars {
     List<Node> children = new ArrayList<>();
     while (!parser.nextValue().isStructEnd()) {
       names.add(parser.currentName());
-      children.add(read(parser, collections));
+      children.add(read(parser, mapKeys, collections));
     }
     children.forEach(child -> hashes.addAll(child.hashes));
     boolean isArray = token == JsonToken.START_ARRAY;
     if (children.size() > 1) {
-      collections.accept(isArray ? children.stream().map(Node::hashes).toList() : entriesOf(names, children));
+      collections.accept(isArray ? children.stream().map(Node::hashes).toList()
+          : entriesOf(names, children, mapKeys.containsAll(names)));
     }
     return new Node(hashes, isArray ? null : Set.copyOf(names));
   }
 
-  /** JSON does not tell a map from a record. So an entry has its value only if all values are objects of one shape. */
-  private static List<Set<Integer>> entriesOf(List<String> keys, List<Node> values) {
-    boolean areAlike = values.stream().allMatch(each -> each.names != null && each.names.equals(values.get(0).names));
+  /** An object may be a record. So an entry has its value only in a known map, or among objects of one shape. */
+  private static List<Set<Integer>> entriesOf(List<String> keys, List<Node> values, boolean isMap) {
+    boolean areAlike = isMap
+        || values.stream().allMatch(each -> each.names != null && each.names.equals(values.get(0).names));
     return IntStream.range(0, keys.size()).mapToObj(i -> {
       Set<Integer> entry = new HashSet<>(areAlike ? values.get(i).hashes : Set.of());
       entry.add(hashOf(keys.get(i)));
       return entry;
     }).toList();
+  }
+
+  /** Returns the indexes of the items that have one of the values for themselves alone. */
+  static Set<Integer> ownersOf(Set<Integer> values, List<Set<Integer>> items) {
+    Map<Integer, Integer> owners = new HashMap<>();
+    for (int i = 0; i < items.size(); i++) {
+      for (int value : items.get(i)) {
+        if (values.contains(value)) {
+          owners.merge(value, i, (first, second) -> SHARED);
+        }
+      }
+    }
+    Set<Integer> indexes = new HashSet<>(owners.values());
+    indexes.remove(SHARED);
+    return indexes;
+  }
+
+  /** Returns, in ascending order, those of the values that come from just one item of a collection. */
+  static Set<Integer> ofOneItem(Set<Integer> values, List<List<Set<Integer>>> collections) {
+    Set<Integer> item = new TreeSet<>();
+    for (List<Set<Integer>> items : collections) {
+      Set<Integer> owners = ownersOf(values, items);
+      if (owners.size() == 1) {
+        items.get(owners.iterator().next()).stream().filter(values::contains).forEach(item::add);
+      }
+    }
+    return item;
   }
 
   /** Returns the stored form of the first hashes, or null for none. */

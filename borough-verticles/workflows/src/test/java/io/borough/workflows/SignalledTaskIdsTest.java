@@ -109,7 +109,7 @@ class SignalledTaskIdsTest {
   @Test
   void theTasksForTheKeysOfASignalsMapKeepTheirIdsInAnotherOrder() {
     List<Decision> signal = List.of(new Decision("2027-01", Map.of("ann", true, "bob", true)));
-    for (String account : List.of("account/%s", "%s@example.com")) {
+    for (String account : List.of("account/%s", "%s@example.com", "acct%s")) {
       Function<List<String>, List<String>> causesOf = keys -> causes(NOBODY, Decision.class, signal,
           (flow, decision) -> keys.forEach(key -> pay(flow, account.formatted(key), 100, decision.month())));
       List<String> first = causesOf.apply(List.of("ann", "bob"));

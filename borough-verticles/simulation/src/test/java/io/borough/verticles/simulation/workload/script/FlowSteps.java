@@ -27,7 +27,7 @@ record FlowSteps(Flow flow, Release release) implements Steps {
 
   private int run(Script script) {
     if (script.paysFee()) {
-      Booking fee = new Booking(script.number(), Booking.FEE, 0, release.fee(), false);
+      Booking fee = new Booking(script.number(), Booking.FEE, "", release.fee(), false);
       flow.task("fee", Books.class, books -> books.book(fee)).undo(books -> books.reverse(fee, fee.receipt())).await();
     }
     return Interpreter.run(script, this);

@@ -14,6 +14,8 @@ import java.util.function.IntSupplier;
  * depend. So an outcome that is taken for another step's changes the effects.
  */
 final class Interpreter {
+  private static final List<String> PREFIXES = List.of("", "account/", "acct");
+
   private final Script script;
   private final Steps steps;
   private int hash;
@@ -33,9 +35,9 @@ final class Interpreter {
   private void run(List<Statement> block) {
     for (Statement each : block) {
       switch (each.control()) {
-        case IN_TURN -> each.actions().forEach(action -> take(begin(action, 0).getAsInt()));
+        case IN_TURN -> each.actions().forEach(action -> take(begin(action, "").getAsInt()));
         case SIDE_BY_SIDE -> sideBySide(each.actions());
-        case DETACHED -> each.actions().forEach(action -> begin(action, 0));
+        case DETACHED -> each.actions().forEach(action -> begin(action, ""));
         case EACH_IN_TURN, EACH_SIDE_BY_SIDE -> forEachMember(each);
         case LOOP -> each.members().forEach(round -> run(each.body()));
         case IF -> run(hash % 2 == 0 ? each.body() : each.alternative());
@@ -47,16 +49,17 @@ final class Interpreter {
   }
 
   private void sideBySide(List<Action> actions) {
-    List<IntSupplier> begun = actions.stream().map(action -> begin(action, 0)).toList();
+    List<IntSupplier> begun = actions.stream().map(action -> begin(action, "")).toList();
     for (int i = begun.size() - 1; i >= 0; i--) {
       take(begun.get(i).getAsInt());
     }
   }
 
   private void forEachMember(Statement statement) {
+    Action action = statement.actions().get(0);
     SortedMap<Integer, IntSupplier> byMember = new TreeMap<>();
     for (int member : steps.inAnyOrder(statement.members())) {
-      IntSupplier step = begin(statement.actions().get(0), member);
+      IntSupplier step = begin(action, PREFIXES.get(action.id() % PREFIXES.size()) + member);
       byMember.put(member, step);
       if (statement.control() == Control.EACH_IN_TURN) {
         step.getAsInt();
@@ -74,7 +77,7 @@ final class Interpreter {
     }
   }
 
-  private IntSupplier begin(Action action, int member) {
+  private IntSupplier begin(Action action, String member) {
     return steps.begin(action,
         new Booking(script.number(), action.id(), member, action.constant() ? 0 : hash, action.refused()));
   }

@@ -77,7 +77,7 @@ record Script(int number, boolean paysFee, List<Statement> body) {
       case EACH_IN_TURN, EACH_SIDE_BY_SIDE -> List.of(action(random, effect(random), 0, 0));
       default -> List.of();
     };
-    return new Statement(control, random.ints(random.nextInt(2, 4)).boxed().toList(), actions,
+    return new Statement(control, random.ints(random.nextInt(2, 4)).map(Math::abs).boxed().toList(), actions,
         isNested ? block(random, depth + 1, control == Control.TRY ? 0.5 : refusals) : List.of(),
         isNested && control != Control.LOOP ? block(random, depth + 1, refusals) : List.of());
   }

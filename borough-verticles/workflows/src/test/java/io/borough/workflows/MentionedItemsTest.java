@@ -1,0 +1,198 @@
+package io.borough.workflows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import io.borough.testing.UnitTest;
+import io.vertx.core.Future;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A run begins anew, as after a restore, and its loop has the items only within longer texts or as keys of maps. */
+@UnitTest
+class MentionedItemsTest {
+  private static final Run.Moment NOW = new Run.Moment(Instant.EPOCH, 1, RunRow.LEVEL_13, step -> { });
+  private static final Signal<Payroll> APPROVED = Signal.of("approved", Payroll.class);
+  private static final Payroll NOBODY = listOf();
+
+  /** Where the method gets its collections. */
+  enum Source { INPUT, RESULT, SIGNAL }
+
+  record Payroll(String month, Map<String, String> ibans, List<String> persons, Flags flags) {}
+
+  /** Jackson writes its map's entries as its own fields. */
+  static final class Flags {
+    private final Map<String, Boolean> byPerson = new TreeMap<>();
+
+    @JsonAnyGetter
+    Map<String, Boolean> all() {
+      return byPerson;
+    }
+
+    @JsonAnySetter
+    void put(String person, Boolean flag) {
+      byPerson.put(person, flag);
+    }
+  }
+
+  interface Bank {
+    Future<Payroll> payroll();
+
+    Future<JsonObject> login();
+
+    Future<Void> pay(String account, String month, String token);
+
+    Future<Void> payAll(Map<String, Long> cents, String month);
+
+    Future<Void> payOneOf(String account, Payroll payroll);
+  }
+
+  private static Payroll listOf(String... persons) {
+    return new Payroll("May", Map.of(), List.of(persons), null);
+  }
+
+  /** The entries have no values that tell them apart. */
+  private static Payroll mapOf(String... persons) {
+    Map<String, String> ibans = new TreeMap<>();
+    Stream.of(persons).forEach(person -> ibans.put(person, null));
+    return new Payroll("May", ibans, List.of(), null);
+  }
+
+  /** Returns what the ids of the payments follow from. Each other task has the outcome as its result. */
+  private static <T> List<String> causes(Payroll input, T outcome, BiConsumer<Flow, Payroll> method) {
+    WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.of(Payroll.class, Void.class, (flow, payroll) -> {
+      method.accept(flow, payroll);
+      return null;
+    }).signals(APPROVED);
+    Run<Payroll, Void> run = new Run<>(code, () -> input, Run.rowOfNew(code, "id", Instant.EPOCH), new TreeMap<>());
+    run.row.level = RunRow.LEVEL_13;
+    run.signal(APPROVED.name(), Json.encodeToBuffer(outcome));
+    run.advance(NOW);
+    if (run.steps.get(0).name.equals("ask")) {
+      run.succeeded(run.steps.get(0), Json.encodeToBuffer(outcome), Instant.EPOCH);
+      run.advance(NOW);
+    }
+    assertThat(run.row.blockedBy).isNull();
+    return run.steps.stream().filter(step -> step.givenName().equals("pay")).map(step -> step.cause).toList();
+  }
+
+  private static List<String> causes(Source source, Payroll payroll, BiConsumer<Flow, Payroll> method) {
+    return causes(source == Source.INPUT ? payroll : NOBODY, payroll, (flow, input) -> method.accept(flow,
+        switch (source) {
+          case INPUT -> input;
+          case RESULT -> flow.task("ask", Bank.class, Bank::payroll).await();
+          case SIGNAL -> flow.signal(APPROVED).await();
+        }));
+  }
+
+  private static void pay(Flow flow, String account, String token) {
+    flow.task("pay", Bank.class, bank -> bank.pay(account, "May", token));
+  }
+
+  private static void assertKeepIdsInAnotherOrder(Source source, Payroll payroll, List<String> order,
+      BiConsumer<Flow, String> round) {
+    Function<List<String>, List<String>> causesOf = items ->
+        causes(source, payroll, (flow, got) -> items.forEach(item -> round.accept(flow, item)));
+    List<String> first = causesOf.apply(order);
+
+    assertThat(first).doesNotHaveDuplicates();
+    assertThat(causesOf.apply(List.of(order.get(1), order.get(0)))).as("%s", order)
+        .containsExactly(first.get(1), first.get(0));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTaskWhoseTextContainsItsItemKeepsItsIdInAnotherOrder(Source source) {
+    for (List<String> persons : List.of(List.of("ann", "bob"), List.of("ann", "ann-marie"), List.of("7", "17"))) {
+      for (String account : List.of("account/%s", "%s@example.com", "acct%s")) {
+        String[] all = persons.toArray(String[]::new);
+        Stream.of(mapOf(all), listOf(all)).forEach(payroll -> assertKeepIdsInAnotherOrder(source, payroll, persons,
+            (flow, person) -> pay(flow, account.formatted(person), "token")));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTaskThatHasItsItemAsTheKeyOfAMapKeepsItsIdInAnotherOrder(Source source) {
+    assertKeepIdsInAnotherOrder(source, mapOf("ann", "bob"), List.of("ann", "bob"),
+        (flow, person) -> flow.task("pay", Bank.class, bank -> bank.payAll(Map.of(person, 100L), "May")));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTaskThatHasTheWholeCollectionBesideItsItemKeepsItsIdInAnotherOrder(Source source) {
+    Payroll payroll = mapOf("ann", "bob");
+    assertKeepIdsInAnotherOrder(source, payroll, List.of("ann", "bob"),
+        (flow, person) -> flow.task("pay", Bank.class, bank -> bank.payOneOf("acct" + person, payroll)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theKeysOfAnAnyGetterAreItemsAlthoughTheirValuesAreFalse(Source source) {
+    Flags flags = new Flags();
+    flags.put("ann", false);
+    flags.put("bob", false);
+    assertKeepIdsInAnotherOrder(source, new Payroll("May", Map.of(), List.of(), flags), List.of("ann", "bob"),
+        (flow, person) -> pay(flow, "acct" + person, "token"));
+  }
+
+  @Test
+  void aTaskForAValueOfTheInputsMapKeepsItsIdInAnotherOrder() {
+    assertKeepIdsInAnotherOrder(Source.INPUT, new Payroll("May", Map.of("ann", "DE01", "bob", "DE02"), List.of(), null),
+        List.of("DE01", "DE02"), (flow, iban) -> pay(flow, iban, "token"));
+  }
+
+  @Test
+  void theTasksOfNestedLoopsKeepTheirIdsInAnotherOrder() {
+    Payroll payroll = new Payroll("May", mapOf("ann", "bob").ibans(), List.of("bonus", "wage"), null);
+    assertKeepIdsInAnotherOrder(Source.INPUT, payroll, List.of("ann", "bob"),
+        (flow, person) -> pay(flow, "acct" + person, "bonus"));
+  }
+
+  @Test
+  void aPersonWhoHasLeftAResultDoesNotGiveTheNextOneHerId() {
+    Function<Payroll, List<String>> causesOf = unpaid -> causes(Source.RESULT, unpaid,
+        (flow, got) -> got.persons().forEach(person -> pay(flow, "acct" + person, "token")));
+
+    assertThat(causesOf.apply(listOf("bob", "cat")))
+        .isEqualTo(causesOf.apply(listOf("ann", "bob", "cat")).subList(1, 3));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTaskWhoseTextContainsItsItemKeepsItsIdWithAnotherToken(Source source) {
+    Function<String, List<String>> causesWith = token -> causes(source, mapOf("ann", "bob", "id", "17"),
+        (flow, got) -> List.of("ann", "bob").forEach(person -> pay(flow, "acct" + person, token)));
+
+    assertThat(causesWith.apply("id9x-17ab-x3id")).hasSize(2).isEqualTo(causesWith.apply("old"));
+  }
+
+  @Test
+  void aTaskOutsideALoopKeepsItsIdWhenItsTextNamesAFieldOrAllItems() {
+    for (String text : List.of("this month", "Paid ann and bob", "Paid bob and ann")) {
+      assertThat(causes(Source.INPUT, mapOf("ann", "bob"), (flow, got) -> pay(flow, text, "token")))
+          .isEqualTo(Collections.singletonList(null));
+    }
+  }
+
+  @Test
+  void aTokenInAResultsMapDoesNotChangeTheId() {
+    assertThat(Stream.of("old", "new").map(token -> causes(NOBODY, JsonObject.of("token", token, "type", "Bearer"),
+        (flow, input) -> pay(flow, "ann", flow.task("ask", Bank.class, Bank::login).await().getString("token"))))
+        .collect(Collectors.toSet())).hasSize(1);
+  }
+}
