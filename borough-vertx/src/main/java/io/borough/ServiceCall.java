@@ -183,7 +183,8 @@ public final class ServiceCall<R> {
 
   /**
    * Encodes the arguments, as their objects are now, to find the keys of their maps at any depth. JSON does not tell
-   * those from the names of fields. An object with a {@code JsonAnyGetter} counts as a map.
+   * those from the names of fields. The entries of a {@code JsonAnyGetter} count as those of a map. A
+   * {@code JsonObject} and a tree of Jackson usually stand for a record, so their keys are left out.
    *
    * @return the keys as JSON has them, in a new set
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form

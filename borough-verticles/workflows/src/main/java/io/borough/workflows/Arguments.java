@@ -63,19 +63,22 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
     return HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(values().hashCode());
   }
 
-  /**
-   * Returns the receiver's name, and the texts and the keys of maps in the arguments. It leaves out times, which differ
-   * after a restore.
-   *
-   * @param call the one that has these arguments
-   */
-  Set<String> texts(ServiceCall<?> call) {
-    Set<String> texts = new HashSet<>(json.toString().contains("{") ? mapKeysOf(call::argumentObjects) : Set.of());
+  /** Returns the receiver's name and the texts in the arguments, without times, which differ after a restore. */
+  Set<String> texts() {
+    Set<String> texts = new HashSet<>();
     Scalars.textsIn(json).forEach(text -> texts.add(TIME.matcher(text).replaceAll(" ")));
     if (partition != null) {
       texts.add(partition);
     }
     return texts;
+  }
+
+  /** Returns all that may name an item: the {@link #texts}, the numbers that stand alone, and the keys of maps. */
+  Set<String> names(ServiceCall<?> call) {
+    Set<String> names = texts();
+    Scalars.namesIn(json).stream().filter(Scalars::isNumber).forEach(names::add);
+    names.addAll(json.toString().contains("{") ? mapKeysOf(call::argumentObjects) : Set.of());
+    return names;
   }
 
   boolean isReusable() {

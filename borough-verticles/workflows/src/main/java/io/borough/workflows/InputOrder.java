@@ -16,28 +16,30 @@ import java.util.stream.Stream;
 
 /**
  * The order in which this process has the maps and sets of a run's input. It tells a loop that has come to another item
- * from a release that has changed a number. Immutable.
+ * from a release that has changed a number. One thread.
  */
 final class InputOrder {
   private static final int CONTENT_DIGITS = 8;
 
   private final Buffer json;
   private final Set<Integer> values;
+  private final Mentions mentions;
   private final String fingerprint; // a hash of the sorted bytes, and one of the bytes as they are
 
   /** Takes the input as this process has decoded it, and encoded it again. */
-  InputOrder(Buffer json) {
+  InputOrder(Buffer json, Supplier<?> decoder) {
     byte[] bytes = json.getBytes();
     int ordered = Arrays.hashCode(bytes);
     Arrays.sort(bytes);
     this.json = json;
     this.values = Scalars.in(json);
+    this.mentions = new Mentions(json, decoder, Mentions.Origin.INPUT);
     this.fingerprint = HexFormat.of().toHexDigits(Arrays.hashCode(bytes)) + HexFormat.of().toHexDigits(ordered);
   }
 
   /** Estimates its memory. */
   long heapBytes() {
-    return json.length() + 56L * values.size();
+    return json.length() + 56L * values.size() + mentions.heapBytes();
   }
 
   Set<Integer> keysAndValues() {
@@ -50,8 +52,8 @@ final class InputOrder {
     return Scalars.collectionsIn(json);
   }
 
-  Mentions mentions(Supplier<?> decoder) {
-    return new Mentions(json, decoder, true);
+  Mentions mentions() {
+    return mentions;
   }
 
   /** Returns what a new step with these {@link Scalars} stores, or null when the order cannot concern the step. */

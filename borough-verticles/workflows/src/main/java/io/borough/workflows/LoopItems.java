@@ -1,7 +1,8 @@
 package io.borough.workflows;
 
+import io.borough.ServiceCall;
+import io.borough.workflows.Mentions.Origin;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +26,7 @@ final class LoopItems {
   private final Run<?, ?> run;
   private final Set<StepRow> awaited = new LinkedHashSet<>();
   private final Map<StepRow, Mentions> mentionsOfOutcomes = new HashMap<>();
-  private Mentions mentionsOfInput; // null until it is needed
-  private List<List<Set<Integer>>> collectionsOfInput; // likewise
+  private List<List<Set<Integer>>> collectionsOfInput; // null until it is needed
 
   LoopItems(Run<?, ?> run) {
     this.run = run;
@@ -38,7 +39,7 @@ final class LoopItems {
 
   /** Adds an outcome that may have collections. The decoder makes a new object. */
   void addOutcome(StepRow step, Buffer json, Supplier<?> decoder) {
-    mentionsOfOutcomes.putIfAbsent(step, new Mentions(json, decoder, false));
+    mentionsOfOutcomes.putIfAbsent(step, new Mentions(json, decoder, step.signal != 0 ? Origin.SIGNAL : Origin.RESULT));
   }
 
   /**
@@ -47,24 +48,27 @@ final class LoopItems {
    * have its effect twice. So all arguments count only where neither an item of the input nor a signal tells the
    * rounds apart.
    *
-   * @param texts returns the {@link Arguments#texts texts} of the arguments
    * @param values those of the arguments
    * @param rounds the earlier steps of the same name
    */
-  String causeOf(StepRow step, Supplier<Set<String>> texts, Set<Integer> values, List<StepRow> rounds) {
+  String causeOf(StepRow step, ServiceCall<?> call, Arguments arguments, Set<Integer> values, List<StepRow> rounds) {
     Set<Integer> item = itemOfInput(values);
-    Set<Integer> mentioned = itemsIn(texts);
+    Set<String> names = namesIn(call, arguments);
+    Set<Integer> mentioned = new TreeSet<>(names.isEmpty() ? Set.of() : run.inputOrder().mentions().itemsIn(names));
     mentioned.removeAll(item);
     String cause = withMentions(causeOfItem(step, item), step, mentioned);
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(item);
     if ((rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause)))
-        && !isOfAnOutcomesItem(others)) {
+        && !isOfAnOutcomesItem(others) && !(item.isEmpty() && namesAnOutcomesItem(step, names, rounds))) {
       return cause;
     }
-    String ofSignal = causeOfSignal(step, values, item, mentioned);
-    if (ofSignal != null && rounds.stream().noneMatch(other -> ofSignal.equals(other.cause))) {
-      return ofSignal;
+    String ofSignal = causeOfSignal(step, arguments, values, item);
+    if (ofSignal != null && !namesAnOutcomesItem(step, beyondSignal(names), rounds)) {
+      String withItem = withMentions(ofSignal, step, mentioned);
+      if (rounds.stream().noneMatch(other -> withItem.equals(other.cause))) {
+        return withItem;
+      }
     }
     long equal = rounds.stream().filter(other -> step.digest.equals(other.digest)).count();
     return step.givenName() + "#" + step.digest + "#" + (equal + 1);
@@ -79,28 +83,48 @@ final class LoopItems {
         : Objects.requireNonNullElse(cause, step.givenName()) + MENTION + Arguments.digestOf(mentioned.toString());
   }
 
-  /** Returns, in ascending order, the values of the items that the texts name. */
-  private Set<Integer> itemsIn(Supplier<Set<String>> texts) {
-    List<Mentions> sources = new ArrayList<>(mentionsOfOutcomes.values());
-    if (!DecodedResult.isImmutableClass(run.declaration.input.type())) {
-      mentionsOfInput = mentionsOfInput != null ? mentionsOfInput : run.inputOrder().mentions(run.input);
-      sources.add(mentionsOfInput);
-    }
-    Set<String> all = sources.isEmpty() ? Set.of() : texts.get();
-    Set<Integer> items = new TreeSet<>();
-    if (!all.isEmpty()) {
-      sources.forEach(source -> items.addAll(source.itemIn(all)));
-    }
-    return items;
+  /** Returns nothing if the run's ids are by position, or if the method has got no collection. */
+  private Set<String> namesIn(ServiceCall<?> call, Arguments arguments) {
+    boolean hasNoItems = mentionsOfOutcomes.isEmpty() && DecodedResult.isImmutableClass(run.declaration.input.type());
+    return run.row.hasIdsOfLevel12() || hasNoItems ? Set.of() : arguments.names(call);
+  }
+
+  /**
+   * Returns whether a step's arguments name an item of an outcome, and the step's own name does not. Results that the
+   * loop's own rounds have brought are left out, because they would give a later round another id than the first.
+   */
+  private boolean namesAnOutcomesItem(StepRow step, Set<String> names, List<StepRow> rounds) {
+    int first = rounds.isEmpty() ? step.number : rounds.get(0).number;
+    StepRow signal = newestSignal();
+    return !names.isEmpty() && mentionsOfOutcomes.entrySet().stream()
+        .filter(outcome -> outcome.getKey().number < first || outcome.getKey() == signal).map(Map.Entry::getValue)
+        .anyMatch(outcome -> {
+          Set<Integer> items = outcome.itemsIn(names);
+          return !items.isEmpty() && Collections.disjoint(items, outcome.itemsIn(Set.of(step.givenName())));
+        });
+  }
+
+  /** Returns the names that {@link #causeOfSignal} does not tell apart. */
+  private Set<String> beyondSignal(Set<String> names) {
+    StepRow signal = newestSignal();
+    Set<String> others = new HashSet<>(names);
+    others.removeAll(Scalars.namesIn(run.inbox.valueOf(signal)));
+    Set<String> keys = others.isEmpty() ? Set.of() : keysOfSignal(signal);
+    others.removeIf(name -> !keys.contains(name) && keys.stream().anyMatch(key -> hasWord(name, key)));
+    return others;
+  }
+
+  private StepRow newestSignal() {
+    return awaited.stream().filter(each -> each.signal != 0 && run.inbox.valueOf(each) != null)
+        .reduce((older, newer) -> newer).orElse(null);
   }
 
   /**
    * Returns null unless the step has every value of the newest signal, and one of them is a text. An amount does not
    * tell for whom the step is. Only arguments that are neither in the signal nor in the input are taken for tokens.
    */
-  private String causeOfSignal(StepRow step, Set<Integer> values, Set<Integer> itemOfInput, Set<Integer> mentioned) {
-    StepRow newest = awaited.stream().filter(each -> each.signal != 0 && run.inbox.valueOf(each) != null)
-        .reduce((older, newer) -> newer).orElse(null);
+  private String causeOfSignal(StepRow step, Arguments arguments, Set<Integer> values, Set<Integer> itemOfInput) {
+    StepRow newest = newestSignal();
     Set<Integer> signal = newest == null ? Set.of() : Scalars.in(run.inbox.valueOf(newest));
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(signal);
@@ -111,27 +135,60 @@ final class LoopItems {
     others.removeAll(run.inputOrder().keysAndValues());
     Set<Integer> identifying = new LinkedHashSet<>(values);
     identifying.removeAll(others);
-    keysOfSignal(newest).stream().map(Scalars::hashOf).sorted().forEach(identifying::add);
-    return withMentions(causeOfItem(step, identifying) + "#signal", step, mentioned);
+    Set<String> keys = keysOfSignal(newest);
+    keys.stream().map(Scalars::hashOf).sorted().forEach(identifying::add);
+    Set<String> texts = arguments.texts();
+    texts.removeIf(text -> identifying.contains(Scalars.hashOf(text)));
+    keys.stream().filter(key -> texts.stream().anyMatch(text -> hasWord(text, key))) // as in "account/" + key
+        .map(key -> Scalars.hashOf("#" + key)).sorted().forEach(identifying::add);
+    return causeOfItem(step, identifying) + "#signal";
   }
 
   /** Returns the keys of a signal's maps and the names of its fields, but no field that a release may have added. */
   private Set<String> keysOfSignal(StepRow wait) {
     Buffer json = run.inbox.valueOf(wait);
-    Signal<?> declared = run.declaration.signals.stream().filter(each -> each.name().equals(wait.givenName()))
-        .findFirst().orElseThrow();
-    Set<String> keys = Scalars.keysIn(json);
-    keys.retainAll(Arguments.mapKeysOf(() -> declared.codec.decode(json)));
-    keys.addAll(Scalars.keysWithValuesIn(json));
+    Set<String> keys = Scalars.keysWithValuesIn(json);
+    Set<String> empty = Scalars.keysIn(json);
+    empty.removeAll(keys);
+    if (!empty.isEmpty()) {
+      empty.retainAll(normalizedKeys(wait.givenName(), json));
+      keys.addAll(empty);
+    }
     return keys;
+  }
+
+  /** The normalized form has each key of a map, and lacks the fields that are null or false. */
+  private Set<String> normalizedKeys(String signal, Buffer json) {
+    Signal<?> declared =
+        run.declaration.signals.stream().filter(each -> each.name().equals(signal)).findFirst().orElseThrow();
+    try {
+      ServiceCall<Void> call = Arguments.callWith(declared.codec.decode(json));
+      Set<String> keys = Scalars.keysIn(call.normalizedArguments());
+      keys.addAll(call.argumentMapKeys()); // with those of a JsonAnyGetter
+      return keys;
+    } catch (RuntimeException e) { // whatever Jackson or a getter throws; the method itself need not encode the signal
+      return Set.of();
+    }
+  }
+
+  /** Returns whether a word occurs without a letter or a digit beside it, which is unlikely in a random token. */
+  private static boolean hasWord(String text, String word) {
+    return text.contains(word)
+        && Pattern.compile("(?<![\\p{L}\\p{N}])" + Pattern.quote(word) + "(?![\\p{L}\\p{N}])").matcher(text).find();
   }
 
   /** Returns whether an item of the input tells a step from the earlier rounds, and the values have that item. */
   boolean isKnownByItem(StepRow step, Set<Integer> values) {
     String cause = step.cause == null ? null : causeOfItem(step, itemOfInput(values));
-    return cause != null && (cause.equals(step.cause) || step.cause.startsWith(cause + MENTION)
-        && run.stepsOfMethod().stream().limit(step.place).noneMatch(earlier ->
-            earlier.cause != null && (earlier.cause.equals(cause) || earlier.cause.startsWith(cause + MENTION))));
+    if (cause == null || !isForItem(step, cause)) {
+      return false;
+    }
+    return cause.equals(step.cause) // otherwise its mentions may be all that tells it from an earlier round
+        || run.stepsOfMethod().stream().limit(step.place).noneMatch(earlier -> isForItem(earlier, cause));
+  }
+
+  private static boolean isForItem(StepRow step, String causeOfItem) {
+    return causeOfItem.equals(step.cause) || step.cause != null && step.cause.startsWith(causeOfItem + MENTION);
   }
 
   /** Returns whether the values include one of a signal, or one of just one item of a collection in an outcome. */
@@ -142,7 +199,15 @@ final class LoopItems {
 
   /** Returns, in ascending order, those of the values that come from just one item of a collection in the input. */
   private Set<Integer> itemOfInput(Set<Integer> values) {
-    return Scalars.ofOneItem(values, collectionsOfInput());
+    Set<Integer> item = new TreeSet<>();
+    for (List<Set<Integer>> items : collectionsOfInput()) {
+      Set<Integer> owners = Scalars.ownersOf(values, items);
+      if (owners.size() == 1) {
+        item.addAll(items.get(owners.iterator().next()));
+      }
+    }
+    item.retainAll(values);
+    return item;
   }
 
   /** Returns whether a step has lost a value of one item of a collection, and has gained a value of another item. */

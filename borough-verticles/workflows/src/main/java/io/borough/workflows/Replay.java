@@ -542,7 +542,7 @@ final class Replay<I, R> implements Flow {
       Set<Integer> values = arguments.values();
       setValues(row, values);
       row.content = arguments.content();
-      row.cause = items.causeOf(row, () -> arguments.texts(call), values,
+      row.cause = items.causeOf(row, call, arguments, values,
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
     }
     requireNo(matcher.obstacleTo(row));

@@ -130,7 +130,9 @@ final class Run<I, R> {
   }
 
   InputOrder inputOrder() {
-    inputOrder = inputOrder != null ? inputOrder : new InputOrder(declaration.input.codec().encode(input.get()));
+    if (inputOrder == null) {
+      inputOrder = new InputOrder(declaration.input.codec().encode(input.get()), input);
+    }
     return inputOrder;
   }
 

@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -44,11 +43,15 @@ final class Scalars {
 
   /** A number has one hash however it is written, also as text: a map's key and a sent decimal are texts. */
   static int hashOf(String text) {
-    boolean isNumber = NUMBER.matcher(text).matches();
+    boolean isNumber = isNumber(text);
     CRC32 hash = new CRC32();
     hash.update((isNumber ? new BigDecimal(text).stripTrailingZeros().toString() : text)
         .getBytes(StandardCharsets.UTF_8));
     return (int) hash.getValue() << 1 | (isNumber ? 1 : 0);
+  }
+
+  static boolean isNumber(String text) {
+    return NUMBER.matcher(text).matches();
   }
 
   static boolean isNumber(int hash) {
@@ -57,7 +60,7 @@ final class Scalars {
 
   /** Returns a new set with the hashes of all values, without the names of fields. */
   static Set<Integer> in(Buffer json) {
-    return read(json, Set.of(), items -> { }).hashes;
+    return read(json, null, null).hashes;
   }
 
   /** Returns a new set with the keys of maps. JSON does not tell them from names of fields. */
@@ -76,13 +79,10 @@ final class Scalars {
     return collect(json, parser -> parser.hasToken(JsonToken.VALUE_STRING) ? parser.getText() : null);
   }
 
-  /** Returns a new set with the texts that are values, and with the numbers as they are written. */
-  static Set<String> textsAndNumbersIn(Buffer json) {
-    return collect(json, parser -> isTextOrNumber(parser.currentToken()) ? parser.getText() : null);
-  }
-
-  private static boolean isTextOrNumber(JsonToken token) {
-    return token == JsonToken.VALUE_STRING || token != null && token.isNumeric();
+  /** Returns a new set with the texts, and with the numbers that are whole elements of arrays. Others are amounts. */
+  static Set<String> namesIn(Buffer json) {
+    return collect(json, parser -> parser.hasToken(JsonToken.VALUE_STRING)
+        || parser.currentToken().isNumeric() && parser.getParsingContext().inArray() ? parser.getText() : null);
   }
 
   private interface Picker {
@@ -105,16 +105,19 @@ final class Scalars {
 
   /** Returns each array and object that a loop could go through, as the hashes of each of its items. */
   static List<List<Set<Integer>>> collectionsIn(Buffer json) {
-    return collectionsIn(json, Set.of());
+    List<List<Set<Integer>>> collections = collectionsIn(json, Set.of());
+    collections.removeIf(items -> items.size() < 2);
+    return collections;
   }
 
-  /** Returns the same collections, but an object that has only the given keys is a map, whose entries have values. */
+  /** Returns a new list that also has the collections of one item. An object that has only the given keys is a map. */
   static List<List<Set<Integer>>> collectionsIn(Buffer json, Set<String> mapKeys) {
     List<List<Set<Integer>>> collections = new ArrayList<>();
     read(json, mapKeys, collections::add);
     return collections;
   }
 
+  /** The last two arguments are null if no collections are wanted. */
   private static Node read(Buffer json, Set<String> mapKeys, Consumer<List<Set<Integer>>> collections) {
     try (JsonParser parser = PARSERS.createParser(json.getBytes())) {
       parser.nextToken();
@@ -129,7 +132,7 @@ final class Scalars {
     Set<Integer> hashes = new LinkedHashSet<>();
     JsonToken token = parser.currentToken();
     if (token == null || !token.isStructStart()) {
-      if (isTextOrNumber(token)) {
+      if (token == JsonToken.VALUE_STRING || token != null && token.isNumeric()) {
         hashes.add(hashOf(parser.getText()));
       }
       return new Node(hashes, null);
@@ -142,7 +145,7 @@ final class Scalars {
     }
     children.forEach(child -> hashes.addAll(child.hashes));
     boolean isArray = token == JsonToken.START_ARRAY;
-    if (children.size() > 1) {
+    if (collections != null && !children.isEmpty()) {
       collections.accept(isArray ? children.stream().map(Node::hashes).toList()
           : entriesOf(names, children, mapKeys.containsAll(names)));
     }
@@ -151,8 +154,8 @@ final class Scalars {
 
   /** An object may be a record. So an entry has its value only in a known map, or among objects of one shape. */
   private static List<Set<Integer>> entriesOf(List<String> keys, List<Node> values, boolean isMap) {
-    boolean areAlike = isMap
-        || values.stream().allMatch(each -> each.names != null && each.names.equals(values.get(0).names));
+    boolean areAlike = isMap || values.size() > 1
+        && values.stream().allMatch(each -> each.names != null && each.names.equals(values.get(0).names));
     return IntStream.range(0, keys.size()).mapToObj(i -> {
       Set<Integer> entry = new HashSet<>(areAlike ? values.get(i).hashes : Set.of());
       entry.add(hashOf(keys.get(i)));
@@ -173,18 +176,6 @@ final class Scalars {
     Set<Integer> indexes = new HashSet<>(owners.values());
     indexes.remove(SHARED);
     return indexes;
-  }
-
-  /** Returns, in ascending order, those of the values that come from just one item of a collection. */
-  static Set<Integer> ofOneItem(Set<Integer> values, List<List<Set<Integer>>> collections) {
-    Set<Integer> item = new TreeSet<>();
-    for (List<Set<Integer>> items : collections) {
-      Set<Integer> owners = ownersOf(values, items);
-      if (owners.size() == 1) {
-        items.get(owners.iterator().next()).stream().filter(values::contains).forEach(item::add);
-      }
-    }
-    return item;
   }
 
   /** Returns the stored form of the first hashes, or null for none. */

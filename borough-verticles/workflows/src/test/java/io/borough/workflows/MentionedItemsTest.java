@@ -33,6 +33,8 @@ class MentionedItemsTest {
 
   record Payroll(String month, Map<String, String> ibans, List<String> persons, Flags flags) {}
 
+  record Line(String article, int quantity) {}
+
   /** Jackson writes its map's entries as its own fields. */
   static final class Flags {
     private final Map<String, Boolean> byPerson = new TreeMap<>();
@@ -50,6 +52,8 @@ class MentionedItemsTest {
 
   interface Bank {
     Future<Payroll> payroll();
+
+    Future<List<Line>> lines();
 
     Future<JsonObject> login();
 
@@ -71,7 +75,7 @@ class MentionedItemsTest {
     return new Payroll("May", ibans, List.of(), null);
   }
 
-  /** Returns what the ids of the payments follow from. Each other task has the outcome as its result. */
+  /** Returns what the ids of the payments follow from. The task "ask" has the outcome as its result. */
   private static <T> List<String> causes(Payroll input, T outcome, BiConsumer<Flow, Payroll> method) {
     WorkflowDeclaration<Payroll, Void> code = WorkflowDeclaration.of(Payroll.class, Void.class, (flow, payroll) -> {
       method.accept(flow, payroll);
@@ -81,12 +85,13 @@ class MentionedItemsTest {
     run.row.level = RunRow.LEVEL_13;
     run.signal(APPROVED.name(), Json.encodeToBuffer(outcome));
     run.advance(NOW);
-    if (run.steps.get(0).name.equals("ask")) {
-      run.succeeded(run.steps.get(0), Json.encodeToBuffer(outcome), Instant.EPOCH);
+    while (!run.open().isEmpty()) {
+      StepRow step = run.open().get(0);
+      run.succeeded(step, Json.encodeToBuffer(step.name.startsWith("ask") ? outcome : null), Instant.EPOCH);
       run.advance(NOW);
     }
     assertThat(run.row.blockedBy).isNull();
-    return run.steps.stream().filter(step -> step.givenName().equals("pay")).map(step -> step.cause).toList();
+    return run.steps.stream().filter(step -> step.name.startsWith("pay")).map(step -> step.cause).toList();
   }
 
   private static List<String> causes(Source source, Payroll payroll, BiConsumer<Flow, Payroll> method) {
@@ -117,7 +122,7 @@ class MentionedItemsTest {
   @EnumSource
   void aTaskWhoseTextContainsItsItemKeepsItsIdInAnotherOrder(Source source) {
     for (List<String> persons : List.of(List.of("ann", "bob"), List.of("ann", "ann-marie"), List.of("7", "17"))) {
-      for (String account : List.of("account/%s", "%s@example.com", "acct%s")) {
+      for (String account : List.of("account/%s", "%s@example.com", "acct%s", "2027/annual/%s")) {
         String[] all = persons.toArray(String[]::new);
         Stream.of(mapOf(all), listOf(all)).forEach(payroll -> assertKeepIdsInAnotherOrder(source, payroll, persons,
             (flow, person) -> pay(flow, account.formatted(person), "token")));
@@ -164,21 +169,64 @@ class MentionedItemsTest {
   }
 
   @Test
-  void aPersonWhoHasLeftAResultDoesNotGiveTheNextOneHerId() {
-    Function<Payroll, List<String>> causesOf = unpaid -> causes(Source.RESULT, unpaid,
-        (flow, got) -> got.persons().forEach(person -> pay(flow, "acct" + person, "token")));
+  void thePersonsWhoRemainInAResultKeepTheirIds() {
+    for (String prefix : List.of("", "acct")) {
+      Function<Payroll, List<String>> causesOf = unpaid -> causes(Source.RESULT, unpaid,
+          (flow, got) -> got.persons().forEach(person -> pay(flow, prefix + person, "token")));
+      List<String> first = causesOf.apply(listOf("ann", "bob", "cat"));
 
-    assertThat(causesOf.apply(listOf("bob", "cat")))
-        .isEqualTo(causesOf.apply(listOf("ann", "bob", "cat")).subList(1, 3));
+      assertThat(causesOf.apply(listOf("bob", "cat"))).isEqualTo(first.subList(1, 3));
+      assertThat(causesOf.apply(listOf("cat"))).isEqualTo(first.subList(2, 3));
+    }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aTaskWhoseTextContainsItsItemKeepsItsIdWithAnotherToken(Source source) {
-    Function<String, List<String>> causesWith = token -> causes(source, mapOf("ann", "bob", "id", "17"),
+  @Test
+  void aTaskWhoseTextContainsAnItemOfTheInputKeepsItsIdWithAnotherToken() {
+    Function<String, List<String>> causesWith = token -> causes(Source.INPUT, mapOf("ann", "bob", "id", "17"),
         (flow, got) -> List.of("ann", "bob").forEach(person -> pay(flow, "acct" + person, token)));
 
     assertThat(causesWith.apply("id9x-17ab-x3id")).hasSize(2).isEqualTo(causesWith.apply("old"));
+  }
+
+  @Test
+  void aTaskWhoseNameHasItsItemKeepsItsIdWithAnotherToken() {
+    Function<String, List<String>> causesWith = token -> causes(Source.RESULT, listOf("ann", "bob"), (flow, got) ->
+        flow.task("pay-ann", Bank.class, bank -> bank.pay("acctann", "May", token)));
+
+    assertThat(causesWith.apply("new")).hasSize(1).isEqualTo(causesWith.apply("old"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INPUT", "RESULT"})
+  void aNumberInADateOrAUuidNamesNoItem(Source source) {
+    Function<String, List<String>> causesWith = token -> causes(source, listOf("12", "4711", "99"),
+        (flow, got) -> pay(flow, "card", token));
+
+    assertThat(List.of("2027-03-12", "0f8fad5b-4711-469f-a165-70867728950e"))
+        .allMatch(token -> causesWith.apply(token).equals(causesWith.apply("other")));
+  }
+
+  @Test
+  void aQuantityNamesNoItem() {
+    assertThat(Stream.of("tok_1", "tok_2").map(token -> causes(NOBODY, List.of(new Line("pen", 1), new Line("ink", 12)),
+        (flow, input) -> {
+          flow.task("ask", Bank.class, Bank::lines).await();
+          pay(flow, "card", token);
+        })).collect(Collectors.toSet())).hasSize(1);
+  }
+
+  @Test
+  void theResultOfAnEarlierRoundDoesNotChangeTheIdOfALaterOne() {
+    for (String prefix : List.of("", "acct")) {
+      Function<List<String>, List<String>> causesOf = persons -> causes(listOf("ann", "bob"), listOf("payment", "fee"),
+          (flow, input) -> persons.forEach(person -> {
+            pay(flow, prefix + person, "Your payment");
+            flow.task("ask", Bank.class, Bank::payroll).await();
+          }));
+      List<String> first = causesOf.apply(List.of("ann", "bob"));
+
+      assertThat(causesOf.apply(List.of("bob", "ann"))).containsExactly(first.get(1), first.get(0));
+    }
   }
 
   @Test
@@ -190,9 +238,9 @@ class MentionedItemsTest {
   }
 
   @Test
-  void aTokenInAResultsMapDoesNotChangeTheId() {
+  void theKeysAndValuesOfAJsonObjectNameNoItem() {
     assertThat(Stream.of("old", "new").map(token -> causes(NOBODY, JsonObject.of("token", token, "type", "Bearer"),
-        (flow, input) -> pay(flow, "ann", flow.task("ask", Bank.class, Bank::login).await().getString("token"))))
+        (flow, input) -> pay(flow, "type/7", flow.task("ask", Bank.class, Bank::login).await().getString("token"))))
         .collect(Collectors.toSet())).hasSize(1);
   }
 }

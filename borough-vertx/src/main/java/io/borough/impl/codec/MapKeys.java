@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -14,19 +13,18 @@ import java.util.Set;
 
 /** Collects the keys of maps while Jackson writes an object, and discards the text. One thread. */
 public final class MapKeys extends JsonGeneratorDelegate {
-  private static final ClassValue<Boolean> IS_MAP = new ClassValue<>() {
+  private static final ClassValue<Boolean> HAS_ANY_GETTER = new ClassValue<>() {
     @Override
     protected Boolean computeValue(Class<?> type) {
       ObjectMapper mapper = JsonMappers.current();
-      return Map.class.isAssignableFrom(type) || ObjectNode.class.isAssignableFrom(type)
-          || mapper.getSerializationConfig().introspect(mapper.constructType(type)).findAnyGetter() != null;
+      return mapper.getSerializationConfig().introspect(mapper.constructType(type)).findAnyGetter() != null;
     }
   };
 
   private final Set<String> keys = new HashSet<>();
 
   private MapKeys(JsonGenerator json) {
-    super(json, false); // so the content of a JsonObject passes here too
+    super(json, true); // so the content of a JsonObject does not pass here
   }
 
   /** Returns a new set with the keys of all maps within a value, and throws an unchecked exception if Jackson fails. */
@@ -48,7 +46,9 @@ public final class MapKeys extends JsonGeneratorDelegate {
 
   @Override
   public void writeFieldName(SerializableString name) throws IOException {
-    note(name.getValue());
+    if (currentValue() instanceof Map<?, ?>) { // an enum; otherwise it is a declared field
+      keys.add(name.getValue());
+    }
     super.writeFieldName(name);
   }
 
@@ -59,7 +59,8 @@ public final class MapKeys extends JsonGeneratorDelegate {
   }
 
   private void note(String name) {
-    if (currentValue() != null && IS_MAP.get(currentValue().getClass())) {
+    if (currentValue() instanceof Map<?, ?>
+        || currentValue() != null && HAS_ANY_GETTER.get(currentValue().getClass())) {
       keys.add(name);
     }
   }
