@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  */
 final class LoopItems {
   private static final String MENTION = "#of-";
+  private static final Pattern END_OF_NAME = Pattern.compile("(?<=[^\\p{L}\\p{N}])(?=.)|(?<=\\p{L})(?=\\d+$)");
 
   private final Run<?, ?> run;
   private final Set<StepRow> awaited = new LinkedHashSet<>();
@@ -59,8 +61,10 @@ final class LoopItems {
     String cause = withMentions(causeOfItem(step, item), step, mentioned);
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(item);
-    if ((rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause)))
-        && !isOfAnOutcomesItem(others) && !(item.isEmpty() && namesAnOutcomesItem(step, names, rounds))) {
+    boolean isFirst =
+        rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause));
+    if (isFirst && (!isOfAnOutcomesItem(others) && !(item.isEmpty() && namesAnOutcomesItem(step, names, rounds))
+        || isNamedAfterItsItem(step, others))) {
       return cause;
     }
     String ofSignal = causeOfSignal(step, arguments, values, item);
@@ -102,6 +106,15 @@ final class LoopItems {
           Set<Integer> items = outcome.itemsIn(names);
           return !items.isEmpty() && Collections.disjoint(items, outcome.itemsIn(Set.of(step.givenName())));
         });
+  }
+
+  /** Returns whether a step's name, such as "pay-17", ends with a value of the outcome's item that the step is for. */
+  private boolean isNamedAfterItsItem(StepRow step, Set<Integer> values) {
+    String name = step.givenName();
+    Set<Integer> ends = END_OF_NAME.matcher(name).results().map(end -> Scalars.hashOf(name.substring(end.start())))
+        .collect(Collectors.toSet());
+    return !ends.isEmpty() && outcomes().flatMap(json -> Scalars.collectionsIn(json, Set.of()).stream())
+        .anyMatch(items -> !Collections.disjoint(Scalars.ownersOf(ends, items), Scalars.ownersOf(values, items)));
   }
 
   /** Returns the names that {@link #causeOfSignal} does not tell apart. */
@@ -237,8 +250,11 @@ final class LoopItems {
   }
 
   private Stream<List<Set<Integer>>> collectionsOfOutcomes() {
-    Stream<Buffer> results = awaited.stream().map(step -> step.result).filter(Objects::nonNull);
-    return Stream.concat(signals(), results).filter(json -> json.toString().contains(","))
+    return outcomes().filter(json -> json.toString().contains(","))
         .flatMap(json -> Scalars.collectionsIn(json).stream());
+  }
+
+  private Stream<Buffer> outcomes() {
+    return Stream.concat(signals(), awaited.stream().map(step -> step.result).filter(Objects::nonNull));
   }
 }

@@ -542,8 +542,12 @@ final class Replay<I, R> implements Flow {
       Set<Integer> values = arguments.values();
       setValues(row, values);
       row.content = arguments.content();
-      row.cause = items.causeOf(row, call, arguments, values,
-          Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList());
+      List<StepRow> rounds =
+          Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList();
+      row.cause = items.causeOf(row, call, arguments, values, rounds);
+      if (rounds.size() == 1 && !run.row.hasIdsOfLevel12()) {
+        LoopWarnings.check(rounds.get(0), row);
+      }
     }
     requireNo(matcher.obstacleTo(row));
     begun.add(newStep(row, call));

@@ -13,8 +13,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,8 @@ class MentionedItemsTest {
     Future<JsonObject> login();
 
     Future<Void> pay(String account, String month, String token);
+
+    Future<Void> payIban(String iban);
 
     Future<Void> payAll(Map<String, Long> cents, String month);
 
@@ -227,6 +232,47 @@ class MentionedItemsTest {
 
       assertThat(causesOf.apply(List.of("bob", "ann"))).containsExactly(first.get(1), first.get(0));
     }
+  }
+
+  @Test
+  void aLoopWhoseFirstTaskDoesNotShowItsItemIsLoggedOnce() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(LoopWarnings.class.getName());
+    log.setFilter(line -> line.getMessage().contains("Bank.payIban") && lines.add(line.getMessage()));
+    BiConsumer<UnaryOperator<String>, UnaryOperator<String>> loop = (nameOf, ibanOf) ->
+        causes(Source.INPUT, mapOf("ann", "bob"), (flow, got) -> got.ibans().keySet().forEach(person ->
+            flow.task(nameOf.apply(person), Bank.class, bank -> bank.payIban(ibanOf.apply(person)))));
+    try {
+      loop.accept(person -> "pay", person -> "acct" + person);
+      loop.accept(person -> "pay-" + person, person -> "DE" + person.hashCode());
+      assertThat(lines).isEmpty();
+
+      loop.accept(person -> "pay", person -> "DE" + person.hashCode());
+      loop.accept(person -> "pay", person -> "FR" + person.hashCode());
+      assertThat(lines).singleElement().asString().contains("Name each step after its item").doesNotContain("DE");
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESULT", "SIGNAL"})
+  void aTaskThatIsNamedAfterItsItemKeepsItsIdWhateverElseChanges(Source source) {
+    for (List<String> persons : List.of(List.of("ann"), List.of("ann", "bob"), List.of("aaron", "bob", "ann"))) {
+      assertThat(causes(source, listOf(persons.toArray(String[]::new)), (flow, got) ->
+          flow.task("pay-ann", Bank.class, bank -> bank.pay("ann", "June", "token of " + persons.size()))))
+          .as("the cause of a step that is known by its name, among %s", persons).containsOnlyNulls();
+    }
+  }
+
+  @Test
+  void aTaskThatIsNamedAfterTheNumberOfItsItemKeepsItsIdWhenTheItemChanges() {
+    assertThat(Stream.of("pen", "pencil").map(article -> causes(NOBODY,
+        List.of(new Line(article, 17), new Line("ink", 18)), (flow, input) -> {
+          for (Line line : flow.task("ask", Bank.class, Bank::lines).await()) {
+            flow.task("pay-" + line.quantity(), Bank.class, bank -> bank.payIban(line.article()));
+          }
+        })).collect(Collectors.toSet())).hasSize(1);
   }
 
   @Test
