@@ -619,11 +619,14 @@
               <borough.skipClassArchive>${classArchive.skip}</borough.skipClassArchive>
               <borough.testLogs>${project.build.directory}/test-logs</borough.testLogs>
               <borough.quietTests>${tests.quiet}</borough.quietTests>
+              <!-- The tests' keys are throw-away ones, and the first compiler has no fast SHA-256 for 10,000 rounds. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
             <properties>
               <!-- A test that hangs fails by its name. -->
               <configurationParameters>
                 junit.jupiter.execution.timeout.testable.method.default = 5 m
+                junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.default = same_thread
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent

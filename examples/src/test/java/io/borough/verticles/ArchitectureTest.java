@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -490,25 +491,38 @@ class ArchitectureTest {
 
   @Test
   void thereAreNoCycles() {
-    slices().matching("io.borough.impl.(*)..").should().beFreeOfCycles().check(classes);
-    slices().matching("io.borough.impl.(**)").should().beFreeOfCycles().check(classes);
-    slices().matching("io.borough.verticles.(*)..").should().beFreeOfCycles().check(classes);
-    slices().matching("io.borough.verticles.(**)").should().beFreeOfCycles().check(classes);
+    for (String root : List.of("io.borough.impl.", "io.borough.verticles.")) {
+      assertNoCycles("the parts of " + root, type -> type.getPackageName().startsWith(root)
+          ? type.getPackageName().substring(root.length()).split("\\.")[0] : null);
+      assertNoCycles("the packages of " + root,
+          type -> type.getPackageName().startsWith(root) ? type.getPackageName() : null);
+    }
   }
 
   /** Each of these classes can be read without those that call it. A nested class counts as its outer one. */
   @Test
   void theClassesOfTheClientAndOfTheHandlersFormNoCycles() {
+    Pattern names = Pattern.compile("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor|attempt))\\..*");
+    assertNoCycles("the classes of the client and of the handlers",
+        type -> names.matcher(type.getName()).matches() ? type.getName().split("\\$")[0] : null);
+  }
+
+  /**
+   * Takes a function, because ArchUnit's {@code matching} compiles its pattern again for each dependency.
+   *
+   * @param sliceOf returns null for a class that is left out
+   */
+  private static void assertNoCycles(String description, Function<JavaClass, String> sliceOf) {
     slices().assignedFrom(new SliceAssignment() {
       @Override
       public SliceIdentifier getIdentifierOf(JavaClass type) {
-        return type.getName().matches("io\\.borough\\.(impl\\.client|verticles\\.(handler|actor|attempt))\\..*")
-            ? SliceIdentifier.of(type.getName().split("\\$")[0]) : SliceIdentifier.ignore();
+        String slice = sliceOf.apply(type);
+        return slice == null ? SliceIdentifier.ignore() : SliceIdentifier.of(slice);
       }
 
       @Override
       public String getDescription() {
-        return "the classes of the client and of the handlers";
+        return description;
       }
     }).should().beFreeOfCycles().check(classes);
   }

@@ -15,7 +15,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.zip.CRC32;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -302,7 +302,7 @@ class RequestsHttpTest {
     echo();
     int chunks = 2_000;
     AtomicLong sent = new AtomicLong();
-    MessageDigest written = MessageDigest.getInstance("SHA-256");
+    CRC32 written = new CRC32();
     try (RawHttp http = new RawHttp(gateway.port(), 65_536)) {
       CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
         byte[] chunk = new byte[50_000];
@@ -326,7 +326,9 @@ class RequestsHttpTest {
       writer.join();
       assertThat(answer.whole()).isTrue();
       assertThat(answer.body()).hasSize(chunks * 50_000);
-      assertThat(MessageDigest.getInstance("SHA-256").digest(answer.body())).isEqualTo(written.digest());
+      CRC32 read = new CRC32();
+      read.update(answer.body());
+      assertThat(read.getValue()).isEqualTo(written.getValue());
     }
   }
 

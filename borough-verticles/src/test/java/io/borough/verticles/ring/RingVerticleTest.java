@@ -42,12 +42,14 @@ import io.vertx.core.Promise;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @UnitTest
+@Order(1) // a slow class that began last would leave a core idle
 class RingVerticleTest {
   private static final String FIRST = "127.0.0.1:100";
   private static final String SECOND = "127.0.0.1:200";

@@ -22,11 +22,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Streams within a node. */
 @UnitTest
+@Order(1) // a slow class that began last would leave a core idle
 @ExtendWith(VertxExtension.class)
 class SameNodeStreamsTest extends StreamTransportContract {
   private MessageStreams streams;

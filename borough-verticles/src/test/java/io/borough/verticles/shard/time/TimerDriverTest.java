@@ -35,10 +35,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** When a leader has timers run their turns, and how many at once. */
 @UnitTest
+@Order(1) // a slow class that began last would leave a core idle
 class TimerDriverTest {
   private static final long LOOK_MS = 250;
 

@@ -43,6 +43,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes of two clusters of one name, and nodes that belong to none yet, that meet on one bus. */
 @UnitTest
+@Order(1) // a slow class that began last would leave a core idle
 @ExtendWith(VertxExtension.class)
 class ClustersOfOneNameTest {
   private static final String OURS = UUID.randomUUID().toString();
