@@ -4,8 +4,8 @@ import io.borough.ServiceCall;
 import io.borough.workflows.Mentions.Origin;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,11 +22,12 @@ import java.util.stream.Stream;
  */
 final class LoopItems {
   private static final String MENTION = "#of-";
-  private static final Pattern END_OF_NAME = Pattern.compile("(?<=[^\\p{L}\\p{N}])(?=.)|(?<=\\p{L})(?=\\d+$)");
+  private static final Pattern SEPARATOR = Pattern.compile("[^\\p{L}\\p{N}](?=.)");
+  private static final int MIN_TELLING_LENGTH = 3;
 
   private final Run<?, ?> run;
   private final Set<StepRow> awaited = new LinkedHashSet<>();
-  private final Map<StepRow, Mentions> mentionsOfOutcomes = new HashMap<>();
+  private final Map<StepRow, Mentions> mentionsOfOutcomes = new LinkedHashMap<>();
   private List<List<Set<Integer>>> collectionsOfInput; // null until it is needed
 
   LoopItems(Run<?, ?> run) {
@@ -54,17 +54,19 @@ final class LoopItems {
    * @param rounds the earlier steps of the same name
    */
   String causeOf(StepRow step, ServiceCall<?> call, Arguments arguments, Set<Integer> values, List<StepRow> rounds) {
+    Set<String> names = hasItems() ? arguments.names(call) : Set.of();
+    if (rounds.stream().noneMatch(other -> other.cause == null || other.cause.equals(step.givenName()))
+        && isNamedAfterItsItem(step, names, values)) {
+      return step.givenName();
+    }
     Set<Integer> item = itemOfInput(values);
-    Set<String> names = namesIn(call, arguments);
     Set<Integer> mentioned = new TreeSet<>(names.isEmpty() ? Set.of() : run.inputOrder().mentions().itemsIn(names));
     mentioned.removeAll(item);
     String cause = withMentions(causeOfItem(step, item), step, mentioned);
     Set<Integer> others = new HashSet<>(values);
     others.removeAll(item);
-    boolean isFirst =
-        rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause));
-    if (isFirst && (!isOfAnOutcomesItem(others) && !(item.isEmpty() && namesAnOutcomesItem(step, names, rounds))
-        || isNamedAfterItsItem(step, others))) {
+    if ((rounds.isEmpty() || cause != null && rounds.stream().noneMatch(other -> cause.equals(other.cause)))
+        && !isOfAnOutcomesItem(others) && !(item.isEmpty() && namesAnOutcomesItem(step, names, rounds))) {
       return cause;
     }
     String ofSignal = causeOfSignal(step, arguments, values, item);
@@ -87,34 +89,42 @@ final class LoopItems {
         : Objects.requireNonNullElse(cause, step.givenName()) + MENTION + Arguments.digestOf(mentioned.toString());
   }
 
-  /** Returns nothing if the run's ids are by position, or if the method has got no collection. */
-  private Set<String> namesIn(ServiceCall<?> call, Arguments arguments) {
-    boolean hasNoItems = mentionsOfOutcomes.isEmpty() && DecodedResult.isImmutableClass(run.declaration.input.type());
-    return run.row.hasIdsOfLevel12() || hasNoItems ? Set.of() : arguments.names(call);
+  /** Returns false if the run's ids are by position, or if the method has got no collection. */
+  private boolean hasItems() {
+    return !run.row.hasIdsOfLevel12()
+        && !(mentionsOfOutcomes.isEmpty() && DecodedResult.isImmutableClass(run.declaration.input.type()));
   }
 
   /**
-   * Returns whether a step's arguments name an item of an outcome, and the step's own name does not. Results that the
-   * loop's own rounds have brought are left out, because they would give a later round another id than the first.
+   * Returns whether a step's arguments name an item of an outcome. Results that the loop's own rounds have brought are
+   * left out, because they would give a later round another id than the first.
    */
   private boolean namesAnOutcomesItem(StepRow step, Set<String> names, List<StepRow> rounds) {
     int first = rounds.isEmpty() ? step.number : rounds.get(0).number;
     StepRow signal = newestSignal();
     return !names.isEmpty() && mentionsOfOutcomes.entrySet().stream()
         .filter(outcome -> outcome.getKey().number < first || outcome.getKey() == signal).map(Map.Entry::getValue)
-        .anyMatch(outcome -> {
-          Set<Integer> items = outcome.itemsIn(names);
-          return !items.isEmpty() && Collections.disjoint(items, outcome.itemsIn(Set.of(step.givenName())));
-        });
+        .anyMatch(outcome -> !outcome.itemsIn(names).isEmpty());
   }
 
-  /** Returns whether a step's name, such as "pay-17", ends with a value of the outcome's item that the step is for. */
-  private boolean isNamedAfterItsItem(StepRow step, Set<Integer> values) {
+  /** Returns whether a step's name ends with the key of the item that the step is for, as "pay-ann" does. */
+  private boolean isNamedAfterItsItem(StepRow step, Set<String> names, Set<Integer> values) {
     String name = step.givenName();
-    Set<Integer> ends = END_OF_NAME.matcher(name).results().map(end -> Scalars.hashOf(name.substring(end.start())))
-        .collect(Collectors.toSet());
-    return !ends.isEmpty() && outcomes().flatMap(json -> Scalars.collectionsIn(json, Set.of()).stream())
-        .anyMatch(items -> !Collections.disjoint(Scalars.ownersOf(ends, items), Scalars.ownersOf(values, items)));
+    return hasItems() && SEPARATOR.matcher(name).results().map(separator -> name.substring(separator.end()))
+        .filter(end -> run.inputOrder().mentions().hasKey(end)
+            || mentionsOfOutcomes.values().stream().anyMatch(outcome -> outcome.hasKey(end)))
+        .anyMatch(key -> names.stream().anyMatch(text -> hasWord(text, key)) || mayBeForItemWith(key, values));
+  }
+
+  /**
+   * The end of a name may be a constant. So a short key, as in "reminder-1", needs a value of its item among the
+   * arguments, and any other key needs that if the arguments have a text of some other item.
+   */
+  private boolean mayBeForItemWith(String key, Set<Integer> values) {
+    List<Set<Integer>> items =
+        collections().flatMap(all -> Scalars.ownersOf(values, all).stream().map(all::get)).toList();
+    return items.stream().anyMatch(item -> item.contains(Scalars.hashOf(key))) || key.length() >= MIN_TELLING_LENGTH
+        && items.stream().flatMap(Set::stream).filter(values::contains).allMatch(Scalars::isNumber);
   }
 
   /** Returns the names that {@link #causeOfSignal} does not tell apart. */
@@ -193,7 +203,9 @@ final class LoopItems {
   /** Returns whether an item of the input tells a step from the earlier rounds, and the values have that item. */
   boolean isKnownByItem(StepRow step, Set<Integer> values) {
     String cause = step.cause == null ? null : causeOfItem(step, itemOfInput(values));
-    if (cause == null || !isForItem(step, cause)) {
+    if (cause != null && step.cause.equals(step.givenName())) {
+      return cause.equals(causeOfItem(step, itemOfInput(Scalars.parse(step.values))));
+    } else if (cause == null || !isForItem(step, cause)) {
       return false;
     }
     return cause.equals(step.cause) // otherwise its mentions may be all that tells it from an earlier round
@@ -250,11 +262,8 @@ final class LoopItems {
   }
 
   private Stream<List<Set<Integer>>> collectionsOfOutcomes() {
-    return outcomes().filter(json -> json.toString().contains(","))
+    Stream<Buffer> results = awaited.stream().map(step -> step.result).filter(Objects::nonNull);
+    return Stream.concat(signals(), results).filter(json -> json.toString().contains(","))
         .flatMap(json -> Scalars.collectionsIn(json).stream());
-  }
-
-  private Stream<Buffer> outcomes() {
-    return Stream.concat(signals(), awaited.stream().map(step -> step.result).filter(Objects::nonNull));
   }
 }

@@ -16,18 +16,19 @@ final class LoopWarnings {
 
   private LoopWarnings() {}
 
-  /** Logs once for each method of a task. A second step that differs only in numbers is taken for a counted repeat. */
-  static void check(StepRow first, StepRow second) {
-    if (first.cause != null || second.kind != Kind.TASK || !second.hasTargetOf(first)) {
+  /** Logs once for each method of a task. A step that differs only in numbers is taken for a counted repeat. */
+  static void check(StepRow first, StepRow later) {
+    if (first.cause != null || later.kind != Kind.TASK || !later.hasTargetOf(first)
+        || later.digest.equals(first.digest)) {
       return;
     }
-    Set<Integer> gained = Scalars.parse(second.values);
+    Set<Integer> gained = Scalars.parse(later.values);
     gained.removeAll(Scalars.parse(first.values));
-    if (!gained.stream().allMatch(Scalars::isNumber) && LOGGED.size() < MAX_LOGGED && LOGGED.add(second.method)) {
-      LOG.log(Level.WARNING, "A workflow calls the task " + second.method + " in a loop, under one step name, and the"
-          + " arguments of the first step do not show its item. If the loop begins with another item after a restore,"
-          + " one task is taken for a repeat and another has its effect twice. Name each step after its item, as in"
-          + " \"pay-\" + person, under a new number in versions()");
+    if (!gained.stream().allMatch(Scalars::isNumber) && LOGGED.size() < MAX_LOGGED && LOGGED.add(later.method)) {
+      LOG.log(Level.WARNING, "A workflow repeats the task " + later.method + " under one step name, and the arguments"
+          + " of the first step show no item of a collection. If this is a loop whose items or order may differ after a"
+          + " restore, one task would be taken for a repeat and another would have its effect twice. In that case name"
+          + " each step after its item, as in \"pay-\" + person, under a new number in versions()");
     }
   }
 }

@@ -17,6 +17,7 @@ final class Mentions {
   private static final int MAX_TEXT_LENGTH = 256; // a longer text is prose or a token
   private static final int MIN_AFFIX_LENGTH = 3; // a shorter name would occur in random tokens
   private static final int BYTES_PER_NAME = 320; // with its item
+  private static final int BYTES_PER_KEY = 96;
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
   private static final Pattern NUMBERED_WORD = Pattern.compile("(?<![\\p{L}\\p{N}])\\p{L}+(\\d+)$");
   private static final Pattern DATE_OR_UUID =
@@ -29,13 +30,14 @@ final class Mentions {
   private int[] lengths; // of the names
   private Set<String> fields; // the names that stand for no item; null until a name is found
   private List<List<Set<Integer>>> collections;
+  private Set<String> keys; // of the items; null until they are needed
 
   /** Where the value comes from. */
   enum Origin {
     /** Only here a map's value names its entry. An outcome's map may hold a token, which changes. */
     INPUT,
     SIGNAL,
-    /** Only here a collection of one item counts, because it may have had more items before a restore. */
+    /** A result that is a collection counts even with one item, because it may have had more before a restore. */
     RESULT
   }
 
@@ -67,7 +69,8 @@ final class Mentions {
 
   /** Estimates its memory, without that of the JSON. */
   long heapBytes() {
-    return names == null ? 0 : json.length() + (long) BYTES_PER_NAME * names.size();
+    return (names == null ? 0 : json.length() + (long) BYTES_PER_NAME * names.size())
+        + (keys == null ? 0 : json.length() + (long) BYTES_PER_KEY * keys.size());
   }
 
   /** Returns the {@link Scalars} by which the texts name items. Texts that name a whole collection are for no item. */
@@ -99,6 +102,18 @@ final class Mentions {
     return items;
   }
 
+  /** Returns whether a text is a map's key, or a value in which all items of a collection differ. */
+  boolean hasKey(String text) {
+    if (keys == null) {
+      String all = json.toString();
+      if (!all.contains(text) && !all.contains("\\")) {
+        return false;
+      }
+      keys = Scalars.keysOfItemsIn(json, Arguments.mapKeysOf(decoder));
+    }
+    return keys.contains(text);
+  }
+
   private Set<Integer> ofItems(Set<String> found, int maxItems) {
     if (found.isEmpty()) {
       return new HashSet<>();
@@ -118,12 +133,13 @@ final class Mentions {
   }
 
   private void readTypes() {
-    Set<String> keys = Arguments.mapKeysOf(decoder);
+    Set<String> mapKeys = Arguments.mapKeysOf(decoder);
     fields = Scalars.keysIn(json);
-    fields.removeAll(keys);
+    fields.removeAll(mapKeys);
     fields.removeAll(Scalars.namesIn(json));
-    collections = Scalars.collectionsIn(json, origin == Origin.INPUT ? keys : Set.of());
-    collections.removeIf(items -> items.size() < (origin == Origin.RESULT ? 1 : 2));
+    collections = Scalars.collectionsIn(json, origin == Origin.INPUT ? mapKeys : Set.of());
+    List<Set<Integer>> whole = collections.isEmpty() ? null : collections.get(collections.size() - 1);
+    collections.removeIf(items -> items.size() < 2 && !(origin == Origin.RESULT && items == whole));
   }
 
   /** Returns the names in a text, but none within a date, a UUID or another name: "ann-marie" does not name "ann". */

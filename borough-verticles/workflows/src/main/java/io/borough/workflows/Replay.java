@@ -545,7 +545,7 @@ final class Replay<I, R> implements Flow {
       List<StepRow> rounds =
           Stream.concat(stored.stream(), begun.stream().map(NewStep::row)).filter(row::hasNameOf).toList();
       row.cause = items.causeOf(row, call, arguments, values, rounds);
-      if (rounds.size() == 1 && !run.row.hasIdsOfLevel12()) {
+      if (rounds.size() == 2 && !run.row.hasIdsOfLevel12()) { // two steps of one name are often no loop
         LoopWarnings.check(rounds.get(0), row);
       }
     }

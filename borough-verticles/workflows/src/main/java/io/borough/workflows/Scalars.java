@@ -2,6 +2,7 @@ package io.borough.workflows;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -29,6 +30,7 @@ final class Scalars {
   private static final int MAX_STORED = 32;
   private static final int DIGITS = 8;
   private static final int SHARED = -1;
+  private static final String ANY_ITEM = "[]";
   private static final JsonFactory PARSERS = new JsonFactory();
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,4})?");
 
@@ -85,6 +87,28 @@ final class Scalars {
         || parser.currentToken().isNumeric() && parser.getParsingContext().inArray() ? parser.getText() : null);
   }
 
+  /** Returns the given keys of maps, and the values of each field or element in which all items differ. */
+  static Set<String> keysOfItemsIn(Buffer json, Set<String> mapKeys) {
+    Map<String, List<String>> columns = new HashMap<>();
+    collect(json, parser -> {
+      boolean isScalar = parser.hasToken(JsonToken.VALUE_STRING) || parser.currentToken().isNumeric();
+      String column = isScalar ? columnOf(parser.getParsingContext(), mapKeys) : "";
+      if (column.contains(ANY_ITEM)) {
+        columns.computeIfAbsent(column, first -> new ArrayList<>()).add(parser.getText());
+      }
+      return null;
+    });
+    Set<String> keys = new HashSet<>(mapKeys);
+    columns.values().stream().filter(values -> new HashSet<>(values).size() == values.size()).forEach(keys::addAll);
+    return keys;
+  }
+
+  /** Returns the path of a value, which is the same in all items of a collection. */
+  private static String columnOf(JsonStreamContext place, Set<String> mapKeys) {
+    return place.inRoot() ? "" : columnOf(place.getParent(), mapKeys)
+        + (place.inArray() || mapKeys.contains(place.getCurrentName()) ? ANY_ITEM : "." + place.getCurrentName());
+  }
+
   private interface Picker {
     /** Returns the text to collect for the parser's current value, or null. */
     String pick(JsonParser parser) throws IOException;
@@ -110,7 +134,10 @@ final class Scalars {
     return collections;
   }
 
-  /** Returns a new list that also has the collections of one item. An object that has only the given keys is a map. */
+  /**
+   * Returns a new list that also has the collections of one item, with the outermost one last. An object that has only
+   * the given keys is a map.
+   */
   static List<List<Set<Integer>>> collectionsIn(Buffer json, Set<String> mapKeys) {
     List<List<Set<Integer>>> collections = new ArrayList<>();
     read(json, mapKeys, collections::add);

@@ -56,6 +56,8 @@ class MentionedItemsTest {
   interface Bank {
     Future<Payroll> payroll();
 
+    Future<List<String>> unpaid();
+
     Future<List<Line>> lines();
 
     Future<JsonObject> login();
@@ -176,12 +178,12 @@ class MentionedItemsTest {
   @Test
   void thePersonsWhoRemainInAResultKeepTheirIds() {
     for (String prefix : List.of("", "acct")) {
-      Function<Payroll, List<String>> causesOf = unpaid -> causes(Source.RESULT, unpaid,
-          (flow, got) -> got.persons().forEach(person -> pay(flow, prefix + person, "token")));
-      List<String> first = causesOf.apply(listOf("ann", "bob", "cat"));
+      Function<List<String>, List<String>> causesOf = unpaid -> causes(NOBODY, unpaid, (flow, input) ->
+          flow.task("ask", Bank.class, Bank::unpaid).await().forEach(person -> pay(flow, prefix + person, "token")));
+      List<String> first = causesOf.apply(List.of("ann", "bob", "cat"));
 
-      assertThat(causesOf.apply(listOf("bob", "cat"))).isEqualTo(first.subList(1, 3));
-      assertThat(causesOf.apply(listOf("cat"))).isEqualTo(first.subList(2, 3));
+      assertThat(causesOf.apply(List.of("bob", "cat"))).isEqualTo(first.subList(1, 3));
+      assertThat(causesOf.apply(List.of("cat"))).isEqualTo(first.subList(2, 3));
     }
   }
 
@@ -191,14 +193,6 @@ class MentionedItemsTest {
         (flow, got) -> List.of("ann", "bob").forEach(person -> pay(flow, "acct" + person, token)));
 
     assertThat(causesWith.apply("id9x-17ab-x3id")).hasSize(2).isEqualTo(causesWith.apply("old"));
-  }
-
-  @Test
-  void aTaskWhoseNameHasItsItemKeepsItsIdWithAnotherToken() {
-    Function<String, List<String>> causesWith = token -> causes(Source.RESULT, listOf("ann", "bob"), (flow, got) ->
-        flow.task("pay-ann", Bank.class, bank -> bank.pay("acctann", "May", token)));
-
-    assertThat(causesWith.apply("new")).hasSize(1).isEqualTo(causesWith.apply("old"));
   }
 
   @ParameterizedTest
@@ -240,7 +234,7 @@ class MentionedItemsTest {
     Logger log = Logger.getLogger(LoopWarnings.class.getName());
     log.setFilter(line -> line.getMessage().contains("Bank.payIban") && lines.add(line.getMessage()));
     BiConsumer<UnaryOperator<String>, UnaryOperator<String>> loop = (nameOf, ibanOf) ->
-        causes(Source.INPUT, mapOf("ann", "bob"), (flow, got) -> got.ibans().keySet().forEach(person ->
+        causes(Source.INPUT, mapOf("ann", "bob", "cat"), (flow, got) -> got.ibans().keySet().forEach(person ->
             flow.task(nameOf.apply(person), Bank.class, bank -> bank.payIban(ibanOf.apply(person)))));
     try {
       loop.accept(person -> "pay", person -> "acct" + person);
@@ -249,30 +243,51 @@ class MentionedItemsTest {
 
       loop.accept(person -> "pay", person -> "DE" + person.hashCode());
       loop.accept(person -> "pay", person -> "FR" + person.hashCode());
-      assertThat(lines).singleElement().asString().contains("Name each step after its item").doesNotContain("DE");
+      assertThat(lines).singleElement().asString().contains("name each step after its item").doesNotContain("DE");
     } finally {
       log.setFilter(null);
     }
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"RESULT", "SIGNAL"})
+  @EnumSource
   void aTaskThatIsNamedAfterItsItemKeepsItsIdWhateverElseChanges(Source source) {
-    for (List<String> persons : List.of(List.of("ann"), List.of("ann", "bob"), List.of("aaron", "bob", "ann"))) {
-      assertThat(causes(source, listOf(persons.toArray(String[]::new)), (flow, got) ->
-          flow.task("pay-ann", Bank.class, bank -> bank.pay("ann", "June", "token of " + persons.size()))))
-          .as("the cause of a step that is known by its name, among %s", persons).containsOnlyNulls();
+    for (Payroll payroll : List.of(listOf("ann"), listOf("aaron", "bob", "ann"), mapOf("ann"), mapOf("ann", "bob"))) {
+      for (String account : List.of("ann", "acctann", "DE01")) {
+        assertThat(causes(source, payroll, (flow, got) ->
+            flow.task("pay-ann", Bank.class, bank -> bank.pay(account, got.month(), "token"))))
+            .as("%s of %s", account, payroll).containsExactly("pay-ann");
+      }
+    }
+  }
+
+  private static List<String> causesOfLines(Function<Line, String> nameOf, Line... lines) {
+    return causes(NOBODY, List.of(lines), (flow, input) -> flow.task("ask", Bank.class, Bank::lines).await()
+        .forEach(line -> flow.task(nameOf.apply(line), Bank.class, bank -> bank.payIban(line.article()))));
+  }
+
+  @Test
+  void aTaskThatIsNamedAfterTheNumberOfItsItemKeepsItsIdWhenTheItemsChange() {
+    Function<Line, String> nameOf = line -> "pay-" + line.quantity();
+
+    assertThat(causesOfLines(nameOf, new Line("17", 1), new Line("pencil", 17), new Line("ink", 18)))
+        .containsAll(causesOfLines(nameOf, new Line("pen", 17), new Line("ink", 18)));
+  }
+
+  @Test
+  void aConstantNameThatEndsWithAnItemsValueLeavesTheIdsIndependentOfTheOrder() {
+    for (String name : List.of("pay-1", "pay-article", "pay-pen")) {
+      List<String> first = causesOfLines(line -> name, new Line("pen", 1), new Line("ink", 2));
+
+      assertThat(causesOfLines(line -> name, new Line("ink", 2), new Line("pen", 1)))
+          .containsExactly(first.get(1), first.get(0)).doesNotHaveDuplicates();
     }
   }
 
   @Test
-  void aTaskThatIsNamedAfterTheNumberOfItsItemKeepsItsIdWhenTheItemChanges() {
-    assertThat(Stream.of("pen", "pencil").map(article -> causes(NOBODY,
-        List.of(new Line(article, 17), new Line("ink", 18)), (flow, input) -> {
-          for (Line line : flow.task("ask", Bank.class, Bank::lines).await()) {
-            flow.task("pay-" + line.quantity(), Bank.class, bank -> bank.payIban(line.article()));
-          }
-        })).collect(Collectors.toSet())).hasSize(1);
+  void aListOfOneWithinAResultMakesNoLoop() {
+    assertThat(causes(Source.RESULT, listOf("payments"), (flow, got) -> pay(flow, "/v1/payments", "token")))
+        .containsOnlyNulls();
   }
 
   @Test
