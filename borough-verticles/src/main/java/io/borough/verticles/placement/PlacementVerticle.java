@@ -175,20 +175,21 @@ public final class PlacementVerticle extends VerticleBase {
     }
     reconciling = true;
     reconcileAgain = false;
+    Set<ShardId> changing = Set.copyOf(busy); // the list may show their groups as they were before their steps
     messenger.<GroupsReply>request(messenger.busId(), new GroupsRequest(), ASK_TIMEOUT_MS).onComplete(reply -> {
       reconciling = false;
       if (reply.failed()) {
         log("listing this node's groups", Failures.of(reply.cause()));
         return;
       }
-      beginSteps(routes.ring(), reply.result().groups());
+      beginSteps(routes.ring(), reply.result().groups(), changing);
       if (reconcileAgain) {
         reconcile();
       }
     });
   }
 
-  private void beginSteps(Ring ring, List<GroupState> groups) {
+  private void beginSteps(Ring ring, List<GroupState> groups, Set<ShardId> changing) {
     Map<UUID, GroupState> states = new HashMap<>();
     groups.forEach(state -> states.put(state.groupId(), state));
     Set<NodeId> live = replicas.live(ring);
@@ -196,7 +197,7 @@ public final class PlacementVerticle extends VerticleBase {
     int firstRow = ticker.environment().random().nextInt(rows.size()); // so failing steps starve no others
     for (int i = 0; i < rows.size() && busy.size() < MAX_STEPS_AT_ONCE; i++) {
       RingShard row = rows.get((firstRow + i) % rows.size());
-      if (!busy.contains(row.shard())) {
+      if (!busy.contains(row.shard()) && !changing.contains(row.shard())) {
         begin(row, ReconcileAction.of(ring, row, states.get(row.groupId()), nodeId, live));
       }
     }

@@ -61,6 +61,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,8 @@ class PlacementVerticleTest {
     private final Set<ShardId> deposed = new HashSet<>(); // whose leaders have not noticed
     private boolean transfersFail;
     private volatile Executor describing = Runnable::run;
+    private volatile Executor changing = Runnable::run;
+    private volatile Executor sendingLists = Runnable::run;
     private NodeId starting; // the node that has not opened its replicas yet, or null
     private NodeId full; // the node whose disk is full, or null
 
@@ -130,7 +133,7 @@ class PlacementVerticleTest {
           .on(ReadRequest.class, inbound -> read(own, inbound))
           .on(CloseGroup.class, inbound -> close(own, inbound))
           .on(ReplicaRequest.class, inbound -> describing.execute(() -> describe(own, inbound)))
-          .on(ChangeGroup.class, inbound -> change(own, inbound))
+          .on(ChangeGroup.class, inbound -> changing.execute(() -> change(own, inbound)))
           .on(TransferLeader.class, this::transfer);
     }
 
@@ -152,8 +155,9 @@ class PlacementVerticleTest {
     }
 
     private synchronized void list(NodeId own, Inbound<GroupsRequest> inbound) {
-      inbound.reply(new GroupsReply(open.entrySet().stream().filter(group -> group.getValue().contains(own))
-          .map(group -> state(group.getKey(), own)).toList()));
+      GroupsReply reply = new GroupsReply(open.entrySet().stream().filter(group -> group.getValue().contains(own))
+          .map(group -> state(group.getKey(), own)).toList());
+      sendingLists.execute(() -> inbound.reply(reply));
     }
 
     private synchronized void describe(NodeId own, Inbound<ReplicaRequest> inbound) {
@@ -295,6 +299,26 @@ class PlacementVerticleTest {
       assertThat(change.next()).containsExactly(A, B);
     });
     assertThat(bus.sent(MoveCompleted.class)).contains(new MoveCompleted(SHARD, 2, nodeIds("a", "b")));
+  }
+
+  @Test
+  void aListOfGroupsFromDuringAStepDoesNotRepeatThatStep() {
+    List<Runnable> changes = new CopyOnWriteArrayList<>();
+    List<Runnable> lists = new CopyOnWriteArrayList<>();
+    groups.set(SHARD, "a", "a");
+    groups.changing = changes::add;
+    tell(ring(2, row(SHARD, 2, new ShardMove(nodeId("b"), null), "a")));
+    await().until(() -> changes.size() == 1);
+    groups.sendingLists = lists::add;
+    await().until(() -> lists.size() >= 2); // a node asks for one list at a time
+
+    groups.changing = Runnable::run;
+    groups.sendingLists = Runnable::run;
+    changes.get(0).run();
+    lists.forEach(Runnable::run);
+
+    await().until(() -> a.routes.ring().shard(SHARD).move() == null);
+    assertThat(bus.sent(ChangeGroup.class)).hasSize(1);
   }
 
   /** The node is UP and answers, and its disk is full: without a report the ring would wait for it for ever. */
