@@ -25,11 +25,8 @@
     <module>borough-verticles/workflows</module>
     <module>borough-verticles/tools</module>
     <module>borough-verticles/cluster</module>
-    <module>examples</module>
-    <module>borough-verticles/simulation</module>
     <module>borough-verticles/bom</module>
-    <module>borough-verticles/archive</module>
-    <module>.ci</module>
+    <!-- The profile whole-build has the modules that no application needs. -->
   </modules>
 
   <properties>
@@ -42,11 +39,13 @@
     <borough.home.parent>${maven.multiModuleProjectDirectory}/borough-verticles/target</borough.home.parent>
     <!-- The .tar.gz is packed for its tests, which need -Pcluster, and in the profiles archive and release. -->
     <archive.skip>true</archive.skip>
-    <!-- An archive of classes takes half a minute, which the few processes of the first tier do not win back. The
-         distribution gets its archive with -DskipTests, -Dtest, -Pcluster and -Pfaults. -->
+    <!-- An archive of classes takes half a minute, which the few processes of the first tier and of the demo do not win
+         back. The distribution gets its archive with -DskipTests, -Dtest, -Pcluster and -Pfaults. -->
     <classArchive.skip>true</classArchive.skip>
-    <!-- Checkstyle takes minutes on a fresh clone. It runs with -Pquick, -Pcluster and -Pfaults. -->
-    <checkstyle.skip>true</checkstyle.skip>
+    <!-- The linters prove nothing about a fresh clone. They run with -Pquick, -Pcluster and -Pfaults. -->
+    <linters.skip>true</linters.skip>
+    <checkstyle.skip>${linters.skip}</checkstyle.skip>
+    <spotless.check.skip>${linters.skip}</spotless.check.skip>
 
     <!-- What runs. Vert.x is published unevenly: this is the newest release that has every module used here. It
          chooses Netty and Jackson, since an application gets their other halves through vertx-core. It also chooses
@@ -96,7 +95,7 @@
     <borough.jvmFlags.thisJava/>
     <!-- The first of three tiers: -Pcluster adds the other tests of nodes and processes, -Pfaults the long ones. -->
     <tests.tags>unit | smoke</tests.tags>
-    <tests.excludedTags>long</tests.excludedTags>
+    <tests.excludedTags>second-tier | long</tests.excludedTags>
     <!-- JVMs that run tests at the same time, class by class. On two cores more of them starve each other's nodes. -->
     <tests.forks>2</tests.forks>
     <!-- For the modules whose first tier is mostly unit tests. Only a single JVM runs classes side by side. -->
@@ -130,6 +129,8 @@
     <s3proxy.version>3.3.0</s3proxy.version>
     <!-- Its jar has 100 MB, which a build that runs no test against it does not download. -->
     <s3proxy.skip>true</s3proxy.skip>
+    <!-- The same holds for the other logging backends and versions of libraries, on which tests start processes. -->
+    <otherLibraries.skip>true</otherLibraries.skip>
     <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The last that runs on Java 17. -->
@@ -140,7 +141,8 @@
     <jmh.version>1.37</jmh.version>
     <!-- Only .ci/profile fetches it. -->
     <async-profiler.version>4.6</async-profiler.version>
-    <jmh.skipCompile>false</jmh.skipCompile>
+    <!-- The benchmarks are compiled with -Pcluster, -Pfaults and -Pjmh. -->
+    <jmh.skipCompile>true</jmh.skipCompile>
     <!-- Not classfile: the gRPC inside Ratis names annotations that are not on the class path. -->
     <compiler.lint>all,-classfile</compiler.lint>
     <!-- Not missing: it asks for a tag for every parameter, which the sentences explain. -->
@@ -676,6 +678,91 @@
 
   <profiles>
     <profile>
+      <id>whole-build</id>
+      <activation>
+        <property>
+          <name>!libraries</name>
+        </property>
+      </activation>
+      <modules>
+        <module>examples</module>
+        <module>borough-verticles/simulation</module>
+        <module>borough-verticles/archive</module>
+        <module>.ci</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- With -Dlibraries Maven builds only the artifacts of the BOM. The steps for tests get no phase, because Maven
+           resolves the libraries of the tests for a step that is merely skipped. -->
+      <id>libraries</id>
+      <activation>
+        <property>
+          <name>libraries</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-enforcer-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>build-rules</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testResources</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-jar-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>test-fixtures</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>com.diffplug.spotless</groupId>
+              <artifactId>spotless-maven-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>layout</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <id>java24</id>
       <activation>
         <jdk>[24,)</jdk>
@@ -705,25 +792,31 @@
       </activation>
       <properties>
         <tests.tags/>
+        <tests.excludedTags>long</tests.excludedTags>
         <tests.quiet>false</tests.quiet>
         <classArchive.skip>false</classArchive.skip>
+        <otherLibraries.skip>false</otherLibraries.skip>
       </properties>
     </profile>
     <profile>
       <id>cluster</id>
       <properties>
-        <checkstyle.skip>false</checkstyle.skip>
+        <linters.skip>false</linters.skip>
+        <jmh.skipCompile>false</jmh.skipCompile>
         <tests.tags/>
+        <tests.excludedTags>long</tests.excludedTags>
         <tests.fewForks>${tests.forks}</tests.fewForks>
         <classArchive.skip>false</classArchive.skip>
         <archive.skip>false</archive.skip>
         <s3proxy.skip>false</s3proxy.skip>
+        <otherLibraries.skip>false</otherLibraries.skip>
       </properties>
     </profile>
     <profile>
       <id>faults</id>
       <properties>
-        <checkstyle.skip>false</checkstyle.skip>
+        <linters.skip>false</linters.skip>
+        <jmh.skipCompile>false</jmh.skipCompile>
         <tests.tags/>
         <tests.excludedTags/>
         <!-- Long tests print their progress and their figures. -->
@@ -733,31 +826,43 @@
         <classArchive.skip>false</classArchive.skip>
         <archive.skip>false</archive.skip>
         <s3proxy.skip>false</s3proxy.skip>
+        <otherLibraries.skip>false</otherLibraries.skip>
       </properties>
     </profile>
     <profile>
       <!-- Unit tests and the checks of the source, without the distribution that the command and the demo start. -->
       <id>quick</id>
       <properties>
-        <checkstyle.skip>false</checkstyle.skip>
+        <linters.skip>false</linters.skip>
         <tests.tags>unit</tests.tags>
+        <tests.excludedTags>long</tests.excludedTags>
         <!-- Unit test classes run side by side in one JVM; another JVM would load and compile the same classes again. -->
         <tests.forks>1</tests.forks>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <classArchive.skip>true</classArchive.skip>
-        <jmh.skipCompile>true</jmh.skipCompile>
         <maven.source.skip>true</maven.source.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Runs the cluster example (examples/pom.xml): someone who tries it does not need the checks of the source. -->
+      <!-- Runs the cluster example (examples/pom.xml). With -DskipTests it compiles no test. -->
       <id>demo</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <maven.test.skip>${skipTests}</maven.test.skip>
         <maven.source.skip>true</maven.source.skip>
-        <jmh.skipCompile>true</jmh.skipCompile>
+        <classArchive.skip>true</classArchive.skip>
       </properties>
       <build>
+        <pluginManagement>
+          <plugins>
+            <!-- Maven resolves the test-jars for the distribution and for the example, so they must exist, if empty. -->
+            <plugin>
+              <artifactId>maven-jar-plugin</artifactId>
+              <configuration>
+                <skip>false</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
         <plugins>
           <!-- The demo runs with -q, so that its result is the last output. .mvn/jvm.config lets this line through. -->
           <plugin>
@@ -772,7 +877,7 @@
                 </goals>
                 <configuration>
                   <target>
-                    <echo level="info">Building Borough. The first build takes a few minutes.</echo>
+                    <echo level="info">Building Borough. The first build takes a minute or two.</echo>
                   </target>
                 </configuration>
               </execution>

@@ -115,7 +115,7 @@
       <artifactId>vertx-openapi</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For src/jmh, which every build compiles and the profile jmh runs. -->
+    <!-- For src/jmh, which the second tier compiles and the profile jmh runs. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
@@ -190,6 +190,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${otherLibraries.skip}</skip>
               <outputDirectory>${project.build.directory}/log-backends</outputDirectory>
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>
@@ -231,7 +232,7 @@
         </executions>
       </plugin>
 
-      <!-- Benchmarks are compiled in each build, so that they go on compiling; the profile jmh runs them. -->
+      <!-- Benchmarks are compiled in the second tier, so that they go on compiling; the profile jmh runs them. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -266,9 +267,32 @@
 
   <profiles>
     <profile>
+      <!-- See the profile of this name in the parent. -->
+      <id>libraries</id>
+      <activation>
+        <property>
+          <name>libraries</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-benchmarks</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Runs the benchmarks of src/jmh, once everything is packaged. -->
       <id>jmh</id>
       <properties>
+        <jmh.skipCompile>false</jmh.skipCompile>
         <!-- For JMH's command line, such as: RocksStore -f 3 -prof gc -->
         <jmh.args/>
         <jmh.main>org.openjdk.jmh.Main -foe true</jmh.main>

@@ -190,6 +190,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${otherLibraries.skip}</skip>
               <outputDirectory>${project.build.directory}/forced-libraries</outputDirectory>
               <silent>true</silent>
               <artifactItems>

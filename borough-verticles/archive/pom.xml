@@ -106,7 +106,6 @@
       <!-- This module is built after the demo has printed its result, which should stay the last output. -->
       <id>demo</id>
       <properties>
-        <maven.test.skip>${skipTests}</maven.test.skip>
         <archive.phase>none</archive.phase>
       </properties>
     </profile>

@@ -90,13 +90,6 @@
 
   <profiles>
     <profile>
-      <!-- This module is built after the demo has printed its result, when the command should end. -->
-      <id>demo</id>
-      <properties>
-        <maven.test.skip>${skipTests}</maven.test.skip>
-      </properties>
-    </profile>
-    <profile>
       <id>coverage</id>
       <properties>
         <tests.jvmFlags>${tests.compiler} -Dborough.strictInvariants=true -XX:+UseSerialGC -Xms1g @{coverage.agent}</tests.jvmFlags>

@@ -48,8 +48,8 @@ final class MavenBuild {
       // The phase compiles nothing here. It lets Maven name the folders of the other modules, and not their jars.
       Process maven = new ProcessBuilder("mvn", "-B", "-q", "-Pbridges", "-pl", root.relativize(module).toString(),
           "-am", "test-compile", "dependency:build-classpath", "-Dmdep.outputFile=" + CLASS_PATH,
-          "-Dmdep.regenerateFile", "-Djmh.skipCompile", "-Denforcer.skip", "-Dmaven.main.skip", "-Dmaven.test.skip")
-          .inheritIO().start();
+          "-Dmdep.regenerateFile", "-DotherLibraries.skip=false", "-Denforcer.skip", "-Dmaven.main.skip",
+          "-Dmaven.test.skip").inheritIO().start();
       if (maven.waitFor() != 0) {
         throw new CommandFailure("Maven has not written the class path of " + module);
       }

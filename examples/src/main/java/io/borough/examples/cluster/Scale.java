@@ -11,7 +11,7 @@ package io.borough.examples.cluster;
  */
 record Scale(int partitions, int entries, int streams, int streamBytes, long pauseMs) {
   /** What {@link Main} does. */
-  static final Scale DEMO = new Scale(64, 10_000, 4, 8 << 20, 50);
+  static final Scale DEMO = new Scale(64, 3_200, 4, 8 << 20, 50);
 
   /** What a test does. */
   static final Scale SMALL = new Scale(12, 1_000, 1, 2 << 20, 50);

@@ -44,8 +44,7 @@ final class ExampleBuild {
    */
   Path starter(String natives) throws Exception {
     Path clone = copy(Path.of("..").toRealPath(), folder.resolve("clone"));
-    maven(clone, "install", "-DskipTests", "-Dspotless.check.skip", "-Dcheckstyle.skip", "-am",
-        "-pl", "borough-vertx,borough-verticles,borough-verticles/junit5,borough-verticles/bom");
+    maven(clone, "install", "-Dlibraries");
     Path starter = copy(clone.resolve("examples/starter"), folder.resolve("starter"));
     assertThat(maven(starter, "package", "-Dnatives=" + natives))
         .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0")
