@@ -3,8 +3,8 @@ package io.borough.testing;
 /**
  * The seeds of random tests. They are fixed, so that a build makes the same choices each time.
  *
- * <p>{@code -Dborough.test.seed} gives the whole build another seed, also the clusters of the test kit. CI derives it
- * from the commit. {@code -Dborough.seed} repeats one test with the seed that its failure has named.
+ * <p>{@code -Dborough.test.seed} gives the whole build another seed, also the clusters of the test kit.
+ * {@code -Dborough.seed} repeats one test with the seed that its failure has named.
  */
 public final class Seeds {
   static final String OF_TEST = "borough.seed";

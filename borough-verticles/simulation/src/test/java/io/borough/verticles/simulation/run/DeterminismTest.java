@@ -23,30 +23,31 @@ import org.junit.jupiter.api.Timeout;
 @ProcessTest
 @Tag("search")
 class DeterminismTest {
-  /** Together they have most workloads and faults. {@link SeedSearchTest} prints such a list. */
-  private static final List<Long> SEEDS = List.of(25L, 33L, 69L, 71L, 31L, 79L, 26L, 80L, 75L, 40L);
+  private static final int COMPARED = 10; // of the covering seeds, which together have most workloads and faults
 
+  /** This JVM runs all covering seeds meanwhile, so no core is idle, and {@link SeedSearchTest} need not run them. */
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSeedGivesTheSameTraceInAnotherJvm() throws ExecutionException, InterruptedException {
-    compare(SEEDS);
+    compare(SeedSearchTest.COVERING, COMPARED);
   }
 
   @Test
   @LongTest
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void manySeedsGiveTheSameTracesInAnotherJvm() throws ExecutionException, InterruptedException {
-    compare(LongStream.range(0, 30).map(i -> Seeds.forTest() * 100 + i).boxed().toList());
+    compare(LongStream.range(0, 30).map(i -> Seeds.forTest() * 100 + i).boxed().toList(), 30);
   }
 
-  private static void compare(List<Long> seeds) throws ExecutionException, InterruptedException {
-    List<Long> reversed = new ArrayList<>(seeds);
+  /** Runs all seeds in this JVM, and so many of the first ones in another JVM too. */
+  private static void compare(List<Long> seeds, int count) throws ExecutionException, InterruptedException {
+    List<Long> reversed = new ArrayList<>(seeds.subList(0, count));
     Collections.reverse(reversed);
     FutureTask<List<String>> there = new FutureTask<>(() -> ForkedRuns.of(List.of(), List.of(), reversed));
     Thread waiting = new Thread(there, "forked runs");
     waiting.start();
     try {
-      List<RandomRun> here = Search.run(seeds.stream().mapToLong(Long::longValue));
+      List<RandomRun> here = Search.runOrRecall(seeds).subList(0, count);
 
       assertThat(here).extracting(RandomRun::digest).doesNotHaveDuplicates();
       assertThat(there.get()).containsExactlyInAnyOrderElementsOf(here.stream().map(RandomRun::toString).toList());

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
 final class Search {
   private static final int THREADS =
       Integer.getInteger("borough.simulationThreads", Math.min(4, Runtime.getRuntime().availableProcessors()));
+
+  private static final Map<Long, RandomRun> RECALLED = new ConcurrentHashMap<>(); // by seed
 
   private final PrimitiveIterator.OfLong seeds;
   private final List<RandomRun> passed = new ArrayList<>();
@@ -47,6 +51,15 @@ final class Search {
     }
     search.passed.sort(Comparator.comparingLong(RandomRun::seed));
     return search.passed;
+  }
+
+  /** Returns the runs of some seeds, and runs only those that no earlier call in this JVM has run. */
+  static List<RandomRun> runOrRecall(List<Long> seeds) throws InterruptedException {
+    long[] fresh = seeds.stream().filter(seed -> !RECALLED.containsKey(seed)).mapToLong(Long::longValue).toArray();
+    if (fresh.length > 0) {
+      run(LongStream.of(fresh)).forEach(run -> RECALLED.put(run.seed(), run));
+    }
+    return seeds.stream().map(RECALLED::get).toList();
   }
 
   private void work() {

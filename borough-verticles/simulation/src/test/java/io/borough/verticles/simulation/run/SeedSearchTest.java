@@ -1,12 +1,10 @@
 package io.borough.verticles.simulation.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.testing.Seeds;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,34 +21,43 @@ import org.junit.jupiter.api.Timeout;
 @NodeTest
 @Tag("search")
 class SeedSearchTest {
+  /**
+   * Together they reach every workload, fault and probe, and the first ones reach most. When a change of the code lets
+   * them miss a probe, {@link Aims} adds seeds. {@link #allFixedSeedsPass} prints a new list.
+   */
+  static final List<Long> COVERING = List.of(25L, 33L, 69L, 71L, 31L, 79L, 26L, 80L, 75L, 40L);
+
   private static final int FIXED_SEEDS = 90;
   private static final int AIMED_SEEDS = 200;
   private static final int AT_A_TIME = 2;
   private static final int SEEDS = Integer.getInteger("borough.simulationSeeds", 10);
   private static final long FIRST = Seeds.forTest() * 1_000_000;
-  /** No seed begins after this time, in seconds since the epoch. A search that is cut short is reported as skipped. */
-  private static final long UNTIL = Long.getLong("borough.simulationUntil", Long.MAX_VALUE);
 
-  /** The build's seeds do not count for the probes, so that every build needs the same seeds from {@link Aims}. */
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void furtherSeedsPassAndEveryProbeIsReached() throws InterruptedException {
-    Set<String> wanted = Reach.all();
-    wanted.remove("workload Families"); // only negative seeds have it
-    assertThat(wanted).as("the probes").containsAll(Aims.NEEDS.keySet());
-    LongStream all = LongStream.concat(LongStream.rangeClosed(1, FIXED_SEEDS), LongStream.range(FIRST, FIRST + SEEDS));
-    List<RandomRun> runs = search(all.takeWhile(seed -> hasTime()));
-    assumeTrue(runs.size() == FIXED_SEEDS + SEEDS, "the time is over after " + runs.size() + " seeds");
-    if (System.getProperty("borough.workloads") == null) {
-      aimAt(wanted, runs.stream().filter(run -> run.seed() >= 1 && run.seed() <= FIXED_SEEDS).toList());
-    }
+  void theCoveringSeedsPassAndEveryProbeIsReached() throws InterruptedException {
+    reachEverything(Search.runOrRecall(COVERING));
+  }
+
+  /** They do not count for the probes, so that every build needs the same seeds from {@link Aims}. */
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void theSeedsOfTheBuildPass() throws InterruptedException {
+    Search.run(LongStream.range(FIRST, FIRST + SEEDS));
   }
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void seedsWithFamiliesOfWorkflowsPass() throws InterruptedException {
-    assumeTrue(hasTime(), "the time is over");
     Search.run(LongStream.of(-11, -12)); // short ones, with splits, erased children and a restore of open runs
+  }
+
+  @Test
+  @LongTest
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
+  void allFixedSeedsPass() throws InterruptedException {
+    Reach reach = reachEverything(Search.runOrRecall(LongStream.rangeClosed(1, FIXED_SEEDS).boxed().toList()));
+    System.out.println("These seeds together reach as much: " + reach.fewSeeds());
   }
 
   @Test
@@ -58,16 +65,25 @@ class SeedSearchTest {
   @Timeout(value = 7, unit = TimeUnit.DAYS)
   void allSeedsOfSomeMinutesPass() throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("borough.simulationMinutes", 10));
-    search(LongStream.iterate(FIRST + SEEDS, seed -> System.nanoTime() - endNanos < 0, seed -> seed + 1)
-        .map(seed -> seed % 5 == 0 ? -seed : seed));
+    LongStream seeds = LongStream.iterate(FIRST + SEEDS, seed -> System.nanoTime() - endNanos < 0, seed -> seed + 1);
+    System.out.println(new Reach(Search.run(seeds.map(seed -> seed % 5 == 0 ? -seed : seed))).table());
   }
 
-  private static void aimAt(Set<String> wanted, List<RandomRun> fixed) throws InterruptedException {
+  /** Adds aimed seeds to some runs until nothing is unreached. Chosen workloads cannot reach everything. */
+  private static Reach reachEverything(List<RandomRun> fixed) throws InterruptedException {
+    Set<String> wanted = Reach.all();
+    wanted.remove("workload Families"); // only negative seeds have it
+    assertThat(wanted).as("the probes").containsAll(Aims.NEEDS.keySet());
+    Reach reach = new Reach(System.getProperty("borough.workloads") == null ? aimAt(wanted, fixed) : fixed);
+    System.out.println(reach.table());
+    return reach;
+  }
+
+  private static List<RandomRun> aimAt(Set<String> wanted, List<RandomRun> fixed) throws InterruptedException {
     List<RandomRun> runs = new ArrayList<>(fixed);
     Set<String> missing = new Reach(runs).missing(wanted);
     Map<String, Long> lastSeeds = new HashMap<>(); // by the name at which they were aimed
     while (!missing.isEmpty() && runs.size() < fixed.size() + AIMED_SEEDS) {
-      assumeTrue(hasTime(), "the time is over before seeds have reached " + missing);
       Set<Long> seeds = new TreeSet<>();
       while (seeds.size() < AT_A_TIME) {
         for (String name : missing) {
@@ -80,16 +96,6 @@ class SeedSearchTest {
       missing = new Reach(runs).missing(wanted);
     }
     assertThat(missing).as("what no fixed or aimed seed reaches").isEmpty();
-  }
-
-  private static boolean hasTime() {
-    return Instant.now().getEpochSecond() < UNTIL;
-  }
-
-  private static List<RandomRun> search(LongStream seeds) throws InterruptedException {
-    Reach reach = new Reach(Search.run(seeds));
-    System.out.println(reach.table());
-    System.out.println("These seeds together reach as much: " + reach.fewSeeds());
-    return reach.runs();
+    return runs;
   }
 }
