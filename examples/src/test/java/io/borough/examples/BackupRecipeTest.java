@@ -7,14 +7,12 @@ import io.borough.info.BackupInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Transport;
 import io.borough.testing.NodeTest;
-import io.borough.testing.SmokeTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the recipe of docs/operating/backup.md. */
 @NodeTest
-@SmokeTest
 class BackupRecipeTest {
   @Test
   void anApplicationBacksItsNodeUpAsSoonAsItHasStarted(@TempDir Path folder) {

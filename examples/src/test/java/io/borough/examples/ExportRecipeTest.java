@@ -8,7 +8,6 @@ import io.borough.info.ExportInfo;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.testing.NodeTest;
-import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystem;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The code of docs/operating/export.md. */
 @NodeTest
 @BoroughTest(nodes = 1, callSeconds = 60)
-@SmokeTest
 class ExportRecipeTest {
   @Test
   void aPartitionIsCopiedThroughAFile(Borough borough, BoroughCluster cluster, @TempDir Path folder) {

@@ -30,6 +30,7 @@ import io.borough.impl.async.NodeClock;
 import io.borough.impl.async.Ticker;
 import io.borough.impl.client.ClientRuntime;
 import io.borough.junit5.BoroughTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.backup.ErasureLedger;
 import io.borough.verticles.bus.OwnVertx;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.Test;
 
 /** Imports point one way. A rule that is broken once is broken for ever, so the build holds them. */
 @UnitTest
+@SecondTier
 class ArchitectureTest {
   private static final String[] TOOLS = {"..cli..", "..bench..", "..offline..", "io.borough.junit5"};
 

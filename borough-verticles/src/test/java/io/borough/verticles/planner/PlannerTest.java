@@ -15,6 +15,7 @@ import io.borough.impl.topology.ShardMove;
 import io.borough.impl.topology.Tombstone;
 import io.borough.info.NodeState;
 import io.borough.testing.LongTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.Seeds;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
@@ -122,6 +123,7 @@ class PlannerTest {
 
   /** Growing a cluster from one node on: what the first start of every cluster does. */
   @Test
+  @SecondTier
   void aClusterThatGrowsHasItsReplicasAndLeadersSpread() {
     Trials.run(60, values -> {
       int shards = values.between(1, 40);
@@ -150,6 +152,7 @@ class PlannerTest {
 
   /** All nodes there from the start: what the founder had alone is shared evenly in the end. */
   @Test
+  @SecondTier
   void replicasAreSharedEvenly() {
     Trials.run(60, values -> {
       int shards = values.between(1, 60);
@@ -177,6 +180,7 @@ class PlannerTest {
 
   /** One zone that goes dark must leave a majority where the zones allow that. */
   @Test
+  @SecondTier
   void zonesAreDistinctWhereThereAreEnough() {
     Trials.run(60, values -> {
       int shards = values.between(1, 30);
@@ -195,6 +199,7 @@ class PlannerTest {
   }
 
   @Test
+  @SecondTier
   void heavierNodesHoldAndLeadMore() {
     Trials.run(60, values -> {
       int shards = values.between(20, 60);
@@ -493,6 +498,7 @@ class PlannerTest {
   }
 
   @Test
+  @SecondTier
   void everyNodeLeadsADataShardWhileAClusterGrowsFromOneNodeToTwelve() {
     Trials.run(40, values -> {
       int redundancy = values.between(0, 4);
@@ -525,6 +531,7 @@ class PlannerTest {
 
   /** Every node holds every shard here, so the best is known: each arc, the widest first, to the smallest share. */
   @Test
+  @SecondTier
   void leadersShareUnequalArcsAsEvenlyAsCanBe() {
     Trials.run(60, values -> {
       int nodes = values.between(2, 5);
@@ -544,6 +551,7 @@ class PlannerTest {
   }
 
   @Test
+  @SecondTier
   void plansEndWithUnequalArcsWeightsAndZones() {
     Trials.run(60, values -> {
       Random random = values.random();

@@ -1,6 +1,7 @@
 package io.borough.verticles.raft;
 
 import io.borough.testing.LongTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.kit.disk.RecordingClassLoader;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * opens, has every acknowledged entry and term, and takes more entries. {@link ShardCrashTest} does so for the store.
  */
 @UnitTest
+@SecondTier
 class LogCrashTest {
   private final ClassLoader loader = new RecordingClassLoader(name -> name.startsWith("io.borough.verticles.raft.")
       || name.startsWith("org.apache.ratis.") && !name.startsWith("org.apache.ratis.thirdparty."));

@@ -3,6 +3,7 @@ package io.borough.verticles.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.testing.LongTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.Trials;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
  * </ul>
  */
 @UnitTest
+@SecondTier
 class ShardCrashTest {
   private static final int LONG_RUN = 100_000;
   private static final int SHRINKING_RUNS = 60;

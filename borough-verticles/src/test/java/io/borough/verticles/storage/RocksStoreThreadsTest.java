@@ -12,6 +12,7 @@ import io.borough.impl.command.Command.Mutation;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.ScanEntry;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.SecondTier;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.storage.format.KeyLayout;
 import io.vertx.core.buffer.Buffer;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Readers meet writes, installs and closes. A mistake here does not fail a test: it kills the JVM. */
 @UnitTest
+@SecondTier
 class RocksStoreThreadsTest {
   private static final Set<ErrorCode> GONE =
       Set.of(ErrorCode.NOT_LEADER, ErrorCode.SCAN_EXPIRED, ErrorCode.OVERLOADED, ErrorCode.STOPPED);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.topology.ShardId;
+import io.borough.testing.SecondTier;
 import io.borough.testing.UnitTest;
 import io.borough.verticles.io.DurableFiles;
 import io.borough.verticles.storage.format.KeyLayout;
@@ -28,6 +29,7 @@ import org.rocksdb.RocksDBException;
 
 /** What a store holds after any sequence of lives, each ended by a clean stop or by a kill. */
 @UnitTest
+@SecondTier
 class StoreLivesTest {
   private static final ShardId SHARD = ShardId.of(1);
   private static final int LIVES = 3;

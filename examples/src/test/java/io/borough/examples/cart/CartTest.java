@@ -10,6 +10,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -98,6 +99,7 @@ class CartTest {
   // end
 
   @Test
+  @SecondTier
   void anOrderIsReturnedAgainAfterAllNodesHaveCrashed(Borough borough, BoroughCluster cluster) {
     Cart cart = borough.service(Cart.class, "cart/di");
     cart.add(new Item("tea", 2));

@@ -2,7 +2,6 @@ package io.borough.examples.embedding;
 
 import io.borough.examples.embedding.TutorialBlock.Action;
 import io.borough.testing.NodeTest;
-import io.borough.testing.SmokeTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/start/tutorial.md quickly. {@link TutorialStepsTest} adds each step's tests, and the HTTP calls. */
 @NodeTest
-@SmokeTest
 class TutorialTest {
   @Test
   void everyStepCompilesAndTheApplicationPassesItsTests(@TempDir Path folder) throws IOException {

@@ -11,7 +11,6 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.BoroughOptions;
 import io.borough.testing.NodeTest;
-import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
 /** Not in the strict mode: the bucket is an unstored field on purpose. */
 @NodeTest
 @BoroughTest(nodes = 3, callSeconds = 60)
-@SmokeTest
 class LimiterTest {
   // snippet: test-options
   @Configure

@@ -9,6 +9,7 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -108,6 +109,7 @@ class RoomTest {
 
   /** One whose stream ended with the room's actor would be deaf; one that asked again from the start hears twice. */
   @Test
+  @SecondTier
   void everybodyHearsEveryMessageOnceAndInOrderWhileTheRoomMoves(BoroughCluster cluster, TestClock clock) {
     TestNode leader = cluster.leaderOf("room/hall");
     User ada = new User((leader.index() + 1) % 3, "hall", "ada");

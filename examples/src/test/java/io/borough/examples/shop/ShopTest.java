@@ -11,6 +11,7 @@ import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
 import io.borough.junit5.TestClock;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;
 import io.borough.workflows.WorkflowState;
 import io.vertx.core.Future;
@@ -156,6 +157,7 @@ class ShopTest {
 
   /** The next leader asks the provider again, with the same key. */
   @Test
+  @SecondTier
   void aCardIsChargedOnceWhenTheNodeCrashesDuringThePayment(Borough borough, BoroughCluster cluster) {
     Order order = paying(borough, "crash");
 

@@ -8,6 +8,7 @@ import io.borough.junit5.BoroughTest;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -26,6 +27,7 @@ class TransferTest {
   }
 
   @Test
+  @SecondTier
   void transfersInBothDirectionsSurviveACrash(Borough borough, BoroughCluster cluster) {
     Account x = borough.service(Account.class, "account/x");
     Account y = borough.service(Account.class, "account/y");

@@ -1,7 +1,6 @@
 package io.borough.verticles.release;
 
 import io.borough.testing.NodeTest;
-import io.borough.testing.SmokeTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +25,7 @@ class ReleasedSharedDataTest {
   }
 
   @Test
-  @SmokeTest
-  void everyKeyOfTheNewestReleaseFindsItsEntryAndCountersAndTokensGoOn(@TempDir Path folder) throws Exception {
+    void everyKeyOfTheNewestReleaseFindsItsEntryAndCountersAndTokensGoOn(@TempDir Path folder) throws Exception {
     everyKeyFindsItsEntryAndCountersAndTokensGoOn(releases().get(releases().size() - 1), folder);
   }
 

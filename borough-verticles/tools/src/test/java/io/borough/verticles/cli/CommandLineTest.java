@@ -3,6 +3,7 @@ package io.borough.verticles.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.impl.topology.FeatureLevel;
+import io.borough.testing.SecondTier;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -120,6 +121,7 @@ class CommandLineTest {
 
   /** A node that accepts and says nothing must not hold a script for ever. */
   @Test
+  @SecondTier
   void nobodyAnsweringIsAFailureAfterTheDeadline() {
     try (GatewayStub gateway = new GatewayStub().handling(request -> { })) {
       Run run = Run.of("nodes", "--timeout-ms", "1", "--url", gateway.url());

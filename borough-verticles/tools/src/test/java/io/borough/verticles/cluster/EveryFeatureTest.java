@@ -2,7 +2,6 @@ package io.borough.verticles.cluster;
 
 import io.borough.options.BoroughOptions;
 import io.borough.testing.ProcessTest;
-import io.borough.testing.SmokeTest;
 import io.borough.verticles.kit.ForkedCluster;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -11,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes go through every feature once, and once more after one of them was killed. */
 @ProcessTest
-@SmokeTest
 class EveryFeatureTest {
   @Test
   void everyFeatureWorksAndKeepsItsDataWhenALeaderIsKilled(@TempDir Path folder, @TempDir Path backups) {

@@ -2,6 +2,7 @@ package io.borough.verticles.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.borough.testing.SecondTier;
 import io.borough.testing.UnitTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ class ReleasedApiTest {
 
   @ParameterizedTest
   @MethodSource(RELEASES)
+  @SecondTier
   void theProgramCompilesFromItsSource(Release release, @TempDir Path classes) throws Exception {
     assertValues(release, ReleasedProgram.compile(release, classes));
   }

@@ -1,13 +1,11 @@
 package io.borough.verticles.release;
 
 import io.borough.testing.NodeTest;
-import io.borough.testing.SmokeTest;
 import java.io.IOException;
 import java.util.List;
 
 /** The newest record, which is the only one that the first tier has the time to open. */
 @NodeTest
-@SmokeTest
 class ReleasedNodeTest extends ReleasedNodeContract {
   @Override
   List<Release> releases() throws IOException {
