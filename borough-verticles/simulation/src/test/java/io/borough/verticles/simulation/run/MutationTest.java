@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MutationTest {
   private static final Path SOURCES = Path.of("../src/main/java/io/borough/verticles");
   private static final Path WORKFLOWS = Path.of("../workflows/src/main/java/io/borough/workflows");
-  private static final List<Long> SEEDS = LongStream.rangeClosed(1, 40).boxed().toList(); // until one fails
+  private static final int MAX_SEEDS = 40;
 
   @TempDir
   Path overlay;
@@ -29,65 +29,66 @@ class MutationTest {
   @Test
   void withoutTheReceiversMarkAMessageTakesEffectTwice() throws Exception {
     replace("actor/MessageTurn.java", "return formerMark >= message.number();", "return false;");
-    assertThat(failure("Transfers")).containsPattern("the effects of Payment.*(CREDITED, CREDITED|UNDONE, UNDONE)");
+    assertThat(failure("Transfers", 1)).containsPattern("the effects of Payment.*(CREDITED, CREDITED|UNDONE, UNDONE)");
   }
 
   @Test
   void withoutTheOpenQueuesAFloorMakesDeadLetters() throws Exception {
     replace("storage/FloorQueries.java", "request.receivers().hasPoint(receiver)", "false");
-    assertThat(failure("Transfers")).contains("pending work", "kind=DEAD_LETTER");
+    assertThat(failure("Transfers", 1)).contains("pending work", "kind=DEAD_LETTER");
   }
 
   @Test
   void withoutTheTermsFenceAWriteCountsInALaterTerm() throws Exception {
     replace("storage/apply/CommandApplier.java", "command.term() != 0 && command.term() != term", "false");
-    assertThat(failure("LateWrites")).contains("the leaders that wrote within one term");
+    assertThat(failure("LateWrites", 1)).contains("the leaders that wrote within one term");
   }
 
   @Test
   void withoutTheLookUpOfStoredRepliesARequestTakesEffectTwice() throws Exception {
     replace("actor/ActorTurns.java", "if (request.mayBeKnown())", "if (false)");
-    assertThat(failure("Transfers")).containsPattern("the effects of Payment.*SENT, SENT");
+    assertThat(failure("Transfers", 1)).containsPattern("the effects of Payment.*SENT, SENT");
   }
 
   @Test
   void withoutTheHoldABackupIsNoConsistentCut() throws Exception {
     replace("storage/apply/CommandApplier.java", "held && command.setsMark()", "false");
     replace("storage/OutboxQueries.java", "store.holdsMessages()", "false");
-    assertThat(failure("Backups")).containsPattern("the effects of Payment.*saved/");
+    assertThat(failure("Backups", 1)).containsPattern("the effects of Payment.*saved/");
   }
 
   @Test
   void withoutTheNewTermActorsOutliveASplit() throws Exception {
     replace("shard/split/SplitDriver.java", "replica.isUntrimmed() ? replica.log()", "false ? replica.log()");
     replace("shard/split/SplitStep.java", "term > untrimmed.term()", "true");
-    assertThat(failure("Sleepers")).contains("outlives its term or a split");
+    assertThat(failure("Sleepers", 7)).contains("outlives its term or a split");
   }
 
   @Test
   void withoutTheTrimOfASplitAStoreKeepsTheOtherHalf() throws Exception {
     replace("storage/apply/ArcApplier.java", "byte[] rest = records", "byte[] rest = true ? null : records");
-    assertThat(failure("Transfers")).containsPattern("the problems of shard");
+    assertThat(failure("Transfers", 3)).containsPattern("the problems of shard");
   }
 
   @Test
   void withoutTheOrderOfCommitsSubscribersGetMessagesOutOfOrder() throws Exception {
     replace("actor/CommitOrder.java", "fill(place, () -> reported.complete(applied))",
         "{ places.remove(place); reported.complete(applied); report(); }");
-    assertThat(failure("Subscriptions")).containsPattern("calls the commit handler of turn|a follower's next message");
+    assertThat(failure("Subscriptions", 2))
+        .containsPattern("calls the commit handler of turn|a follower's next message");
   }
 
   @Test
   void withoutTheTokensOfItsPeersANodeExceedsTheClustersRate() throws Exception {
     replace("shard/task/SlotClaims.java", "peer.sequence > 0", "false");
-    assertThat(failure("Quotas")).contains("exceeds the cluster's rate");
+    assertThat(failure("Quotas", 3)).contains("exceeds the cluster's rate");
   }
 
   /** With the first seed a wrong result leads into a branch that awaits a further signal, so the run has no end. */
   @Test
   void withoutTheDigestOfArgumentsARunHasOtherEffectsThanItsScript() throws Exception {
     replace(WORKFLOWS.resolve("Arguments.java"), " + text)", ")");
-    assertThat(failure("Scripts", SEEDS.subList(1, SEEDS.size())))
+    assertThat(failure("Scripts", 2))
         .containsPattern("(bookings|reversals|result|fees) of Script|OTHER_RECEIPT");
   }
 
@@ -104,12 +105,13 @@ class MutationTest {
         System.getProperty("java.class.path"), "-d", overlay.toString(), copy.toString())).as("javac").isZero();
   }
 
-  private String failure(String workload) throws IOException, InterruptedException {
-    return failure(workload, SEEDS);
-  }
-
-  /** Returns the first failure of runs that have one workload. */
-  private String failure(String workload, List<Long> seeds) throws IOException, InterruptedException {
+  /**
+   * Returns the first failure of runs that have one workload.
+   *
+   * @param knownSeed finds the mutation; a change of the code can give it another run, so further seeds follow it
+   */
+  private String failure(String workload, long knownSeed) throws IOException, InterruptedException {
+    List<Long> seeds = LongStream.range(knownSeed, knownSeed + MAX_SEEDS).boxed().toList();
     // The product's assertions must not end the run, because the workload's own check is under test.
     List<String> flags = List.of("-Dborough.workloads=" + workload, "-D" + Invariants.STRICT_PROPERTY + "=false");
     List<String> runs = ForkedRuns.of(List.of(overlay), flags, seeds);
