@@ -798,7 +798,7 @@ class ViewsTest {
     keeper(name -> name.equals(raced) ? racing : node.partition(name), node::changes, Ticker.SYSTEM)
         .declare("raced", 1, "raced/*", BY_VALUE, () -> "keeper");
     await(listing.future());
-    node.view("raced", 1, "raced/*", BY_VALUE);
+    client().view("raced", 1, "raced/*", BY_VALUE); // the node's keeper of an earlier case would not write the catalog
     eventually(() -> assertThat(await(node.views())).hasSize(1));
 
     created.complete();
