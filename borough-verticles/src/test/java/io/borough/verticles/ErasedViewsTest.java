@@ -12,11 +12,13 @@ import io.borough.ViewFunction;
 import io.borough.ViewPage;
 import io.borough.ViewRow;
 import io.borough.ViewTotals;
+import io.borough.impl.async.NodeClock;
 import io.borough.info.ErasureInfo;
 import io.borough.info.ViewInfo;
 import io.borough.options.BoroughOptions;
 import io.borough.options.Role;
 import io.borough.testing.NodeTest;
+import io.borough.testing.RunningTime;
 import io.borough.verticles.kit.FeedRecorder;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.kit.RandomMarkers;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -51,6 +54,7 @@ class ErasedViewsTest {
   private final RandomMarkers markers = new RandomMarkers();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private final AtomicInteger held = new AtomicInteger();
+  private final AtomicLong skippedNanos = new AtomicLong();
   private LocalCluster cluster;
   private Borough node;
 
@@ -60,7 +64,9 @@ class ErasedViewsTest {
     BoroughOptions options = cluster.options(0).setMaxValueBytes(64 << 10).setMaxBatchBytes(128 << 10);
     options.getFeed().setHistoryBytes(64 << 20);
     options.getRaft().setReclaimMs(100);
-    node = cluster.add(options);
+    node = NodeProvider.dataNode(null, options, () -> RunningTime.nanos() + skippedNanos.get(), NodeClock.SYSTEM);
+    cluster.nodes().add(node);
+    await(node.start());
   }
 
   @AfterEach
@@ -130,7 +136,7 @@ class ErasedViewsTest {
     await(leaving.stop());
     assertThat(markers.in(folder)).containsOnlyKeys(markers.names());
 
-    await(node.admin().erase(ADA));
+    awaitInFastTime(node.admin().erase(ADA));
 
     withRows.forEach(view -> assertThat(sourcesOf(view)).as(view.name()).containsOnly(BOB));
     assertThat(await(skipping.info()).skipped()).isEqualTo(2);
@@ -184,6 +190,15 @@ class ErasedViewsTest {
       }
       return BY_VALUE.rows(partition, entry);
     };
+  }
+
+  /** An erasure waits five seconds for each round of views that lag, so the node's ticker runs four times as fast. */
+  private void awaitInFastTime(Future<?> future) {
+    Awaitility.await().pollInterval(Duration.ofMillis(50)).atMost(LIMIT).until(() -> {
+      skippedNanos.addAndGet(Duration.ofMillis(150).toNanos());
+      return future.isComplete();
+    });
+    await(future);
   }
 
   private void restart() {
