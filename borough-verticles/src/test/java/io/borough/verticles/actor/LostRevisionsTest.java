@@ -17,8 +17,11 @@ import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.ShortPauses;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +31,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A senders' shard is put back to an older copy, and so gives numbers that lie below its receivers' floor. */
 @NodeTest
+@ExtendWith(VertxExtension.class)
 class LostRevisionsTest {
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -58,16 +63,18 @@ class LostRevisionsTest {
   }
 
   @Test
-  void aMessageBelowTheFloorBecomesADeadLetterAndLaterMessagesArrive(@TempDir Path folder) throws IOException {
+  void aMessageBelowTheFloorBecomesADeadLetterAndLaterMessagesArrive(@TempDir Path folder, Vertx sweeping)
+      throws IOException {
+    ShortPauses.on(sweeping, ShortPauses.MARK_SWEEPS);
     try (LocalCluster cluster = new LocalCluster(folder).withShards(2)) {
-      start(cluster);
+      start(cluster, null);
       List<String> senders = IntStream.range(0, 99).mapToObj(i -> "box/" + i)
           .filter(name -> !shardOf(name).equals(shardOf(RECEIVER))).toList();
       Path replica = Path.of(cluster.options(0).getDataDir(), "shards", shardOf(senders.get(0)).groupId().toString());
       await(node.stop());
       copy(replica, folder.resolve("older"));
 
-      start(cluster);
+      start(cluster, sweeping);
       IntStream.range(0, LOST_MESSAGES).forEach(i -> send(senders.get(0), "."));
       String lost = ".".repeat(LOST_MESSAGES);
       awaitTaken(lost);
@@ -76,7 +83,7 @@ class LostRevisionsTest {
       LocalCluster.delete(replica);
       Files.move(folder.resolve("older"), replica);
 
-      start(cluster);
+      start(cluster, null);
       String sender = senders.get(1);
       send(sender, "first ");
       Awaitility.await().atMost(PATIENCE).until(() -> await(node.partition(sender).outbox(null, 1)).isEmpty());
@@ -93,9 +100,10 @@ class LostRevisionsTest {
     }
   }
 
-  private void start(LocalCluster cluster) {
+  /** Starts the node on a Vert.x, or on one of its own for null. */
+  private void start(LocalCluster cluster, Vertx vertx) {
     cluster.nodes().clear();
-    node = cluster.add(cluster.options(0));
+    node = cluster.add(vertx, cluster.options(0));
     await(node.deployActor("box/*", Box::new, new ActorOptions()));
     cluster.awaitSettled();
   }

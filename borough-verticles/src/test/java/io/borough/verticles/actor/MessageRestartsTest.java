@@ -7,9 +7,12 @@ import io.borough.Borough;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.Turn;
+import io.borough.impl.async.NodeClock;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.RunningTime;
+import io.borough.verticles.NodeProvider;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.Future;
 import java.nio.file.Path;
@@ -30,6 +33,19 @@ class MessageRestartsTest {
   private static final Duration DELAY = Duration.ofSeconds(4);
 
   private final Map<String, String> ids = Collections.synchronizedMap(new LinkedHashMap<>()); // by body
+  private volatile Duration skipped = Duration.ZERO; // changes only while no node runs
+
+  private final NodeClock clock = new NodeClock() {
+    @Override
+    public long wallMs() {
+      return System.currentTimeMillis() + skipped.toMillis();
+    }
+
+    @Override
+    public long nanos() {
+      return System.nanoTime() + skipped.toNanos();
+    }
+  };
 
   private final class Actor extends PartitionActor {
     @Override
@@ -48,7 +64,9 @@ class MessageRestartsTest {
 
   private Borough start(LocalCluster cluster) {
     cluster.nodes().clear();
-    Borough node = cluster.add(cluster.withShards(1).options(0));
+    Borough node = NodeProvider.dataNode(null, cluster.withShards(1).options(0), RunningTime.TICKER, clock);
+    cluster.nodes().add(node);
+    await(node.start());
     await(node.deployActor("box/*", Actor::new, new ActorOptions()));
     return node;
   }
@@ -70,9 +88,8 @@ class MessageRestartsTest {
       Borough node = start(cluster);
       IntStream.range(0, 8).forEach(i -> await(node.request("box/other", Payload.of("backlog"), PATIENT)));
       await(node.request("box/a", Payload.of("first"), PATIENT));
-      long dueMs = System.currentTimeMillis() + DELAY.toMillis() + 1_000; // the log's clock may lose a second
       await(node.stop());
-      Awaitility.await().until(() -> System.currentTimeMillis() > dueMs);
+      skipped = DELAY.plusSeconds(1); // the log's clock may lose a second
 
       await(start(cluster).request("box/a", Payload.of("second"), PATIENT));
 

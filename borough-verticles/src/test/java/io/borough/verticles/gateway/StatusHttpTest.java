@@ -20,6 +20,7 @@ import io.borough.verticles.NodeProvider;
 import io.borough.verticles.access.AccessRole;
 import io.borough.verticles.access.Grant;
 import io.borough.verticles.access.Tokens;
+import io.borough.verticles.kit.ShortPauses;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -70,6 +71,7 @@ class StatusHttpTest {
     readerOfInbox = token(AccessRole.READER, "inbox");
     withdrawn = token(AccessRole.READER); // the file's last line
     vertx = Vertx.vertx();
+    ShortPauses.on(vertx, ShortPauses.QUEUE_SURVEYS);
     BoroughOptions options = new BoroughOptions().setHost("127.0.0.1").setTransport(Transport.SOCKETS).setShards(1)
         .setPort(0).setHttpPort(0).setDataDir(folder.resolve("node").toString())
         .setSecurity(new SecurityOptions().setHttpToken(ALL.substring(ALL.lastIndexOf(' ') + 1))
