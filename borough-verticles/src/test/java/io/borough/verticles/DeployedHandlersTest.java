@@ -18,6 +18,7 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.CapturedLog;
+import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -50,6 +51,10 @@ class DeployedHandlersTest {
   private static Path folder;
 
   private static Borough borough;
+
+  static {
+    LogWorkers.closeSoon(); // also for the classes that take their options from this one
+  }
 
   /** Answers with its threading model and its identity. */
   public static class Named extends RequestVerticle {

@@ -10,6 +10,7 @@ import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.BlockedThreads;
 import io.borough.verticles.net.HostResolver;
+import io.borough.verticles.raft.LogWorkers;
 import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,6 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 class NamedNodesTest {
   @TempDir
   private Path folder;
+
+  static {
+    LogWorkers.closeSoon();
+  }
 
   /** Hazelcast looks for members that are given by name at its own addresses only, so that none is ever found. */
   @Test

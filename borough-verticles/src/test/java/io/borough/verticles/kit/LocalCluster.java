@@ -52,7 +52,7 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback, 
   private NodeClock clock = NodeClock.SYSTEM;
 
   static {
-    LogWorkers.pollEvery(100);
+    LogWorkers.closeSoon();
   }
 
   /** No nodes yet; their data goes below {@code folder}. */

@@ -6,7 +6,14 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Shortens the second for which Ratis's log writer waits for work before it notices that its log is closed. */
 public final class LogWorkers {
+  private static final long SHORT_WAIT_MS = 100;
+
   private LogWorkers() {}
+
+  /** Sets a wait that adds little to the stop of a node, and costs an idle node little. */
+  public static void closeSoon() {
+    pollEvery(SHORT_WAIT_MS);
+  }
 
   /** Sets that wait for all logs of this class loader. It changes nothing that a log writes. */
   public static void pollEvery(long ms) {

@@ -118,7 +118,7 @@ public final class TestNode implements PeerDirectory {
   private String raftId;
 
   static {
-    LogWorkers.pollEvery(100);
+    LogWorkers.closeSoon();
   }
 
   public TestNode(Vertx vertx, FakeBus bus, String name, Path folder, RaftOptions options) {
