@@ -14,12 +14,14 @@ import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Runs the guide's question. */
 @NodeTest
+@SmokeTest
 @BoroughTest(strict = true, callSeconds = 60)
 class AnswerRecipeTest {
   interface Pantry {

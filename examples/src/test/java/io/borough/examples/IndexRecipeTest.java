@@ -19,6 +19,7 @@ import io.borough.options.ActorOptions;
 import io.borough.testing.BufferSink;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -112,6 +113,7 @@ class IndexRecipeTest {
   }
 
   @Test
+  @SmokeTest
   void theIndexFollowsItsRowsAndADuplicateChangesNothing(Borough borough) {
     await(deploy(borough, "club/*", 0));
     Club club = borough.service(Club.class, "club/chess");

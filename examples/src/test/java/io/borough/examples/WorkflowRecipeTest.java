@@ -11,6 +11,7 @@ import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.workflows.Flow;
 import io.borough.workflows.Signal;
 import io.borough.workflows.Step;
@@ -227,6 +228,7 @@ class WorkflowRecipeTest {
   }
 
   @Test
+  @SmokeTest
   void aConfirmedPartyKeepsItsBookingsAndAJukeboxReplacesABusyBand(Borough borough) {
     List<WorkflowState> seen = new CopyOnWriteArrayList<>();
     Consumer<WorkflowState> show = seen::add;
@@ -259,11 +261,20 @@ class WorkflowRecipeTest {
   }
 
   @Test
+  @SmokeTest
   void aJukeboxPlaysWhenTheAgencyDoesNotAnswer(Borough borough, TestClock clock) {
     Concert concert = borough.service(Concert.class, "concert/1");
     concert.start("unreachable").await();
     clock.advance(Duration.ofMinutes(5));
     assertThat(Workflows.result(borough, concert).await()).isEqualTo("jukebox");
+  }
+
+  @Test
+  @SmokeTest
+  void aTourCountsTheConcertsThatHaveTheirBand(Borough borough) {
+    Touring tour = borough.service(Touring.class, "tour/short");
+    tour.start(new Tour(List.of("trio", "jukebox", "choir"))).await();
+    assertThat(Workflows.result(borough, tour).await()).isEqualTo(2);
   }
 
   @Test
@@ -276,6 +287,7 @@ class WorkflowRecipeTest {
   }
 
   @Test
+  @SmokeTest
   void twoRefusalsMakeOnePicnic(Borough borough) {
     Outing outing = borough.service(Outing.class, "outing/1");
     outing.start(new Plan("busy", "busy")).await();
@@ -284,6 +296,7 @@ class WorkflowRecipeTest {
   }
 
   @Test
+  @SmokeTest
   void aRentContinuesUntilItsNotice(Borough borough, BoroughCluster cluster, TestClock clock) {
     Rent rent = borough.service(Rent.class, "rent/1");
     rent.start(1).await();

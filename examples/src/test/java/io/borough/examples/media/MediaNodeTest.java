@@ -9,6 +9,7 @@ import io.borough.Channel;
 import io.borough.Payload;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -50,12 +51,14 @@ class MediaNodeTest {
   }
 
   @Test
+  @SmokeTest
   void aRangeOfAnUploadIsServed() {
     String path = await(client.upload("door", Buffer.buffer("0123456789".repeat(50_000))));
     assertThat(await(client.download(path, 400_003, 400_007))).hasToString("3456");
   }
 
   @Test
+  @SmokeTest
   void everyLineOfAStreamThatEndsIsAcknowledged(Vertx vertx) {
     Borough borough = Borough.shared(vertx);
     // snippet: logbook-call

@@ -13,6 +13,7 @@ import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.verticles.cli.InProcessCommand;
 import io.borough.workflows.Flow;
 import io.borough.workflows.ReplayReport;
@@ -114,6 +115,7 @@ class WorkflowUpgradeTest {
   }
 
   @Test
+  @SmokeTest
   void bothChecksFindAForgottenVersionAndPassTheGuidesChange(Borough borough, BoroughCluster cluster, TestClock clock,
       @TempDir Path folder) {
     borough.service(Delivery.class, "delivery/1").start("ada").await();
