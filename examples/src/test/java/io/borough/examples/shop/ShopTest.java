@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** The example's program deploys the shop, and each test sells a product of its own. */
 @NodeTest
-@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
+@BoroughTest(strict = true, callSeconds = 60)
 @SmokeTest
 class ShopTest {
   private static final Duration PATIENCE = Duration.ofMinutes(10); // of the payment
@@ -103,7 +103,7 @@ class ShopTest {
     assertThat(Stream.of("good", "bad").map(PROVIDER::taken)).containsExactly(450L, 0L);
     assertThat(left(borough, "tea")).isEqualTo(9);
     assertThat(board.lines().await()).contains(new SalesBoard.Line("tea", 1, 1, "4.50"));
-    borough.view("sales").remove().await(); // the other tests crash nodes, which may keep it
+    borough.view("sales").remove().await(); // so that the other tests do not wait for it
   }
 
   @Test
@@ -158,7 +158,9 @@ class ShopTest {
   /** The next leader asks the provider again, with the same key. */
   @Test
   @SecondTier
+  @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
   void aCardIsChargedOnceWhenTheNodeCrashesDuringThePayment(Borough borough, BoroughCluster cluster) {
+    ShopExample.deploy(borough, bank).await();
     Order order = paying(borough, "crash");
 
     cluster.leaderOf("order/crash").crash();

@@ -69,7 +69,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with vertx-opentelemetry: one on the application's Vert.x, and one with its own and a gateway. */
 @NodeTest
-@SmokeTest
 class TracingTest {
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
   private static final Queue<String> USERS = new ConcurrentLinkedQueue<>(); // "partition method user"
@@ -325,6 +324,7 @@ class TracingTest {
   }
 
   @Test
+  @SmokeTest
   void oneTraceRunsFromARouteThroughTheTurnItsMessagesAndItsTimers() throws Exception {
     String trace = newTrace();
     assertThat(post(routes, "/transfer?cents=5", trace).statusCode()).isEqualTo(200);
@@ -410,6 +410,7 @@ class TracingTest {
   }
 
   @Test
+  @SmokeTest
   void theRuleOfThePageSelectsFailuresButNoRefusalOrSuccess() {
     // snippet: tracing-failed
     Predicate<SpanData> failed = span -> {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @NodeTest
-@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
+@BoroughTest(strict = true, callSeconds = 60)
 @SmokeTest
 class TransferTest {
   @Deploy
@@ -28,6 +28,7 @@ class TransferTest {
 
   @Test
   @SecondTier
+  @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
   void transfersInBothDirectionsSurviveACrash(Borough borough, BoroughCluster cluster) {
     Account x = borough.service(Account.class, "account/x");
     Account y = borough.service(Account.class, "account/y");
