@@ -8,11 +8,14 @@ import io.borough.Cron;
 import io.borough.error.RetryLater;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SmokeTest;
 import io.borough.workflows.Workflow;
 import io.borough.workflows.WorkflowActor;
 import io.borough.workflows.WorkflowDeclaration;
@@ -69,6 +72,11 @@ class LimitedTasksTest {
     MailingActor() {
       super(MAILING);
     }
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.getRaft().setPollMs(50); // each jump of the clock waits for a poll
   }
 
   @Deploy
@@ -134,6 +142,7 @@ class LimitedTasksTest {
   }
 
   @Test
+  @SmokeTest
   void anUnavailableBankIsAskedAgainWithoutAHeaderAndAtItsDate(Borough borough, TestClock clock) {
     Invoice invoice = borough.service(Invoice.class, "invoice/unavailable");
     String date = DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC).plus(HOUR));
