@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,8 +43,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,7 +148,11 @@ class SingletonTest {
   }
 
   private void awaitEvents(String... first) {
-    Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> assertThat(events).startsWith(first));
+    awaitEvents(events, first);
+  }
+
+  private static void awaitEvents(List<String> seen, String... first) {
+    Awaitility.await().atMost(Futures.PATIENCE).untilAsserted(() -> assertThat(seen).startsWith(first));
   }
 
   /** Lets b stand beside a, ends a, and expects b to start after a has stopped. */
@@ -296,11 +303,15 @@ class SingletonTest {
     };
   }
 
-  /** Gives the current verticle a consumer and a timer. */
-  private Future<?> work(Vertx vertx) {
+  /** Gives the current verticle a consumer and a timer. The result tells whether one of them is left. */
+  private static BooleanSupplier beginWork(Vertx vertx) {
     MessageConsumer<String> consumer = vertx.eventBus().localConsumer("work", message -> { });
     long timer = vertx.setTimer(HOUR.toMillis(), due -> { });
-    works = () -> consumer.isRegistered() || vertx.cancelTimer(timer);
+    return () -> consumer.isRegistered() || vertx.cancelTimer(timer);
+  }
+
+  private Future<?> work(Vertx vertx) {
+    works = beginWork(vertx);
     events.add("a works");
     return Future.succeededFuture();
   }
@@ -352,14 +363,29 @@ class SingletonTest {
     await(withdrawn);
   }
 
-  @ParameterizedTest
-  @MethodSource("unruly")
-  void itEndsWithItsLockWhateverItsCodeDoes(Unruly code) {
-    Site a = new Site("a", new SharedDataOptions().setLease(SECOND)).started();
-    await(a.shared.singleton(name, () -> events.isEmpty() ? code.with(this::work) : new Worker("a", 0)));
-    awaitEvents("a works");
-    await(cluster.node(0).partition(".shared/default/singleton/" + name).delete(Buffer.buffer("holder")));
-    awaitEvents("a works", "a started");
+  /** The cases run side by side, since each waits for a renewal and for the pause between two rounds. */
+  @TestFactory
+  List<DynamicTest> itEndsWithItsLockWhateverItsCodeDoes() {
+    return unruly().map(code -> {
+      List<String> seen = startAndRemoveLock(name + " " + code.getName(), code.getPayload());
+      return DynamicTest.dynamicTest(code.getName(), () -> awaitEvents(seen, "a works", "a started"));
+    }).toList();
+  }
+
+  /** Returns the events of a singleton whose first verticle has this code. */
+  private List<String> startAndRemoveLock(String singleton, Unruly code) {
+    List<String> seen = new CopyOnWriteArrayList<>();
+    AtomicReference<BooleanSupplier> left = new AtomicReference<>();
+    Function<Vertx, Future<?>> work = vertx -> {
+      left.set(beginWork(vertx));
+      return Future.succeededFuture(seen.add("a works"));
+    };
+    Deployable next = own ->
+        Future.succeededFuture(seen.add(left.get().getAsBoolean() ? "a still works" : "a started"));
+    await(new Site("a", SECOND).started().shared.singleton(singleton, () -> seen.isEmpty() ? code.with(work) : next));
+    awaitEvents(seen, "a works");
+    await(cluster.node(0).partition(".shared/default/singleton/" + singleton).delete(Buffer.buffer("holder")));
+    return seen;
   }
 
   /** Vert.x begins with the children, and does not come to a verticle whose child has failed to stop. */
