@@ -11,6 +11,7 @@ import io.borough.ChangeOptions;
 import io.borough.ChangeStream;
 import io.borough.KeyRange;
 import io.borough.Payload;
+import io.borough.impl.invariant.Invariants;
 import io.borough.testing.LongTest;
 import io.borough.testing.ProcessTest;
 import io.borough.verticles.kit.ForkedNode;
@@ -33,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Holders in processes are paused beyond their lease, and killed. The guarded partition's feed shows what it took. */
 @ProcessTest
 class HoldersUnderFaultsTest {
+  private static final List<String> JVM_FLAGS =
+      List.of("-Xmx128m", "-ea:io.borough...", "-D" + Invariants.STRICT_PROPERTY + "=true");
+
   private final List<ForkedNode> holders = new ArrayList<>();
   private final List<Write> taken = new CopyOnWriteArrayList<>();
   private final List<Throwable> feedFailures = new CopyOnWriteArrayList<>();
@@ -82,8 +86,9 @@ class HoldersUnderFaultsTest {
         });
     await(feed.started());
     for (int i = 0; i < processes; i++) {
-      holders.add(new ForkedNode(Files.createDirectories(folder.resolve("holder-" + i)), List.of("-Xmx128m"),
-          List.of(HolderProcess.addressOf(node), kind)).withMain(HolderProcess.class).launch());
+      holders.add(new ForkedNode(Files.createDirectories(folder.resolve("holder-" + i)), JVM_FLAGS,
+          List.of(HolderProcess.addressOf(node), kind)).withMain(HolderProcess.class)
+          .running(System.getProperty("java.class.path")).launch()); // so few processes do not repay a class archive
     }
     holders.forEach(ForkedNode::awaitReady);
     Write last = awaitSuccessor(new Write(0, 0));
