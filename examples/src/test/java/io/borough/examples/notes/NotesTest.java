@@ -16,10 +16,20 @@ import org.junit.jupiter.api.condition.JRE;
 
 @NodeTest
 @EnabledForJreRange(min = JRE.JAVA_21)
-@BoroughTest(nodes = 3, strict = true, callSeconds = 60)
-@SmokeTest
 class NotesTest {
   @Test
+  @SmokeTest
+  @BoroughTest(strict = true, callSeconds = 60)
+  void aNoteIsAddedAndExtended(Borough borough) {
+    NotesActor.deploy(borough).await();
+    Notes notes = borough.service(Notes.class, "notes/ada");
+    notes.append(notes.add("buy"), " tea");
+
+    assertThat(notes.newest(null, 1).values()).containsExactly("buy tea");
+  }
+
+  @Test
+  @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
   void notesArePagedFromTheNewestAfterAFailOverAndADay(Borough borough, BoroughCluster cluster, TestClock clock) {
     NotesActor.deploy(borough).await();
     Notes notes = borough.service(Notes.class, "notes/ada");
