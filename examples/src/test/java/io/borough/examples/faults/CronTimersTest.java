@@ -16,9 +16,11 @@ import io.borough.Timer;
 import io.borough.Value;
 import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.junit5.TestNode;
+import io.borough.options.BoroughOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
 import io.vertx.core.DeploymentOptions;
@@ -86,6 +88,11 @@ class CronTimersTest {
     public Future<String> runs() {
       return Future.succeededFuture(runs.get());
     }
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.getRaft().setPollMs(50); // each jump of the clock waits for a poll
   }
 
   @Deploy
