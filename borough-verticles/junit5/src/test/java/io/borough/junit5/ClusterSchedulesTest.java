@@ -49,6 +49,7 @@ class ClusterSchedulesTest {
   @Configure
   static void configure(BoroughOptions options) {
     options.setShards(1).setRequestTimeoutMs(60_000);
+    options.getRaft().setPollMs(50); // each jump of the clock waits for a poll
   }
 
   /** Returns a full hour that lies some hours ahead, so that only jumps of the clock reach it. */

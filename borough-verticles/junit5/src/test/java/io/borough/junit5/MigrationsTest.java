@@ -65,6 +65,7 @@ class MigrationsTest {
   @Configure
   static void configure(BoroughOptions options) {
     options.setHttpPort(0);
+    options.getRaft().setPollMs(50); // each jump of the clock waits for a poll
   }
 
   @Deploy

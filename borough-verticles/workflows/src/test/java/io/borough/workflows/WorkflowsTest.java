@@ -23,9 +23,11 @@ import io.borough.View;
 import io.borough.ViewRow;
 import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
@@ -281,6 +283,11 @@ class WorkflowsTest {
       flow.runBlockingTask("print", Desk.class, desk -> desk.print(card)).undo(desk -> desk.shred(card)).await();
       return "booking " + booking + " leaves " + free;
     }
+  }
+
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.getRaft().setPollMs(50); // each jump of the clock waits for a poll
   }
 
   @Deploy
