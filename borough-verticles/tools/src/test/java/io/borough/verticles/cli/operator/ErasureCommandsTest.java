@@ -15,6 +15,7 @@ import io.borough.impl.command.CompleteErasure;
 import io.borough.info.ErasureInfo;
 import io.borough.options.ActorOptions;
 import io.borough.options.BoroughOptions;
+import io.borough.options.RequestOptions;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
@@ -188,7 +189,9 @@ class ErasureCommandsTest {
         }
       }, new ActorOptions()));
     }
-    List.of("sender/1", "sender/2").forEach(name -> await(node.request(name, Payload.of(null))));
+    // An erasure empties the stored reply of a request with an id. It would wait a minute for one without to expire.
+    RequestOptions withId = new RequestOptions().setRequestId("first").setTimeoutMs(PatientCalls.TIMEOUT_MS);
+    List.of("sender/1", "sender/2").forEach(name -> await(node.request(name, Payload.of(null), withId)));
     String export = folder.resolve("export").toString();
     borough(ADMIN, "export", "sender/1", export);
     assertThat(borough(ADMIN, "import", "sender/3", export).err()).doesNotContain("erased");
