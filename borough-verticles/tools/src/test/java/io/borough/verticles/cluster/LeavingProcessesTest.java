@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that leave, one after the other, until one has everything. */
+/** One of two processes leaves, and the other has everything. In {@code LivesTest} one of three leaves. */
 @ProcessTest
 class LeavingProcessesTest {
   private static final String PATIENT = "?timeoutMs=14000";
@@ -25,8 +25,8 @@ class LeavingProcessesTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    cluster = new ForkedCluster(folder).onSockets();
-    cluster.start(3);
+    cluster = new ForkedCluster(folder, "--shards", "2").onSockets();
+    cluster.start(2);
   }
 
   private static JsonObject json(HttpApi api, String method, String path) {
@@ -34,22 +34,20 @@ class LeavingProcessesTest {
   }
 
   @Test
-  void nodesThatLeaveEndAndWhatTheyHeldStays() {
+  void aNodeThatLeavesEndsAndWhatItHeldStays() {
     HttpApi last = cluster.node(0).api();
     for (int i = 0; i < 100; i++) {
       assertThat(last.put("p" + i % 7, "k" + i + PATIENT, "v" + i).status()).isEqualTo(204);
     }
-    for (int leaver = 2; leaver >= 1; leaver--) {
-      ForkedNode node = cluster.node(leaver);
-      JsonObject begun = json(last, "POST", "/nodes/" + node.nodeId() + "/leave" + PATIENT);
-      assertThat(begun.getString("state")).isIn("DRAINING", "LEFT");
-      Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !node.isAlive());
-      assertThat(node.await()).isZero();
-      assertThat(json(last, "GET", "/nodes/" + node.nodeId()).getString("state")).isEqualTo("LEFT");
-      cluster.awaitSettled();
-    }
-    assertThat(cluster.node(1).launch().await()).as("a folder that has left").isEqualTo(1);
-    assertThat(cluster.node(1).errors()).contains("has left");
+    ForkedNode leaver = cluster.node(1);
+    JsonObject begun = json(last, "POST", "/nodes/" + leaver.nodeId() + "/leave" + PATIENT);
+    assertThat(begun.getString("state")).isIn("DRAINING", "LEFT");
+    Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> !leaver.isAlive());
+    assertThat(leaver.await()).isZero();
+    assertThat(json(last, "GET", "/nodes/" + leaver.nodeId()).getString("state")).isEqualTo("LEFT");
+    cluster.awaitSettled();
+    assertThat(leaver.launch().await()).as("a folder that has left").isEqualTo(1);
+    assertThat(leaver.errors()).contains("has left");
     assertThat(json(last, "POST", "/nodes/" + cluster.node(0).nodeId() + "/leave" + PATIENT).getString("code"))
         .isEqualTo("INVALID_ARGUMENT");
     for (int i = 0; i < 100; i++) {
