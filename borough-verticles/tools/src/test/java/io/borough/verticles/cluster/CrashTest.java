@@ -22,7 +22,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Each node has a disk of its own that loses, at a power cut, what was not synced, where the machine allows that.
  */
 @ProcessTest
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CrashTest {
   private static final long DISK_BYTES = 1L << 30; // of which only the written blocks take space
   private static final String PATIENT = "?timeoutMs=14000";
@@ -219,6 +223,7 @@ class CrashTest {
 
   /** Neither a hang nor an old value: a lone node cannot know what the others have agreed on. */
   @Test
+  @Order(Order.DEFAULT + 1) // as the last test, it saves the restart of the killed nodes
   void withoutAMajorityRequestsAreRefusedByTheirDeadline() {
     HttpApi api = cluster.node(0).api();
     assertThat(api.put("p", "k" + PATIENT, "v").status()).isEqualTo(204);

@@ -39,7 +39,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * so long that only stops and kills change a leader.
  */
 @ProcessTest
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RollingRestartTest {
   private static final String STALLS_IN = "X-Stalls-In";
   private static final long ELECTION_MS = 10_000;
@@ -139,6 +143,7 @@ class RollingRestartTest {
   }
 
   @Test
+  @Order(Order.DEFAULT + 1) // as the last test, it saves the restart of the killed node
   void turnsOverHttpSurviveAKillOfTheLeader() {
     ForkedNode leader = cluster.leaderOf(1);
     ForkedNode other = cluster.node(leader == cluster.node(0) ? 1 : 0);
