@@ -5,6 +5,7 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.io.DurableFiles;
+import io.borough.verticles.raft.LogWorkers;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -27,6 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 abstract class ReleasedNodeContract {
   @TempDir
   private Path folder; // a new one for each test
+
+  static {
+    LogWorkers.pollEvery(100); // each stop of a node would wait a second
+  }
 
   abstract List<Release> releases() throws IOException;
 

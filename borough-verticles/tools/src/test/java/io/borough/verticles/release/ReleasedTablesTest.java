@@ -1,6 +1,7 @@
 package io.borough.verticles.release;
 
 import io.borough.testing.NodeTest;
+import io.borough.verticles.raft.LogWorkers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedTablesTest {
   @TempDir
   private Path folder;
+
+  static {
+    LogWorkers.pollEvery(100); // each stop of a node would wait a second
+  }
 
   static List<Release> releasesWithTables() throws IOException {
     return Release.all().stream().filter(release -> release.has("tables.txt")).toList();
