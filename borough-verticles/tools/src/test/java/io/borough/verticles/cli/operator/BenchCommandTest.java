@@ -77,7 +77,7 @@ class BenchCommandTest {
   void countsTellWhatAnOperationAndAnIdleSecondCostTheNodes() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json", "--counts",
         "--op", "turn,localget,watch,idle", "--arrivals", "50", "--rate", "50", "--inflight", "1", "--keys", "1",
-        "--seconds", "0.5", "--warmup", "0.2", "--min-operations", "5");
+        "--seconds", "0.5", "--warmup", "0.2", "--min-operations", "5", "--transport", "sockets", "--shards", "1");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     JsonObject report = new JsonObject(run.out());
@@ -93,7 +93,8 @@ class BenchCommandTest {
   @Test
   void roundsRepeatEachMeasurementAndEndWithTheirMedians() {
     Run run = Run.of("bench", "--embedded", "1", "--data", folder.toString(), "-o", "json", "--counts", "--rounds", "2",
-        "--op", "turn,cart,idle", "--inflight", "2", "--seconds", "0.1", "--warmup", "0.1", "--min-operations", "1");
+        "--op", "turn,cart,idle", "--inflight", "2", "--seconds", "0.1", "--warmup", "0.1", "--min-operations", "1",
+        "--transport", "sockets", "--shards", "1");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     JsonObject report = new JsonObject(run.out());
