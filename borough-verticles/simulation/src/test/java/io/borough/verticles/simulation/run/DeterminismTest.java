@@ -23,31 +23,28 @@ import org.junit.jupiter.api.Timeout;
 @ProcessTest
 @Tag("search")
 class DeterminismTest {
-  private static final int COMPARED = 10; // of the covering seeds, which together have most workloads and faults
-
-  /** This JVM runs all covering seeds meanwhile, so no core is idle, and {@link SeedSearchTest} need not run them. */
+  /** {@link SeedSearchTest} recalls the runs of this JVM, so a build runs each of these seeds twice in all. */
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aSeedGivesTheSameTraceInAnotherJvm() throws ExecutionException, InterruptedException {
-    compare(SeedSearchTest.COVERING, COMPARED);
+    compare(SeedSearchTest.COVERING);
   }
 
   @Test
   @LongTest
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void manySeedsGiveTheSameTracesInAnotherJvm() throws ExecutionException, InterruptedException {
-    compare(LongStream.range(0, 30).map(i -> Seeds.forTest() * 100 + i).boxed().toList(), 30);
+    compare(LongStream.range(0, 30).map(i -> Seeds.forTest() * 100 + i).boxed().toList());
   }
 
-  /** Runs all seeds in this JVM, and so many of the first ones in another JVM too. */
-  private static void compare(List<Long> seeds, int count) throws ExecutionException, InterruptedException {
-    List<Long> reversed = new ArrayList<>(seeds.subList(0, count));
+  private static void compare(List<Long> seeds) throws ExecutionException, InterruptedException {
+    List<Long> reversed = new ArrayList<>(seeds);
     Collections.reverse(reversed);
     FutureTask<List<String>> there = new FutureTask<>(() -> ForkedRuns.of(List.of(), List.of(), reversed));
     Thread waiting = new Thread(there, "forked runs");
     waiting.start();
     try {
-      List<RandomRun> here = Search.runOrRecall(seeds).subList(0, count);
+      List<RandomRun> here = Search.runOrRecall(seeds);
 
       assertThat(here).extracting(RandomRun::digest).doesNotHaveDuplicates();
       assertThat(there.get()).containsExactlyInAnyOrderElementsOf(here.stream().map(RandomRun::toString).toList());

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("search")
 class SeedSearchTest {
   /**
-   * Together they reach every workload, fault and probe, and the first ones reach most. When a change of the code lets
-   * them miss a probe, {@link Aims} adds seeds. {@link #allFixedSeedsPass} prints a new list.
+   * Together they reach every workload, fault and probe. When a change of the code lets them miss a probe, {@link Aims}
+   * adds seeds. {@link #allFixedSeedsPass} prints a new list.
    */
-  static final List<Long> COVERING = List.of(25L, 33L, 69L, 71L, 31L, 79L, 26L, 80L, 75L, 40L);
+  static final List<Long> COVERING = List.of(22L, 81L, 25L, 7L, 8L, 9L, 36L);
 
   private static final int FIXED_SEEDS = 90;
   private static final int AIMED_SEEDS = 200;
