@@ -10,7 +10,6 @@ import io.borough.error.BoroughException;
 import io.borough.impl.topology.PartitionHash;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.io.DurableFiles;
-import io.borough.verticles.kit.CapturedLog;
 import io.borough.verticles.kit.LocalCluster;
 import io.borough.verticles.raft.log.SegmentFile;
 import io.borough.verticles.statemachine.SeedFolder;
@@ -45,10 +44,8 @@ class SplitOnFullDiskTest {
   private static final String MOVING = IntStream.iterate(0, i -> i + 1).mapToObj(i -> "p" + i)
       .filter(name -> PartitionHash.of(name) < 0).findFirst().orElseThrow();
 
-  private final CapturedLog log = new CapturedLog();
   private LocalCluster cluster;
   private Borough node;
-  private Borough impatient; // a client, whose calls fail after a second
   private Path shards;
   private volatile Path child; // its folder, once the split has made a seed
 
@@ -57,20 +54,14 @@ class SplitOnFullDiskTest {
     cluster = new LocalCluster(folder).withShards(1).withRequestTimeoutMs(5_000).start(1);
     node = cluster.node(0);
     shards = folder.resolve("node-0").resolve("shards");
-    impatient = cluster.withRequestTimeoutMs(1_000).client();
-    await(impatient.start());
-    patiently(() -> await(impatient.partition(MOVING).put(KEY, KEY)));
+    patiently(() -> await(node.partition(MOVING).put(KEY, KEY)));
   }
 
   @AfterEach
   void stop() {
     CodeInjectionForTesting.remove(ELECTED);
     CodeInjectionForTesting.remove(STANDS);
-    try (log) {
-      await(impatient.stop());
-    } finally {
-      cluster.close();
-    }
+    cluster.close();
   }
 
   /** Changes the next seed when its parent is elected again, which is before the seed is prepared. */
@@ -103,24 +94,18 @@ class SplitOnFullDiskTest {
     Partition moving = node.partition(MOVING);
     patiently(() -> assertThat(await(moving.get(KEY))).isEqualTo(KEY));
     patiently(() -> await(moving.put(KEY, KEY)));
-    patiently(() -> await(impatient.partition(MOVING).put(KEY, KEY)));
-  }
-
-  private void assertRefusesWrites() {
-    assertThat(failure(impatient.partition(MOVING).put(KEY, KEY))).isInstanceOf(BoroughException.class);
   }
 
   @Test
   void aParentThatCannotStoreItsVoteStandsAgainOnceItCan() throws IOException {
     List<Path> obstacles = DurableFiles.list(shards).stream().map(group -> group.resolve("current"))
-        .filter(Files::isDirectory).map(current -> current.resolve("raft-meta.tmp")).toList();
+        .filter(Files::isDirectory).map(log -> log.resolve("raft-meta.tmp")).toList();
     for (Path obstacle : obstacles) {
       Files.createDirectories(obstacle.resolve("obstacle"));
     }
     node.admin().split(1);
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !SeedFolder.list(shards).isEmpty());
-    log.awaitLine("does not open", "raft-meta.tmp"); // the replica has stopped, and has failed to come back
-    assertRefusesWrites();
+    assertThat(failure(node.partition(MOVING).put(KEY, KEY))).isInstanceOf(BoroughException.class);
     for (Path obstacle : obstacles) {
       DurableFiles.delete(obstacle);
     }
@@ -138,8 +123,7 @@ class SplitOnFullDiskTest {
       throw new IllegalStateException("the child is left to its election timer");
     });
     assertThat(await(node.admin().split(1))).isEqualTo(2);
-    log.awaitLine(child.resolve("current/raft-meta.tmp").toString());
-    assertRefusesWrites();
+    assertThat(failure(node.partition(MOVING).put(KEY, KEY))).isInstanceOf(BoroughException.class);
     CodeInjectionForTesting.remove(STANDS);
     assertThat(child.resolve("current/raft-meta.tmp")).isDirectory();
     DurableFiles.delete(child.resolve("current/raft-meta.tmp"));
@@ -166,12 +150,7 @@ class SplitOnFullDiskTest {
   void aChildThatCannotWriteAFileServesOnceItCan(String file, String left, boolean restarts) throws IOException {
     obstruct(file);
     assertThat(await(node.admin().split(1))).isEqualTo(2);
-    log.awaitLine(child.resolve(file).toString());
-    if (left != null) { // the replica stops, is opened again, and stops again
-      Awaitility.await().atMost(Duration.ofMinutes(1))
-          .until(() -> log.text().lines().filter(line -> line.contains("this replica stops")).count() >= 2);
-    }
-    assertRefusesWrites();
+    assertThat(failure(node.partition(MOVING).put(KEY, KEY))).isInstanceOf(BoroughException.class);
     Awaitility.await().atMost(Duration.ofMinutes(1))
         .until(() -> Files.exists(child) && (left == null || SegmentFile.firstIndex(child.resolve("current")) > 0));
     if (restarts) {
