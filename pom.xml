@@ -40,7 +40,7 @@
     <!-- The .tar.gz is packed for its tests, which need -Pcluster, and in the profiles archive and release. -->
     <archive.skip>true</archive.skip>
     <!-- An archive of classes takes half a minute, which the few processes of the first tier and of the demo do not win
-         back. The distribution gets its archive with -DskipTests, -Dtest, -Pcluster and -Pfaults. -->
+         back. Otherwise the distribution gets it with -DskipTests, -Dtest, -Pcluster and -Pfaults. -->
     <classArchive.skip>true</classArchive.skip>
     <!-- The linters prove nothing about a fresh clone. They run with -Pquick, -Pcluster and -Pfaults. -->
     <linters.skip>true</linters.skip>

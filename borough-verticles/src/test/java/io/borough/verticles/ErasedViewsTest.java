@@ -60,7 +60,7 @@ class ErasedViewsTest {
 
   @BeforeEach
   void start() {
-    cluster = new LocalCluster(folder).withShards(3).withRequestTimeoutMs(LIMIT.toMillis());
+    cluster = new LocalCluster(folder).withShards(3).withRequestTimeoutMs(4 * LIMIT.toMillis()); // for the fast time
     BoroughOptions options = cluster.options(0).setMaxValueBytes(64 << 10).setMaxBatchBytes(128 << 10);
     options.getFeed().setHistoryBytes(64 << 20);
     options.getRaft().setReclaimMs(100);

@@ -50,8 +50,8 @@ class DeadLeadersTest extends ThreeNodes {
   }
 
   /**
-   * Ratis appends to its log under a lock, for which the event loop must not wait: it serves the other shards too. In
-   * the first tier LastLogEntryTest and ArchitectureTest show the same without a node.
+   * Ratis appends to its log under a lock, for which the event loop must not wait: it serves the other shards too.
+   * LastLogEntryTest and ArchitectureTest show the same without a node.
    */
   @Test
   @LongTest

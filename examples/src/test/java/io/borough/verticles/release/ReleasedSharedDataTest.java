@@ -25,7 +25,7 @@ class ReleasedSharedDataTest {
   }
 
   @Test
-    void everyKeyOfTheNewestReleaseFindsItsEntryAndCountersAndTokensGoOn(@TempDir Path folder) throws Exception {
+  void everyKeyOfTheNewestReleaseFindsItsEntryAndCountersAndTokensGoOn(@TempDir Path folder) throws Exception {
     everyKeyFindsItsEntryAndCountersAndTokensGoOn(releases().get(releases().size() - 1), folder);
   }
 

@@ -30,7 +30,7 @@ abstract class ReleasedNodeContract {
   private Path folder; // a new one for each test
 
   static {
-    LogWorkers.pollEvery(100); // each stop of a node would wait a second
+    LogWorkers.closeSoon();
   }
 
   abstract List<Release> releases() throws IOException;

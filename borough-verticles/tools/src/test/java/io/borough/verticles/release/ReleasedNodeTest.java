@@ -4,7 +4,7 @@ import io.borough.testing.NodeTest;
 import java.io.IOException;
 import java.util.List;
 
-/** The newest record, which is the only one that the first tier has the time to open. */
+/** The newest record. {@link EarlierReleasedNodeTest} opens the others, in another JVM if there is one. */
 @NodeTest
 class ReleasedNodeTest extends ReleasedNodeContract {
   @Override

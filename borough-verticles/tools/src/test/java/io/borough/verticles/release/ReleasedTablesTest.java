@@ -16,7 +16,7 @@ class ReleasedTablesTest {
   private Path folder;
 
   static {
-    LogWorkers.pollEvery(100); // each stop of a node would wait a second
+    LogWorkers.closeSoon();
   }
 
   static List<Release> releasesWithTables() throws IOException {
