@@ -152,18 +152,22 @@
             <exclude>**/ChangedValuesTest.java</exclude>
             <exclude>**/CallDeadlinesTest.java</exclude>
             <exclude>**/CutListsTest.java</exclude>
+            <exclude>**/DeclaredFeedsTest.java</exclude>
             <exclude>**/DeclaredStateTest.java</exclude>
             <exclude>**/MessagesTest.java</exclude>
             <exclude>**/OpenApiFormsTest.java</exclude>
             <exclude>**/OpenApiTest.java</exclude>
             <exclude>**/OperationOrderTest.java</exclude>
+            <exclude>**/OutboxListsTest.java</exclude>
             <exclude>**/PlainResultsTest.java</exclude>
             <exclude>**/RejectionsTest.java</exclude>
             <exclude>**/RequestIdsHttpTest.java</exclude>
             <exclude>**/RoundTripsTest.java</exclude>
             <exclude>**/ServiceInterfacesTest.java</exclude>
             <exclude>**/ServiceValuesTest.java</exclude>
+            <exclude>**/TasksTest.java</exclude>
             <exclude>**/TimersTest.java</exclude>
+            <exclude>**/TracedFailuresTest.java</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -21,12 +21,10 @@ import io.borough.error.HandlerException;
 import io.borough.options.ActorOptions;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,21 +34,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What an operator sees of messages through the Java API, and does with dead letters. */
 @NodeTest
-class OutboxListsTest {
+public class OutboxListsTest {
   private static final Map<String, Consumer<Turn>> STEPS = new ConcurrentHashMap<>(); // by the sender
   private static final Map<String, RuntimeException> FAILURES = new ConcurrentHashMap<>(); // by the receiver
   private static final Duration HOUR = Duration.ofHours(1);
 
-  @TempDir
-  private static Path folder;
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
 
   /** Runs a test's step for a request, and stores or fails messages. It undoes nothing, so refusals are kept. */
@@ -73,15 +69,8 @@ class OutboxListsTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder.resolve("cluster"));
-    node = cluster.add(cluster.options(0).setShards(3));
-    cluster.awaitSettled();
-    await(node.deployActor("box/*", Mailbox::new, new ActorOptions()));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+    node = shared.borough();
+    await(node.deployActor("out/*", Mailbox::new, new ActorOptions()));
   }
 
   private static Partition step(String sender, Consumer<Turn> step) {
@@ -106,7 +95,7 @@ class OutboxListsTest {
 
   @Test
   void pagesOfAnySizeHaveTheQueuedMessagesAndThenTheDelayedOnes() {
-    Partition sender = step("box/pages", turn -> {
+    Partition sender = step("out/pages", turn -> {
       turn.sendAfter(HOUR, "nobody/a", Payload.of("late 1"));
       turn.send("nobody/b", Payload.of("b1"));
       turn.send("nobody/a", Payload.of("a1"));
@@ -126,7 +115,7 @@ class OutboxListsTest {
       assertThat(all).extracting(each -> each.message().<String>body())
           .containsExactly("a1", "a2", "b1", "b2", "late 1", "late 2");
       assertThat(all.get(0).due()).isNull();
-      assertThat(all.get(4).due()).isAfter(Instant.now().plus(HOUR.dividedBy(2)));
+      assertThat(all.get(4).due()).isAfter(shared.now().plus(HOUR.dividedBy(2)));
     }
   }
 
@@ -134,9 +123,9 @@ class OutboxListsTest {
   void aPageOfLargeMessagesEndsAtAMegabyte() {
     Payload large = Payload.of(Buffer.buffer(new byte[60_000]));
     Consumer<Turn> ten = turn -> IntStream.range(0, 10).forEach(i -> turn.sendAfter(HOUR, "nobody/a", large));
-    step("box/large", ten);
+    step("out/large", ten);
 
-    List<OutboxMessage> page = await(step("box/large", ten).outbox(null, 1_000));
+    List<OutboxMessage> page = await(step("out/large", ten).outbox(null, 1_000));
 
     assertThat(page).hasSize(18);
     assertThat(Listing.isCut(page)).isTrue();
@@ -144,28 +133,28 @@ class OutboxListsTest {
 
   @Test
   void aFailingMessageShowsItsFailureAndLeavesWhenItHasArrived() {
-    FAILURES.put("box/failing", new IllegalStateException("a bug"));
-    Partition sender = step("box/patient", turn -> List.of("first", "second")
-        .forEach(text -> turn.send("box/failing", Payload.of(text))));
+    FAILURES.put("out/failing", new IllegalStateException("a bug"));
+    Partition sender = step("out/patient", turn -> List.of("first", "second")
+        .forEach(text -> turn.send("out/failing", Payload.of(text))));
 
     List<OutboxMessage> waiting = soon().until(() -> await(sender.outbox(null, 9)), all -> all.get(0).failures() > 0);
 
     assertThat(waiting.get(0).lastFailure()).contains("a bug");
     assertThat(waiting.get(0).next()).isNotNull();
     assertThat(waiting.get(1).failures()).isZero();
-    FAILURES.remove("box/failing");
+    FAILURES.remove("out/failing");
     soon().until(() -> await(sender.outbox(null, 9)).isEmpty());
-    assertThat(await(node.outboxes("box/patient", null, 9))).isEmpty();
+    assertThat(await(node.outboxes("out/patient", null, 9))).isEmpty();
   }
 
   @Test
   void aDeadLetterIsSentAgainOnceOrDropped() {
-    List<DeadLetter> letters = refused("box/writer", "box/closed", "again", "never");
-    Partition sender = node.partition("box/writer");
+    List<DeadLetter> letters = refused("out/writer", "out/closed", "again", "never");
+    Partition sender = node.partition("out/writer");
     assertThat(letters.get(0).refusal().reason()).isEqualTo("CLOSED");
     assertThat(await(sender.deadLetters(letters.get(0).number(), 1))).extracting(DeadLetter::number)
         .containsExactly(letters.get(1).number());
-    FAILURES.remove("box/closed");
+    FAILURES.remove("out/closed");
 
     List<Future<Long>> retries = IntStream.range(0, 5).mapToObj(i -> sender.retryDeadLetter(letters.get(0).number()))
         .toList();
@@ -175,30 +164,30 @@ class OutboxListsTest {
     assertThat(retries.stream().filter(Future::failed).map(OutboxListsTest::codeOf)).hasSize(4)
         .containsOnly(ErrorCode.NOT_FOUND);
     assertThat(codeOf(sender.dropDeadLetter(letters.get(1).number()))).isEqualTo(ErrorCode.NOT_FOUND);
-    soon().until(() -> await(node.outboxes("box/writer", null, 1)).isEmpty());
-    assertThat(await(node.partition("box/closed").list(new ScanOptions()))).extracting(each -> each.value().toString())
+    soon().until(() -> await(node.outboxes("out/writer", null, 1)).isEmpty());
+    assertThat(await(node.partition("out/closed").list(new ScanOptions()))).extracting(each -> each.value().toString())
         .containsExactly("again");
   }
 
   @Test
   void sendersWithDeadLettersAreFoundInAllShardsAlsoWhenTheyWereDropped() {
-    List<String> senders = IntStream.range(0, 12).mapToObj(i -> "box/found/" + i).toList();
-    senders.forEach(sender -> refused(sender, "box/refusing", "one"));
+    List<String> senders = IntStream.range(0, 12).mapToObj(i -> "out/found/" + i).toList();
+    senders.forEach(sender -> refused(sender, "out/refusing", "one"));
     await(node.partition(senders.get(0)).drop());
-    step("box/found/healthy", turn -> turn.sendAfter(HOUR, "box/any", Payload.of("late")));
-    soon().until(() -> await(node.outboxes("box/found/", null, 99)).stream()
+    step("out/found/healthy", turn -> turn.sendAfter(HOUR, "out/any", Payload.of("late")));
+    soon().until(() -> await(node.outboxes("out/found/", null, 99)).stream()
         .allMatch(each -> each.size() == 1)); // a refused message is removed a moment after its dead letter is stored
 
     List<OutboxSummary> found = new ArrayList<>();
-    for (List<OutboxSummary> page = await(node.outboxesNeedingAttention("box/found/", null, 5)); !page.isEmpty();
-        page = await(node.outboxesNeedingAttention("box/found/", page.get(page.size() - 1).partition(), 5))) {
+    for (List<OutboxSummary> page = await(node.outboxesNeedingAttention("out/found/", null, 5)); !page.isEmpty();
+        page = await(node.outboxesNeedingAttention("out/found/", page.get(page.size() - 1).partition(), 5))) {
       found.addAll(page);
     }
 
     assertThat(found).containsExactlyInAnyOrderElementsOf(
         senders.stream().map(sender -> new OutboxSummary(sender, 1, 1, 0, Duration.ZERO)).toList());
-    assertThat(await(node.outboxes("box/found/", null, 99))).hasSize(13)
-        .contains(new OutboxSummary("box/found/healthy", 1, 0, 0, Duration.ZERO));
+    assertThat(await(node.outboxes("out/found/", null, 99))).hasSize(13)
+        .contains(new OutboxSummary("out/found/healthy", 1, 0, 0, Duration.ZERO));
   }
 
   @Test
@@ -215,14 +204,14 @@ class OutboxListsTest {
       }
     });
 
-    Partition sender = step("box/old", turn -> turn.sendAfter(HOUR, "box/any", Payload.of(new Unreadable())));
+    Partition sender = step("out/old", turn -> turn.sendAfter(HOUR, "out/any", Payload.of(new Unreadable())));
 
     assertThat(await(sender.outbox(null, 1)).get(0).message().<Buffer>body()).isEqualTo(Buffer.buffer("old form"));
   }
 
   @Test
   void badArgumentsAreRefused() {
-    Partition any = node.partition("box/any");
+    Partition any = node.partition("out/any");
 
     assertThat(Stream.of(any.outbox("", 1), any.outbox("q9999999999999999999:a", 1), any.outbox(null, 0),
         any.deadLetters(-1, 1), any.deadLetters(0, 1_001), any.retryDeadLetter(0), any.dropDeadLetter(Long.MAX_VALUE),

@@ -4,15 +4,21 @@ import static io.borough.testing.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.Partition;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
+import io.borough.ScanOptions;
+import io.borough.TaskInfo;
+import io.borough.options.TaskOptions;
+import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.verticles.kit.LocalCluster;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -23,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Handlers that block their event loops, on a node that makes its own Vert.x. */
+/** Handlers and tasks that block their event loops, on a node that makes its own Vert.x. */
 @NodeTest
 class BlockingHandlersTest {
   private static final Buffer KEY = Buffer.buffer("key");
@@ -111,5 +117,28 @@ class BlockingHandlersTest {
     released.countDown();
     Awaitility.await().until(reply::succeeded);
     assertThat(id).isNotEmpty();
+  }
+
+  @Test
+  void aFunctionOfATaskThatBlocksItsThreadStopsNoPartOfTheNode() throws InterruptedException {
+    CompletableFuture<Payload> result = new CompletableFuture<>();
+    node.task("blocking", new TaskOptions(), task -> {
+      blocked.countDown();
+      return Future.succeededFuture(result.join());
+    });
+    node.turns("job", turn -> Future.succeededFuture(turn.taskResult() == null ? turn.startTask("a", "blocking", null)
+        : turn.put(Buffer.buffer(turn.taskResult().key()), Buffer.buffer(turn.payload().<String>body()))).mapEmpty());
+    Partition job = node.partition("job");
+    try {
+      node.request("job", Payload.of(null)); // the actor may share the function's event loop
+      assertThat(blocked.await(30, TimeUnit.SECONDS)).isTrue();
+      assertServes();
+      assertThat(await(job.tasks(null, 9))).extracting(TaskInfo::state).containsExactly(TaskInfo.State.RUNNING);
+    } finally {
+      result.complete(Payload.of("done"));
+    }
+    Awaitility.await().atMost(Futures.PATIENCE).until(() -> await(job.tasks(null, 1)).isEmpty());
+    assertThat(await(job.list(new ScanOptions()))).map(each -> each.key() + "=" + each.value())
+        .containsExactly("a=done");
   }
 }

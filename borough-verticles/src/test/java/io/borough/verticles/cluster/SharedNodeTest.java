@@ -2,8 +2,10 @@ package io.borough.verticles.cluster;
 
 import io.borough.impl.client.partition.BlobClientTest;
 import io.borough.testing.NodeTest;
+import io.borough.testing.SecondTier;
 import io.borough.testing.SmokeTest;
 import io.borough.verticles.actor.MessagesTest;
+import io.borough.verticles.actor.OutboxListsTest;
 import io.borough.verticles.cluster.values.BlobLifetimesTest;
 import io.borough.verticles.cluster.values.CachedValuesTest;
 import io.borough.verticles.cluster.values.ChangedValuesTest;
@@ -17,7 +19,9 @@ import io.borough.verticles.cluster.values.RejectionsTest;
 import io.borough.verticles.cluster.values.RoundTripsTest;
 import io.borough.verticles.cluster.values.ServiceInterfacesTest;
 import io.borough.verticles.cluster.values.ServiceValuesTest;
+import io.borough.verticles.gateway.DeclaredFeedsTest;
 import io.borough.verticles.gateway.RequestIdsHttpTest;
+import io.borough.verticles.shard.task.TasksTest;
 import org.junit.jupiter.api.Nested;
 
 /**
@@ -50,6 +54,10 @@ class SharedNodeTest {
   class CutLists extends CutListsTest {}
 
   @Nested
+  @SecondTier
+  class DeclaredFeeds extends DeclaredFeedsTest {}
+
+  @Nested
   class DeclaredState extends DeclaredStateTest {}
 
   @Nested
@@ -63,6 +71,10 @@ class SharedNodeTest {
 
   @Nested
   class OperationOrder extends OperationOrderTest {}
+
+  @Nested
+  @SecondTier
+  class OutboxLists extends OutboxListsTest {}
 
   @Nested
   class PlainResults extends PlainResultsTest {}
@@ -83,5 +95,13 @@ class SharedNodeTest {
   class ServiceValues extends ServiceValuesTest {}
 
   @Nested
+  @SecondTier
+  class Tasks extends TasksTest {}
+
+  @Nested
   class Timers extends TimersTest {}
+
+  @Nested
+  @SecondTier
+  class TracedFailures extends TracedFailuresTest {}
 }

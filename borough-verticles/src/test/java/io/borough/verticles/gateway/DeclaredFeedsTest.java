@@ -31,7 +31,7 @@ import io.borough.error.ErrorCode;
 import io.borough.impl.schema.ActorSchemas;
 import io.borough.options.RequestOptions;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.borough.web.FeedResponses;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -41,7 +41,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -57,11 +56,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The feeds of declared values and tables: in Java, at the gateway, and from an application's server. */
 @NodeTest
-class DeclaredFeedsTest {
+public class DeclaredFeedsTest {
   private static final TableDeclaration<Long, Seat> SEATS = TableDeclaration.of("seats", Long.class, Seat.class);
   private static final ValueDeclaration<Long> SOLD = ValueDeclaration.of("sold", Long.class, 0L);
   private static final TableDeclaration<Slot, BigDecimal> PRICES =
@@ -72,7 +71,8 @@ class DeclaredFeedsTest {
   private static final Map<String, Consumer<Event>> TURNS = new ConcurrentHashMap<>();
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
 
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
   private static Vertx vertx;
   private static int gateway;
@@ -135,14 +135,11 @@ class DeclaredFeedsTest {
   }
 
   @BeforeAll
-  static void start(@TempDir Path folder) {
-    cluster = new LocalCluster(folder).withShards(2);
-    node = cluster.add(cluster.options(0).setHttpPort(0).setRequestTimeoutMs(60_000));
-    await(node.start());
-    cluster.awaitSettled();
+  static void start() {
+    node = shared.borough();
     await(node.deployActor("event/*", Event::new, new DeploymentOptions()));
     await(node.deployActor("eventually/*", () -> new Declaring(String.class), new DeploymentOptions()));
-    gateway = await(node.ring()).nodes().get(0).httpPort();
+    gateway = shared.httpPort();
     vertx = Vertx.vertx();
     application = await(vertx.createHttpServer().requestHandler(request -> FeedResponses.pipe(request,
         node.partition(request.path().substring(1)), SEATS, snapshot())).listen(0, "127.0.0.1")).actualPort();
@@ -150,11 +147,7 @@ class DeclaredFeedsTest {
 
   @AfterAll
   static void stop() {
-    try {
-      cluster.close();
-    } finally {
-      await(vertx.close());
-    }
+    await(vertx.close());
   }
 
   @Test
@@ -236,6 +229,7 @@ class DeclaredFeedsTest {
     await(view.awaitCurrent(Duration.ofMinutes(1)));
     assertThat(await(view.list(new ScanOptions())).rows())
         .map(row -> row.keyAs(Long.class) + " " + row.valueAs(Seat.class)).containsExactly("3 SOLD");
+    await(view.remove()); // its keeper would outlast this class
   }
 
   @Test

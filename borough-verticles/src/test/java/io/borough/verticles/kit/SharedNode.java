@@ -70,6 +70,11 @@ public class SharedNode implements BeforeAllCallback, AfterAllCallback {
     return running.cluster().node(0);
   }
 
+  /** Returns new options with the node's folder. */
+  public BoroughOptions options() {
+    return running.cluster().options(0);
+  }
+
   /** Returns the node's time of day, which may be behind the machine's. */
   public Instant now() {
     return Instant.ofEpochMilli(RunningTime.CLOCK.wallMs());

@@ -24,11 +24,10 @@ import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.LongTest;
 import io.borough.testing.NodeTest;
-import io.borough.verticles.kit.LocalCluster;
+import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +35,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,23 +43,21 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Durable tasks on one node's three shards. */
+/** Durable tasks on one node. */
 @NodeTest
-class TasksTest {
+public class TasksTest {
   private static final int FEW_TASKS = 3;
   private static final RequestOptions PATIENT = new RequestOptions().setTimeoutMs(60_000);
   private static final Map<String, Consumer<Turn>> STEPS = new ConcurrentHashMap<>(); // by the body of a request
   private static final Map<String, Function<Turn, Future<Void>>> ENDINGS = new ConcurrentHashMap<>(); // by partition
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  @TempDir
-  private static Path folder;
-  private static LocalCluster cluster;
+  @RegisterExtension
+  private static SharedNode shared = new SharedNode();
   private static Borough node;
 
   /** Runs a test's step for a request, and stores the results of tasks and the ids of timers in their order. */
@@ -160,17 +156,10 @@ class TasksTest {
 
   @BeforeAll
   static void start() {
-    cluster = new LocalCluster(folder.resolve("cluster"));
-    node = cluster.add(cluster.options(0).setShards(3));
-    cluster.awaitSettled();
+    node = shared.borough();
     node.task("echo", new TaskOptions(), task -> Future.succeededFuture(task.payload()));
     await(node.deployActor("job/*", Journal::new, new ActorOptions()));
-    await(node.deployActor("small/*", Journal::new, new ActorOptions().setMaxTasks(FEW_TASKS)));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+    await(node.deployActor("few/*", Journal::new, new ActorOptions().setMaxTasks(FEW_TASKS)));
   }
 
   private static String name(String kind) {
@@ -373,22 +362,6 @@ class TasksTest {
   }
 
   @Test
-  void aFunctionThatBlocksItsThreadStopsNoPartOfTheNode() {
-    CompletableFuture<Payload> released = new CompletableFuture<>();
-    Work work = Work.of(task -> Future.succeededFuture(released.join()));
-    String job = name("job");
-    try {
-      step(job, turn -> turn.startTask("a", work.name, null)); // the actor may share the function's event loop
-      work.awaitCalls(1);
-      await(node.partition(name("data")).put(Buffer.buffer("key"), Buffer.buffer("value")));
-      assertThat(tasks(job)).extracting(TaskInfo::state).containsExactly(TaskInfo.State.RUNNING);
-    } finally {
-      released.complete(Payload.of("done"));
-    }
-    awaitEnded(job, "a=done");
-  }
-
-  @Test
   void badInputFailsTheTurnWithItsCodeEvenWhenItIsCaughtAndNothingIsWritten() {
     String job = name("job");
     Work work = Work.echo();
@@ -411,7 +384,7 @@ class TasksTest {
 
   @Test
   void aFullPartitionRefusesAFurtherTaskAndStillReplacesOne() {
-    String job = name("small");
+    String job = name("few");
     Work work = Work.of(task -> Promise.<Payload>promise().future());
     work.startMany(job, FEW_TASKS);
     String further = name("step");
