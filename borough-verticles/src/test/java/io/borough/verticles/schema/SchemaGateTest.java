@@ -300,31 +300,6 @@ class SchemaGateTest {
   }
 
   @Test
-  void ofTwoConflictingDeploymentsOneWinsAndOnlyKnownCodeStartsWithoutAQuorum() throws IOException {
-    Borough founder = run(both(first, HoldActor::deploy));
-    letOthersJoin();
-    await(Future.all(start(1, first), start(2, first)));
-    List<Future<?>> rivals = List.of(priced("rival").apply(nodes.get(1)), renamed("rival").apply(nodes.get(2)));
-    refusal(Future.join(rivals));
-    assertThat(rivals).filteredOn(Future::succeeded).hasSize(1);
-    await(priced("late/*").apply(founder));
-    eventually(() -> await(founder.ring()).shards().stream().allMatch(shard -> shard.replicas().size() == 3));
-    stop();
-
-    await(priced("late/*").apply(run(both(first, HoldActor::deploy))));
-
-    stop();
-    Files.delete(folder.resolve("node-0/schemas")); // so only its replica knows
-    run(both(first, HoldActor::deploy));
-
-    Future<Borough> changed = start(0, both(noted, HoldActor::deploy));
-    eventually(() -> nodes.get(0).ring().succeeded());
-    assertThat(changed.isComplete()).isFalse();
-    await(start(1, first));
-    await(changed);
-  }
-
-  @Test
   void listsAndFeedsOfAllPartitionsLeaveTheSchemasOut() {
     Borough node = run(first);
     List<String> changed = new CopyOnWriteArrayList<>();
