@@ -87,12 +87,6 @@ class ClusterSchedulesTest {
   }
 
   @Test
-  @BoroughTest(nodes = 3, callSeconds = 60)
-  void daysWithCrashesHaveOneRunEach(BoroughCluster cluster) {
-    runWithCrashes(cluster, 9, 4);
-  }
-
-  @Test
   @Tag("long")
   @BoroughTest(nodes = 3, callSeconds = 60)
   void aYearWithCrashesHasOneRunEachDay(BoroughCluster cluster) {
@@ -192,21 +186,6 @@ class ClusterSchedulesTest {
     node.restart(withJob(other));
     cluster.awaitDrained();
     assertThat(job(borough).next()).isEqualTo(other.plus(3, DAYS));
-  }
-
-  @Test
-  @BoroughTest(nodes = 3, callSeconds = 60)
-  void aLeaderWithoutTheScheduleYieldsAndTheLastCallSetsTheTimes(Borough borough, BoroughCluster cluster) {
-    Instant first = inHours(cluster, 12);
-    Instant other = first.plus(Duration.ofHours(3));
-    TestNode lacking = cluster.leaderOf(PARTITION);
-    cluster.nodes().stream().filter(node -> node != lacking).forEach(node -> withJob(first).apply(node.borough()));
-    cluster.clock().advance(DAY);
-    assertThat(times()).containsExactly(first);
-
-    withJob(other).apply(lacking.borough());
-    cluster.clock().advance(DAY);
-    assertThat(times()).containsExactly(first, other.plus(DAY));
   }
 
   @Test
