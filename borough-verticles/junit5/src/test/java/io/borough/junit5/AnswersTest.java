@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 @BoroughTest(strict = true, callSeconds = 60)
 class AnswersTest {
   private static final int MAX_OUTBOX = 8;
-  private static final int UNLUCKY = 13;
   private static volatile boolean refusesAnswers;
 
   interface Peer {
@@ -54,8 +53,6 @@ class AnswersTest {
     public Future<String> make(int length) {
       if (length < 0) {
         throw new HandlerException(409, "NEGATIVE", "no");
-      } else if (length == UNLUCKY) {
-        return note("lost").compose(written -> Future.failedFuture("broken"));
       }
       return note("make " + length).map(length == 0 ? null : "x".repeat(length));
     }
@@ -96,7 +93,7 @@ class AnswersTest {
   @Deploy
   static Future<?> deploy(Borough node) {
     return node.deployService("peer/*", Peer.class, PeerActor::new,
-        new ActorOptions().setMaxOutbox(MAX_OUTBOX).setMaxMessageAttempts(2));
+        new ActorOptions().setMaxOutbox(MAX_OUTBOX));
   }
 
   @Test
@@ -139,15 +136,5 @@ class AnswersTest {
     clock.advance(Duration.ofSeconds(1));
 
     assertEquals("1 x \"x\" peer/f;", asker.log().await());
-  }
-
-  @Test
-  void aQuestionThatFailsTooOftenIsRefused(Borough borough, TestClock clock) {
-    Peer asker = borough.service(Peer.class, "peer/g");
-    asker.order("peer/h", UNLUCKY).await();
-    clock.advance(Duration.ofHours(1));
-
-    assertEquals("TOO_MANY_FAILURES 500 peer/h;", asker.log().await());
-    assertEquals("", borough.service(Peer.class, "peer/h").log().await());
   }
 }

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Answer;
 import io.borough.Borough;
+import io.borough.Internal;
+import io.borough.MessageFailure;
 import io.borough.PartitionActor;
 import io.borough.Payload;
 import io.borough.ServiceActor;
 import io.borough.Subscribers;
 import io.borough.Turn;
+import io.borough.Value;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.HandlerException;
@@ -50,6 +53,44 @@ class SimulatedAnswersTest {
 
   interface AskerWithCallback extends Asker {
     Future<Void> answered();
+  }
+
+  interface Peer {
+    Future<Void> order(String from);
+
+    Future<Void> make();
+
+    Future<String> log();
+
+    @Internal
+    Future<Void> failed(MessageFailure failure);
+  }
+
+  private static final class BrokenPeer extends ServiceActor implements Peer {
+    private final Value<String> log = declareValue("log", String.class, "");
+
+    @Override
+    public Future<Void> order(String from) {
+      turn().ask(Peer.class, from, Peer::make).onFailure(Peer.class, Peer::failed);
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> make() {
+      log.set("lost");
+      return Future.failedFuture(TurnLog.PLANNED + "of a question");
+    }
+
+    @Override
+    public Future<String> log() {
+      return Future.succeededFuture(log.get());
+    }
+
+    @Override
+    public Future<Void> failed(MessageFailure failure) {
+      log.set(log.get() + failure.reason() + " " + turn().answer().refusal().status() + " " + failure.partition());
+      return Future.succeededFuture();
+    }
   }
 
   private class AskerActor extends ServiceActor implements Asker {
@@ -152,6 +193,19 @@ class SimulatedAnswersTest {
     };
     ask(RECEIVER);
     assertThat(onlyAnswer().refusal().reason()).isEqualTo("NO");
+  }
+
+  @Test
+  void aQuestionThatFailsTooOftenIsRefused() {
+    start();
+    scenario.await(
+        borough.deployService("peer/*", Peer.class, BrokenPeer::new, new ActorOptions().setMaxMessageAttempts(2)));
+    Peer asker = borough.service(Peer.class, "peer/a");
+    scenario.await(asker.order("peer/b"));
+    scenario.cluster().runFor(Duration.ofMinutes(1));
+
+    assertThat(scenario.await(asker.log())).isEqualTo("TOO_MANY_FAILURES 500 peer/b");
+    assertThat(scenario.await(borough.service(Peer.class, "peer/b").log())).isEmpty();
   }
 
   @Test
