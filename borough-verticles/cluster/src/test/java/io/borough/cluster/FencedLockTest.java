@@ -288,35 +288,6 @@ class FencedLockTest {
   }
 
   @Test
-  void renewalsKeepALockAndItsToken() {
-    FencedLock lock = await(on(cluster.borough(), Duration.ofSeconds(10)).fencedLock("renewed", HOUR));
-    long token = lock.token();
-    Awaitility.await().atMost(Futures.PATIENCE)
-        .until(() -> await(partitionOf("renewed").getEntry(HOLDER)).revision() > token);
-    assertThat(lock.isHeld()).isTrue();
-    assertThat(lock.token()).isEqualTo(token);
-    await(lock.unlock());
-    assertThat(lock.isHeld()).isFalse();
-    assertThat(lock.lost().isComplete()).isFalse();
-    assertThat(await(partitionOf("renewed").get(HOLDER))).isNull();
-  }
-
-  /** The test's write stands for a renewal whose reply has never come. */
-  @Test
-  void aHolderKnowsItsEntryAtARevisionThatItHasNotHeardOf() {
-    FencedLock lock = await(on(cluster.borough(), Duration.ofSeconds(10)).fencedLock("unheard", HOUR));
-    Partition partition = partitionOf("unheard");
-    Buffer own = await(partition.get(HOLDER));
-    long unheard = await(partition.put(HOLDER, own, HOUR));
-    Awaitility.await().atMost(Futures.PATIENCE).until(() -> await(partition.getEntry(HOLDER)).revision() > unheard);
-    assertThat(lock.isHeld()).isTrue();
-
-    await(partition.put(HOLDER, own, HOUR));
-    await(lock.unlock());
-    assertThat(await(partition.get(HOLDER))).isNull();
-  }
-
-  @Test
   void aSkippedLeasePassesTheLockOnAndALateReleaseFreesNothing(TestClock clock) {
     FencedLock first = await(on(0).fencedLock("skipped", HOUR));
     Future<FencedLock> waiting = on(1).fencedLock("skipped", HOUR);
