@@ -78,6 +78,12 @@ class RollingUpgradeTest {
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theReleaseOfLevel12ServesBesideThisBuild() throws IOException, URISyntaxException {
+    upgradeAndRestore(PreviousBuild.LEVEL_12);
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void theReleaseOfLevel11ServesBesideThisBuild() throws IOException, URISyntaxException {
     upgradeAndRestore(PreviousBuild.LEVEL_11);
   }
@@ -113,14 +119,15 @@ class RollingUpgradeTest {
   }
 
   /** The blob is so long that pages are fetched ahead. */
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"RELEASE", "LEVEL_12"})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void aLeaderOfTheReleaseServesBlobsAndTheirRanges() {
+  void aLeaderOfAReleaseServesBlobsAndTheirRanges(PreviousBuild build) {
     Buffer key = Buffer.buffer("film");
     Buffer film = Buffer.buffer();
     IntStream.range(0, 1_000_000).forEach(film::appendInt);
     try (ForkedCluster cluster = new ForkedCluster(folder).onSockets()) {
-      cluster.start(List.of(cluster.make().running(PreviousBuild.RELEASE.classPath())));
+      cluster.start(List.of(cluster.make().running(build.classPath())));
       Partition partition = cluster.client(new BoroughOptions()).partition("p");
       await(partition.putBlob(key, new ListStream<>(List.of(film), null)));
 
@@ -143,7 +150,7 @@ class RollingUpgradeTest {
   void nodesOfTwoBuildsServeSideBySideUntilTheLevelRises(PreviousBuild build) throws URISyntaxException {
     String classPath = withTestClasses(build);
     boolean hasMessages = build != PreviousBuild.LEVEL_8;
-    boolean hasLog = build == PreviousBuild.RELEASE || build == PreviousBuild.LEVEL_11;
+    boolean hasLog = hasMessages && build != PreviousBuild.LEVEL_10;
     Class<?> main = build == PreviousBuild.LEVEL_10 ? Errands.ReleasedNode.class : Errands.Node.class;
     UnaryOperator<ForkedNode> previous = node -> node.running(classPath).withMain(hasMessages ? main : null);
     String[] target = hasMessages ? new String[] {"--backup-to", backups.toString()} : new String[0];
@@ -183,7 +190,11 @@ class RollingUpgradeTest {
         assertAFeedFollows(client);
         Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions() // the client learns of the level later
             .untilAsserted(() -> await(client.admin().pauseTasks("errand")));
-        refuseToReturn(nodes.get(1), previous);
+        if (level < FeatureLevel.NEWEST) {
+          refuseToReturn(nodes.get(1), previous);
+        } else { // the release reads all that this build writes, so the way back stays open
+          List.of(previous, THIS_BUILD).forEach(version -> restart(cluster, 1, version, load));
+        }
         cluster.awaitSettled();
         assertThat(await(client.admin().taskLimits())).filteredOn(TaskLimits::paused).map(TaskLimits::name)
             .containsExactly("errand");

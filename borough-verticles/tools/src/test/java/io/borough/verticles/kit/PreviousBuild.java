@@ -17,8 +17,11 @@ import java.util.stream.Stream;
  * of a distribution that is built already. Thread: the test's.
  */
 public enum PreviousBuild {
-  /** The newest release, which has feature level 12. */
-  RELEASE("ac397c99", "borough.previousBuild"),
+  /** The newest release, which has feature level 13. */
+  RELEASE("3d3bd62e", "borough.previousBuild"),
+
+  /** The release of feature level 12. */
+  LEVEL_12("ac397c99", "borough.buildOfLevel12"),
 
   /** The release of feature level 11, which has no workflows, totals of views or operators' limits of tasks. */
   LEVEL_11("6c434568", "borough.buildOfLevel11"),
