@@ -133,7 +133,7 @@ public final class OperatorRoutes {
   }
 
   private void node(HttpExchange exchange, RawPath path) {
-    respond(exchange, 200, nodeRow(path.text(NODE)));
+    respond(exchange, 200, nodeRow(path.requireText(NODE)));
   }
 
   private void leave(HttpExchange exchange, RawPath path) {
@@ -141,12 +141,12 @@ public final class OperatorRoutes {
     exchange.setTimeoutMs(parameters.timeoutMs());
     parameters.end();
     exchange.mayWrite();
-    String nodeId = path.text(NODE);
+    String nodeId = path.requireText(NODE);
     respond(exchange, 202, nodeRow(nodeId).compose(known -> node.leave(nodeId)).compose(accepted -> nodeRow(nodeId)));
   }
 
   private void split(HttpExchange exchange, RawPath path) {
-    String number = path.text(SHARD);
+    String number = path.requireText(SHARD);
     if (!number.matches("[0-9]{1,9}")) {
       throw ErrorCode.INVALID_ARGUMENT.failure("a shard is named by its number, from 1 on");
     }

@@ -168,7 +168,7 @@ public final class PartitionRoutes {
 
   private boolean hasExtraSlash(RawPath path) {
     return path.size() == KIND + 1 ? path.endsInSlash()
-        : routes.hasBeginning(path, KIND + 1) && !WITHOUT_HINT.contains(path.text(KIND));
+        : routes.hasBeginning(path, KIND + 1) && WITHOUT_HINT.stream().noneMatch(kind -> path.is(KIND, kind));
   }
 
   private static String nameOf(RawPath path) {

@@ -170,6 +170,15 @@ public final class RawPath {
     }
   }
 
+  /** Returns a segment as text, or throws {@code INVALID_ARGUMENT} when it is not UTF-8. */
+  public String requireText(int index) {
+    String text = text(index);
+    if (text == null) {
+      throw ErrorCode.INVALID_ARGUMENT.failure("the path is not UTF-8");
+    }
+    return text;
+  }
+
   /** Returns the text after the first question mark; empty when there is none. */
   public String query() {
     return query;
