@@ -6,6 +6,7 @@ import io.borough.options.RequestOptions;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 
@@ -17,7 +18,8 @@ public final class MediaRoutes extends VerticleBase {
     Router router = Router.router(vertx);
     // snippet: media-example-routes
     router.post("/media/:camera").handler(BoroughWeb.streamHandler(borough, "media/:camera"));
-    router.get("/media/:camera/:name").handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
+    router.get("/media/:camera/:name").method(HttpMethod.HEAD)
+        .handler(BoroughWeb.blobHandler(borough, "media/:camera", ":name"));
     router.post("/logs/:camera").handler(BoroughWeb.streamHandler(borough, "log/:camera"));
     router.get("/logs/:camera/socket").handler(BoroughWeb.socketHandler(borough, "log/:camera"));
     router.route().failureHandler(BoroughWeb.failureHandler());

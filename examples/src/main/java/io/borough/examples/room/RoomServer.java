@@ -6,6 +6,7 @@ import io.borough.examples.OneNode;
 import io.borough.examples.room.Room.Draft;
 import io.borough.examples.room.Room.Message;
 import io.borough.options.RequestOptions;
+import io.borough.web.BoroughWeb;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -68,7 +69,8 @@ public final class RoomServer {
   private void sendMessages(Room room, long last, ServerWebSocket socket) {
     Subscription<Message> messages = borough.follow(last, room::news, Message::number);
     socket.closeHandler(closed -> messages.close());
-    messages.exceptionHandler(failure -> socket.close()).handler(message -> {
+    socket.shutdownHandler(stopping -> socket.close((short) 1001)); // without a code, a close says that all was sent
+    messages.exceptionHandler(failure -> socket.close((short) 1011)).handler(message -> {
       messages.pause(); // until the browser has taken this one
       socket.writeTextMessage(Json.encode(message)).onSuccess(written -> messages.resume());
     });
@@ -98,8 +100,14 @@ public final class RoomServer {
   private void download(RoutingContext web) {
     HttpServerResponse response = web.response().putHeader("content-type", "application/octet-stream"); // not a page
     borough.partition("file/" + web.pathParam("name")).getBlob(FILE)
-        .compose(file -> file == null ? response.setStatusCode(404).end()
-            : file.pipe().endOnFailure(false).to(response.putHeader("content-length", "" + file.length())))
-        .onFailure(failure -> response.reset());
+        .onFailure(failure -> web.fail(503))
+        .onSuccess(file -> {
+          if (file == null) {
+            response.setStatusCode(404).end();
+          } else {
+            response.putHeader("content-length", "" + file.length());
+            BoroughWeb.send(web, file);
+          }
+        });
   }
 }

@@ -10,6 +10,7 @@ import io.borough.Payload;
 import io.borough.testing.Futures;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SmokeTest;
+import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.net.FreePorts;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -38,11 +39,12 @@ class MediaNodeTest {
   @TempDir
   private static Path folder;
 
+  private static int port;
   private static MediaClient client;
 
   @BeforeAll
   static void deploy(Vertx vertx, VertxTestContext test) {
-    int port = new FreePorts(InetAddress.getLoopbackAddress()).choose("httpPort", 0, 0);
+    port = new FreePorts(InetAddress.getLoopbackAddress()).choose("httpPort", 0, 0);
     client = new MediaClient(vertx, port);
     JsonObject config = JsonObject.of("http.port", port, "borough",
         JsonObject.of("dataDir", folder.toString(), "shards", 1, "requestTimeoutMs", Futures.PATIENCE.toMillis()));
@@ -55,6 +57,13 @@ class MediaNodeTest {
   void aRangeOfAnUploadIsServed() {
     String path = await(client.upload("door", Buffer.buffer("0123456789".repeat(50_000))));
     assertThat(await(client.download(path, 400_003, 400_007))).hasToString("3456");
+  }
+
+  @Test
+  void aRecordingIsOnlyReadAndAnswersHead() {
+    String path = await(client.upload("gate", Buffer.buffer("0123456789")));
+    assertThat(RawHttp.ask(port, "HEAD", path).status()).isEqualTo(200);
+    assertThat(RawHttp.ask(port, "DELETE", path).status()).isEqualTo(405);
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.vertx.core.http.ClientWebSocket;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Test;
 @BoroughTest(nodes = 3, strict = true, callSeconds = 60)
 @SmokeTest
 class RoomTest {
-  private static final Map<Integer, Integer> PORTS = new ConcurrentHashMap<>(); // by node
+  private static final Map<Integer, HttpServer> SERVERS = new ConcurrentHashMap<>(); // by node
 
   private static Vertx vertx;
   private static WebSocketClient sockets; // fields, because Vert.x closes a client that nothing refers to
@@ -61,7 +62,7 @@ class RoomTest {
           answers.put(frame.getString("id"), frame);
         }
       });
-      socket.connect(PORTS.get(node), "127.0.0.1", "/rooms/" + room + "/" + name + "/0").await();
+      socket.connect(SERVERS.get(node).actualPort(), "127.0.0.1", "/rooms/" + room + "/" + name + "/0").await();
     }
 
     void call(String what, String id, JsonObject call) {
@@ -98,7 +99,7 @@ class RoomTest {
   // snippet: test-server
   @Deploy
   static Future<?> deploy(Borough borough, Vertx ofNode, TestNode node) {
-    return RoomServer.run(ofNode, borough, 0).onSuccess(server -> PORTS.put(node.index(), server.actualPort()));
+    return RoomServer.run(ofNode, borough, 0).onSuccess(server -> SERVERS.put(node.index(), server));
   }
   // end
 
@@ -140,15 +141,31 @@ class RoomTest {
     }
   }
 
+  /** A room's stream has no end, so 1000 would be wrong. */
+  @Test
+  @SecondTier
+  void aServerThatClosesTellsItsBrowsersThatItGoesAway(BoroughCluster cluster) {
+    TestNode node = cluster.leaderOf("room/late");
+    User ada = new User(node.index(), "late", "ada");
+    ada.call("members", "a", new JsonObject());
+    ada.answer("a");
+
+    SERVERS.get(node.index()).close().await();
+    node.crash(); // its restart gives the other tests a server
+
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(ada.socket::isClosed);
+    assertThat(ada.socket.closeStatusCode()).isEqualTo((short) 1_001);
+  }
+
   @Test
   void aRoomHasMembersPagesAndFiles(BoroughCluster cluster) {
     User ada = new User(cluster.leaderOf("room/tea").index(), "tea", "ada");
     Buffer file = Buffer.buffer(new byte[100_000]).appendString("end");
-    String name = http.request(HttpMethod.POST, PORTS.get(0), "127.0.0.1", "/files")
+    String name = http.request(HttpMethod.POST, SERVERS.get(0).actualPort(), "127.0.0.1", "/files")
         .compose(request -> request.send(file)).compose(HttpClientResponse::body).await().toString();
-    assertThat(http.request(HttpMethod.GET, PORTS.get(1), "127.0.0.1", "/" + name)
+    assertThat(http.request(HttpMethod.GET, SERVERS.get(1).actualPort(), "127.0.0.1", "/" + name)
         .compose(request -> request.send()).compose(HttpClientResponse::body).await()).isEqualTo(file);
-    assertThat(http.request(HttpMethod.GET, PORTS.get(1), "127.0.0.1", "/none")
+    assertThat(http.request(HttpMethod.GET, SERVERS.get(1).actualPort(), "127.0.0.1", "/none")
         .compose(request -> request.send()).await().statusCode()).isEqualTo(404);
 
     ada.call("say", "a", new JsonObject().put("text", "look").put("file", name));
