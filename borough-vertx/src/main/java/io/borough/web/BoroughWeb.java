@@ -13,6 +13,7 @@ import io.borough.impl.http.BlobRoute;
 import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.HandlerCall;
 import io.borough.impl.http.NameTemplate;
+import io.borough.impl.http.PathEncoding;
 import io.borough.impl.http.RouteExchange;
 import io.borough.impl.http.ServiceRoute;
 import io.borough.impl.http.SocketRoute;
@@ -165,6 +166,7 @@ public final class BoroughWeb {
       if (method == null || !routing.body().available() || routing.request().method() != HttpMethod.POST) {
         throw new IllegalStateException("a service's route needs POST, the path parameter :method, and a BodyHandler");
       }
+      PathEncoding.requireUtf8(routing.request().path(), routing.pathParams());
       route.call(routing.request(), partition.apply(routing), method, routing.body().buffer(), requestOptions(routing))
           .onFailure(routing::fail);
     };
@@ -182,8 +184,8 @@ public final class BoroughWeb {
    * asynchronous handler before this one must pause the request. Failures go to the {@link #failureHandler()}.
    *
    * @param borough any node or client
-   * @param partition the partition's name, in which {@code :name} stands for that path parameter. A parameter with a
-   *     slash or a control character is refused with {@code NAME_INVALID}
+   * @param partition the partition's name, in which {@code :name} stands for that path parameter. A parameter that is
+   *     not UTF-8, or has a slash or a control character, is refused with {@code NAME_INVALID}
    * @param key the blob's key, in the same form
    * @return a handler that needs no {@code BodyHandler}
    * @throws IllegalArgumentException when a name is empty, or nothing separates two of its parameters
@@ -243,7 +245,7 @@ public final class BoroughWeb {
    *
    * <p>Each text message is a line of the request's stream, and so one item. A reply of items or text is sent as one
    * text message for each line. Binary messages are bytes without boundaries. The socket closes with 1000 at the
-   * reply's end, and after a failure with 4000 plus its HTTP status.
+   * reply's end, after a failure with 4000 plus its HTTP status, and with 1001 when its server goes away.
    *
    * @param borough any node or client
    * @param partition as for {@link #blobHandler}
@@ -387,7 +389,7 @@ public final class BoroughWeb {
       return;
     }
     if (response.headWritten()) {
-      response.reset();
+      ErrorResponse.reset(routing.request());
       return;
     }
     ErrorResponse.send(response, failure);

@@ -9,7 +9,6 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
-import io.borough.impl.async.ForcedClose;
 import io.borough.impl.client.feed.DeclaredFeed;
 import io.borough.impl.http.ChangeFormat;
 import io.borough.impl.http.ErrorResponse;
@@ -19,7 +18,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -34,8 +32,6 @@ import java.util.function.Function;
  */
 public final class FeedResponses {
   private static final EscapingLog LOG = new EscapingLog(FeedResponses.class);
-  /** HTTP/2's code for a stream that breaks off. */
-  private static final long INTERNAL_ERROR = 2;
 
   private FeedResponses() {}
 
@@ -171,10 +167,7 @@ public final class FeedResponses {
 
     @Override
     public void reset() {
-      request.response().reset(INTERNAL_ERROR);
-      if (request.version() != HttpVersion.HTTP_2) {
-        ForcedClose.now(request.connection()); // a plain close would wait for the client to read
-      }
+      ErrorResponse.reset(request);
     }
   }
 }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,6 +82,29 @@ class BlobsHttpTest {
     assertThat(pages.header("Content-Type")).isEqualTo("application/x-ndjson");
     assertThat(new String(pages.body(), UTF_8)).startsWith("{\"number\":1,\"text\":\"dear diary\"}\n").hasLineCount(5);
     assertThat(pages.whole()).isFalse();
+  }
+
+  @Test
+  void anUploadAnswersWithTheTagOfItsBlob() {
+    for (String query : List.of("", "?ttlMs=600000")) {
+      assertThat(put(FILES + "tagged" + query, bytes(10)).header("ETag"))
+          .isEqualTo(ask("GET", FILES + "tagged", "Accept-Encoding: gzip").header("ETag"));
+    }
+  }
+
+  @Test
+  void aKeyIsAnyBytesAndANameThatIsNotUtf8IsRefused() {
+    put(FILES + "M%FCller", bytes(1));
+    put(FILES + "M%F6ller", bytes(2));
+    assertThat(ask("GET", FILES + "M%FCller").body()).isEqualTo(bytes(1));
+
+    assertThat(Stream.of("GET /partitions/%FC/blobs/a", "POST /partitions/a/requests/%FC", "GET /views/%FC",
+        "DELETE /partitions/a/tasks/%FC", "DELETE /partitions/a/dead-letters/%FC", "GET /patterns/%FC/pending",
+        "POST /partitions/a/steps/%FC/settle", "DELETE /schedules/%FC", "GET /nodes/%FC", "POST /nodes/%FC/leave",
+        "POST /shards/%FC/split", "GET /partitions?prefix=%FC")
+        .map(line -> line + " " + ask(line.split(" ")[0], line.split(" ")[1]).status()))
+        .allMatch(answer -> answer.endsWith(" 400"));
+    assertThat(ask("GET", "/partitions/a/%FC/b").status()).isEqualTo(404);
   }
 
   @Test

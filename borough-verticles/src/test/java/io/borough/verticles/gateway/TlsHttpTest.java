@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.borough.Payload;
 import io.borough.options.SecurityOptions;
 import io.borough.testing.Certificates;
+import io.borough.testing.ListStream;
 import io.borough.testing.UnitTest;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.StreamResetException;
@@ -19,7 +24,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -80,6 +87,25 @@ class TlsHttpTest {
     assertThat(ask(client, HttpMethod.PUT, "/partitions/p/entries/a", "v".repeat(3_000_000), request -> { }).status())
         .isEqualTo(413);
     assertThat(portOf(client)).isEqualTo(port);
+  }
+
+  /** The reset that ends an endless upload also drops the rest of the reply, and curl takes 0 for a normal end. */
+  @Test
+  void aReplyThatIsDroppedWithItsEndlessUploadIsResetWithAnError() {
+    Buffer part = Buffer.buffer(new byte[10_000]);
+    gateway.node.handler = request ->
+        Future.succeededFuture(Payload.of(null).stream("body", new ListStream<>(List.of(part), null)));
+    HttpClient client = gateway.client(HttpVersion.HTTP_2, nodeCertificate);
+    HttpClientRequest endless = await(client.request(HttpMethod.POST, "/partitions/p/requests")).setChunked(true);
+    await(endless.connection().updateSettings(new Http2Settings().setInitialWindowSize(1_000)));
+    Promise<Throwable> broken = Promise.promise();
+    endless.putHeader("Content-Type", "application/octet-stream").exceptionHandler(broken::tryComplete).response()
+        .onSuccess(response -> response.pause().exceptionHandler(broken::tryComplete));
+
+    assertThatThrownBy(() -> IntStream.range(0, 10_000).forEach(i -> await(endless.write(part))));
+
+    assertThat(await(broken.future())).isInstanceOfSatisfying(StreamResetException.class,
+        reset -> assertThat(reset.getCode()).isNotZero());
   }
 
   /** Returns the client's own port on the connection that it uses for a request. */

@@ -2,6 +2,7 @@ package io.borough.impl.async;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.vertx.core.Context;
@@ -9,6 +10,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.util.NoSuchElementException;
 
 /**
  * Finds the Netty channel under a connection of Vert.x. The public API can neither stop a connection's reads at once
@@ -20,6 +22,16 @@ public final class NettyChannels {
   /** Returns the channel of a server's connection. */
   public static Channel of(HttpConnection connection) {
     return ((ConnectionBase) connection).channel();
+  }
+
+  /** Adds a handler that sees the messages of a server's connection as Vert.x does, unless that is closed. */
+  public static void addBeforeVertx(HttpConnection connection, ChannelHandler handler) {
+    ChannelHandlerContext vertx = handlerContext(connection);
+    try {
+      vertx.pipeline().addBefore(vertx.name(), null, handler);
+    } catch (NoSuchElementException closed) {
+      // no further message will pass
+    }
   }
 
   /**

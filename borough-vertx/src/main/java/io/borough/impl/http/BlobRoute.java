@@ -8,7 +8,9 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.function.LongPredicate;
@@ -53,29 +55,38 @@ public final class BlobRoute {
     BlobDownload download = new BlobDownload(exchange.request());
     return download.open(partition, key).compose(body -> {
       if (exchange.isOpen()) {
+        forbidCompression(exchange.request(), body != null);
         download.answer(type);
-        if (response.getStatusCode() == 206) { // a server that compresses would make Content-Range wrong
-          response.putHeader(HttpHeaders.CONTENT_ENCODING, HttpHeaders.IDENTITY);
-        }
       }
       return body == null ? Future.succeededFuture() : exchange.stream(body, Future.succeededFuture());
     });
   }
 
+  /** The strong tag and the ranges are those of the stored bytes. HTTP/2 would also call a bare head compressed. */
+  private static void forbidCompression(HttpServerRequest request, boolean hasBody) {
+    MultiMap headers = request.response().headers();
+    if (request.headers().contains(HttpHeaders.ACCEPT_ENCODING) && !headers.contains(HttpHeaders.CONTENT_ENCODING)
+        && (hasBody || request.version() == HttpVersion.HTTP_2)) {
+      headers.set(HttpHeaders.CONTENT_ENCODING, HttpHeaders.IDENTITY);
+    }
+  }
+
   /** Stores a body, or deletes for null. The first read spares a vain upload, and protects a value that is no blob. */
   private static Future<Void> change(RouteExchange exchange, Partition partition, Buffer key, ReadStream<Buffer> body) {
     LongPredicate condition = conditionOf(exchange.request().headers());
-    return partition.blobInfo(key).<Void>compose(present -> {
+    return partition.blobInfo(key).<Long>compose(present -> {
       long revision = present == null ? 0 : present.revision();
-      if (condition == null) {
-        return (body == null ? partition.deleteBlob(key) : partition.putBlob(key, body)).mapEmpty();
-      } else if (!condition.test(revision)) {
+      if (condition != null && !condition.test(revision)) {
         throw ErrorCode.mismatch(revision, "the key has revision " + revision);
+      } else if (body != null) {
+        return BlobUpload.store(partition, key, body, null, condition);
+      } else if (condition == null) {
+        return partition.deleteBlob(key).mapEmpty();
       } else if (partition instanceof PartitionClient own) {
-        return (body == null ? own.deleteBlobIf(key, condition) : own.putBlobIf(key, body, condition)).mapEmpty();
+        return own.deleteBlobIf(key, condition).mapEmpty();
       }
       throw ErrorCode.UNSUPPORTED.failure("this implementation of Partition changes no blob on a condition");
-    }).compose(changed -> exchange.finalResponse().setStatusCode(204).end());
+    }).compose(stored -> BlobUpload.tag(exchange.finalResponse(), stored).setStatusCode(204).end());
   }
 
   /** Returns the revisions that a change may replace, with 0 for an absent blob; null without a condition. */

@@ -6,6 +6,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.MimeMapping;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -16,7 +17,11 @@ final class BrowserRules {
   /** Has no plus sign, and so no kind of XML, which may have scripts. */
   private static final Pattern MEDIA = Pattern.compile("(audio|video|image)/[\\w.-]+");
   private static final Set<String> DATA =
-      Set.of("text/plain", "text/vtt", "application/json", "application/vnd.apple.mpegurl");
+      Set.of("text/plain", "text/vtt", "application/x-subrip", "application/json", "application/vnd.apple.mpegurl");
+  /** The types that Vert.x does not know, by extension. */
+  private static final Map<String, String> FURTHER = Map.of(".vtt", "text/vtt", ".opus", "audio/ogg",
+      ".m4b", "audio/mp4", ".m4s", "video/iso.segment", ".ts", "video/mp2t", ".avif", "image/avif",
+      ".apng", "image/apng", ".heic", "image/heic", ".heif", "image/heif", ".jxl", "image/jxl");
   private static final Pattern DEFAULT_PORT = Pattern.compile(":(-1|80|443)$");
   private static final String POLICY = "Content-Security-Policy";
 
@@ -24,8 +29,12 @@ final class BrowserRules {
 
   /** Returns the content type that a name's extension suggests, if a browser runs nothing in it. */
   static String harmlessTypeOf(String name) {
-    String type = MimeMapping.mimeTypeForFilename(name.toLowerCase(Locale.ROOT));
-    return type != null && (MEDIA.matcher(type).matches() || DATA.contains(type)) ? type : OCTET_STREAM;
+    String extension = name.substring(Math.max(0, name.lastIndexOf('.'))).toLowerCase(Locale.ROOT);
+    String type = FURTHER.getOrDefault(extension, MimeMapping.mimeTypeForFilename(extension));
+    if (type == null || !MEDIA.matcher(type).matches() && !DATA.contains(type)) {
+      return OCTET_STREAM;
+    }
+    return type.startsWith("text/") ? type + "; charset=utf-8" : type;
   }
 
   /** Forbids a browser to guess another type, and to run scripts. A browser's own player fails in a sandbox. */

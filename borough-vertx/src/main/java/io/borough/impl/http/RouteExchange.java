@@ -3,7 +3,6 @@ package io.borough.impl.http;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.Contexts;
-import io.borough.impl.async.ForcedClose;
 import io.borough.impl.flow.Sources;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -29,8 +28,6 @@ import java.util.function.Supplier;
  */
 public final class RouteExchange {
   private static final long DRAIN_MS = 30_000;
-  /** HTTP/2's code for a stream that breaks off. */
-  private static final long INTERNAL_ERROR = 2;
 
   private final HttpServerRequest request;
   private final HttpServerResponse response;
@@ -42,6 +39,7 @@ public final class RouteExchange {
   private final Promise<Void> ended;
   private boolean awaitsContinue;
   private boolean failed; // the failure handler may take its time
+  private boolean unwritten; // a part of a streamed response
   private long receivedBytes;
 
   /**
@@ -76,7 +74,10 @@ public final class RouteExchange {
           && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true);
     }
     ended.future().onComplete(over -> drain());
-    run(() -> ended.future().isComplete() ? Future.succeededFuture() : route.apply(this));
+    run(() -> {
+      PathEncoding.requireUtf8(request.path(), parameters);
+      return ended.future().isComplete() ? Future.succeededFuture() : route.apply(this);
+    });
   }
 
   /** Sends an application's stream as the response, and leaves the request's body alone. Thread: any. */
@@ -91,7 +92,7 @@ public final class RouteExchange {
 
   private void drain() {
     if (UnreadBodyDrain.isUnread(request)) {
-      UnreadBodyDrain.start(context.owner(), request, DRAIN_MS);
+      UnreadBodyDrain.start(context.owner(), request, DRAIN_MS, () -> unwritten);
     } else if (!request.isEnded()) {
       request.resume();
     }
@@ -196,11 +197,13 @@ public final class RouteExchange {
     if (length == null && !response.headWritten()) {
       response.setChunked(true);
     }
+    unwritten = true;
     return StreamCopy.start(context, body, response::write, ended.future())
         .compose(bytes -> length == null || Long.parseLong(length) == bytes ? also : Future.failedFuture(
             ErrorCode.STREAM_RESET.failure("the stream has " + bytes + " bytes, and Content-Length is " + length)))
         .compose(whole -> response.end())
         .onSuccess(sent -> {
+          unwritten = false;
           if (length == null && request.version() == HttpVersion.HTTP_1_0) { // without chunks, the close marks the end
             request.connection().close();
           }
@@ -213,10 +216,7 @@ public final class RouteExchange {
     }
     failed = true;
     if (response.headWritten()) {
-      response.reset(INTERNAL_ERROR);
-      if (request.version() != HttpVersion.HTTP_2) {
-        ForcedClose.now(request.connection()); // a plain close would wait for the client to read
-      }
+      ErrorResponse.reset(request);
       end();
     } else {
       ErrorResponse.forgetBody(finalResponse());

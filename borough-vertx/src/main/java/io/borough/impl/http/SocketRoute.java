@@ -3,6 +3,7 @@ package io.borough.impl.http;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
+import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -34,17 +35,21 @@ public final class SocketRoute {
 
   private final Context context;
   private final ServerWebSocket socket;
+  private final CloseFrameGuard guard;
   private final HandlerCall call;
   private final ClientBytes received;
   private final Promise<Void> over = Promise.promise();
   private boolean hasSent; // the client
+  private boolean inMessage; // the client's last frame was not the final one of its message
   private boolean inText; // the client's present message
   private boolean lineEnded; // by the last byte of that message
   private Buffer line = Buffer.buffer(); // of the reply, whose end has not arrived
+  private Future<Void> lastWrite = Future.succeededFuture();
 
-  private SocketRoute(Context context, ServerWebSocket socket, HandlerCall call) {
+  private SocketRoute(Context context, ServerWebSocket socket, CloseFrameGuard guard, HandlerCall call) {
     this.context = context;
     this.socket = socket;
+    this.guard = guard;
     this.call = call;
     this.received = new ClientBytes(context, () -> socket.fetch(1));
   }
@@ -58,7 +63,8 @@ public final class SocketRoute {
       throw ErrorCode.INTERNAL.failure("the request has ended before this route got it, and cannot become a"
           + " WebSocket: an asynchronous handler must pause the request first");
     }
-    return request.toWebSocket().onSuccess(socket -> new SocketRoute(exchange.context(), socket, call).begin())
+    CloseFrameGuard guard = CloseFrameGuard.of(request.connection());
+    return request.toWebSocket().onSuccess(socket -> new SocketRoute(exchange.context(), socket, guard, call).begin())
         .mapEmpty();
   }
 
@@ -67,20 +73,24 @@ public final class SocketRoute {
     socket.fetch(1); // shows whether the client sends anything, also to a handler that does not read
     received.givenUp().onComplete(unread -> socket.resume()); // a paused socket would not see the client's close
     over.future().onComplete(ended -> received.fail(StreamCopy.clientLeft()));
+    guard.serverClosed().onComplete(closed -> CallerContext.runLater(context, over::tryComplete));
     Contexts.succeeded(context, received).compose(call::send)
         .compose(reply -> send(reply).compose(sent -> reply.uploaded()))
-        .onSuccess(done -> close(NORMAL, null))
+        .onSuccess(done -> closeNormally())
         .onFailure(cause -> close(Failures.of(cause)));
   }
 
   private void receive(WebSocketFrame frame) {
     if (frame.isClose()) {
-      if (isClosedInOrder()) {
+      if (isClosedInOrder() && !inMessage) {
         received.complete();
+      } else {
+        over.tryComplete();
       }
     } else if (frame.isText() || frame.isBinary() || frame.isContinuation()) {
       Buffer bytes = frame.binaryData();
       hasSent = true;
+      inMessage = !frame.isFinal();
       inText = frame.isContinuation() ? inText : frame.isText();
       lineEnded = bytes.length() == 0 ? lineEnded && frame.isContinuation()
           : bytes.getByte(bytes.length() - 1) == LINE_END;
@@ -91,7 +101,7 @@ public final class SocketRoute {
 
   private boolean isClosedInOrder() {
     Short code = socket.closeStatusCode();
-    return code != null && (code == NORMAL || code == GOING_AWAY);
+    return guard.hasClientClosedFirst() && code != null && (code == NORMAL || code == GOING_AWAY);
   }
 
   private void failed(Throwable cause) {
@@ -138,18 +148,30 @@ public final class SocketRoute {
 
   /** A write fails only when the socket has closed, and then {@link #left} decides when the reply is given up. */
   private Future<Void> write(Buffer message, boolean text) {
-    return (text ? socket.writeTextMessage(message.toString()) : socket.writeBinaryMessage(message)).otherwiseEmpty();
+    lastWrite = text ? socket.writeTextMessage(message.toString()) : socket.writeBinaryMessage(message);
+    return lastWrite.otherwiseEmpty();
+  }
+
+  /** Waits for the last write, since the close frame of a server that goes away may be queued before it. */
+  private void closeNormally() {
+    if (over.tryComplete()) {
+      lastWrite.onComplete(written -> {
+        if (written.succeeded()) {
+          guard.allowNormalClose();
+        }
+        if (!socket.isClosed()) {
+          socket.close(NORMAL);
+        }
+      });
+    }
   }
 
   private void close(BoroughException failure) {
     JsonObject json = failure.toJson();
     String reason = (json.getString("code") + ": " + json.getString("message")).replaceAll("[^ -~]", "?");
-    close((short) (FAILED + failure.httpStatus()), reason.substring(0, Math.min(reason.length(), MAX_REASON_BYTES)));
-  }
-
-  private void close(short code, String reason) {
     if (over.tryComplete() && !socket.isClosed()) {
-      socket.close(code, reason);
+      socket.close((short) (FAILED + failure.httpStatus()),
+          reason.substring(0, Math.min(reason.length(), MAX_REASON_BYTES)));
     }
   }
 }

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads and discards the rest of a request's body after the response was sent.
@@ -25,13 +26,15 @@ public final class UnreadBodyDrain {
 
   private final Vertx vertx;
   private final HttpServerRequest request;
+  private final BooleanSupplier unwritten;
   private final boolean closeAtEnd;
   private long bytes;
   private long timer = -1; // no timer: the ids of Vert.x begin at 0
 
-  private UnreadBodyDrain(Vertx vertx, HttpServerRequest request) {
+  private UnreadBodyDrain(Vertx vertx, HttpServerRequest request, BooleanSupplier unwritten) {
     this.vertx = vertx;
     this.request = request;
+    this.unwritten = unwritten;
     this.closeAtEnd = request.response().headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true);
   }
 
@@ -66,14 +69,18 @@ public final class UnreadBodyDrain {
     return length < 0 || length > SMALL_BYTES || request.headers().contains(HttpHeaders.EXPECT);
   }
 
-  /** Discards the rest of a request's body, if there is any. */
-  public static void start(Vertx vertx, HttpServerRequest request) {
-    start(vertx, request, MAX_MS);
+  /**
+   * Discards the rest of a request's body, if there is any.
+   *
+   * @param unwritten returns whether a part of a streamed response still waits for the client, which a reset drops
+   */
+  public static void start(Vertx vertx, HttpServerRequest request, BooleanSupplier unwritten) {
+    start(vertx, request, MAX_MS, unwritten);
   }
 
-  static void start(Vertx vertx, HttpServerRequest request, long maxMs) {
+  static void start(Vertx vertx, HttpServerRequest request, long maxMs, BooleanSupplier unwritten) {
     if (isUnread(request)) {
-      new UnreadBodyDrain(vertx, request).begin(maxMs);
+      new UnreadBodyDrain(vertx, request, unwritten).begin(maxMs);
     }
   }
 
@@ -93,7 +100,7 @@ public final class UnreadBodyDrain {
 
   private void breakOff() {
     if (request.version() == HttpVersion.HTTP_2) {
-      request.response().reset(NO_ERROR);
+      request.response().reset(unwritten.getAsBoolean() ? ErrorResponse.INTERNAL_ERROR : NO_ERROR);
     } else {
       request.connection().close();
     }

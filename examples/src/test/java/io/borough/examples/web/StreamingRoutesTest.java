@@ -26,6 +26,7 @@ import io.borough.verticles.gateway.RawHttp;
 import io.borough.web.BoroughWeb;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
@@ -33,6 +34,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.OpenOptions;
 import io.vertx.core.http.ClientWebSocket;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
@@ -43,8 +45,10 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.StreamResetException;
 import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.streams.ReadStream;
@@ -75,6 +79,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -84,6 +89,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The routes of docs/guide/http.md, on an application's server whose node is a client of the cluster. */
@@ -111,6 +117,14 @@ class StreamingRoutesTest {
   private record Call(ReadStream<Buffer> in, Channel<Buffer> out, Future<Void> sent) {}
 
   private record Answer(int status, MultiMap headers, Buffer body, HttpConnection connection) {}
+
+  /** The ways in which a server goes away. */
+  private enum Ending { SHUTDOWN, CLOSE, UNDEPLOY }
+
+  /** A service whose route refuses a path before it calls. */
+  public interface Bell {
+    Future<Void> ring();
+  }
 
   @Retention(RetentionPolicy.RUNTIME)
   @ParameterizedTest
@@ -268,6 +282,68 @@ class StreamingRoutesTest {
     assertThat(ask(http, "PUT" + film, null).status()).isEqualTo(204);
     assertThat(ask(http, "GET" + film, null).body().length()).isZero();
     assertThat(ask(http, "DELETE" + film, null).status()).isEqualTo(204);
+  }
+
+  @BothVersions
+  void anUploadAnswersWithTheTagOfItsBlob(HttpVersion http) {
+    String path = " /media/tagged/" + http;
+    String first = ask(http, "PUT" + path, FILM).headers().get("ETag");
+    assertThat(first).isEqualTo(ask(http, "HEAD" + path, null).headers().get("ETag"));
+
+    String second = ask(http, "PUT" + path, Buffer.buffer(), "If-Match: " + first).headers().get("ETag");
+
+    assertThat(second).isNotEqualTo(first).isEqualTo(ask(http, "HEAD" + path, null).headers().get("ETag"));
+    assertThat(ask(http, "DELETE" + path, null).headers().get("ETag")).isNull();
+  }
+
+  @Test
+  void aKeysExtensionGivesItsTypeAndTextHasACharset() {
+    Map<String, String> types = Map.of("a.vtt", "text/vtt; charset=utf-8", "a.TXT", "text/plain; charset=utf-8",
+        "a.opus", "audio/ogg", "a.avif", "image/avif", "a.m4s", "video/iso.segment", "a.ts", "video/mp2t",
+        "a.srt", "application/x-subrip", "a.svg", "application/octet-stream", "vtt", "application/octet-stream");
+    types.keySet().forEach(key -> ask(HttpVersion.HTTP_2, "PUT /media/types/" + key, null));
+
+    assertThat(types.keySet().stream().collect(Collectors.toMap(key -> key,
+        key -> ask(HttpVersion.HTTP_2, "HEAD /media/types/" + key, null).headers().get("Content-Type"))))
+        .isEqualTo(types);
+  }
+
+  @BothVersions
+  void aStrongTagStandsForOneSequenceOfBytesOnAServerThatCompresses(HttpVersion http, Vertx vertx) {
+    port = await(vertx.createHttpServer(new HttpServerOptions().setCompressionSupported(true)).requestHandler(router)
+        .listen(0, "127.0.0.1")).actualPort();
+    Buffer text = Buffer.buffer("text ".repeat(1_000));
+    ask(http, "PUT /media/packed/a.txt", text);
+
+    for (String method : List.of("GET", "HEAD")) {
+      Answer plain = ask(http, method + " /media/packed/a.txt", null);
+      Answer offered = ask(http, method + " /media/packed/a.txt", null, "Accept-Encoding: gzip");
+
+      assertThat(offered.headers().get("Content-Encoding")).isNull();
+      assertThat(offered.headers().get("ETag")).isEqualTo(plain.headers().get("ETag"));
+      assertThat(offered.body()).isEqualTo(plain.body());
+    }
+  }
+
+  @BothVersions
+  void aPathThatIsNotUtf8IsRefusedByEveryRoute(HttpVersion http) {
+    router.post("/bells/:name/:method").handler(BodyHandler.create(false))
+        .handler(BoroughWeb.serviceHandler(borough, Bell.class, routing -> "bell/" + routing.pathParam("name")));
+    router.post("/notes/:note").handler(BoroughWeb.streamHandler(borough, "log/count"));
+
+    for (String line : List.of("PUT /media/latin/M%FCller.txt", "GET /media/latin/M%F6ller.txt", "PUT /media/%C3/a",
+        "DELETE /media/latin/%ED%A0%80", "PUT /login/media/latin/%C0%AF", "POST /notes/%fc", "POST /bells/%FC/ring")) {
+      Answer answer = ask(http, line, null, LOGIN, "Content-Type: application/json");
+      assertThat(answer.status()).as(line).isEqualTo(400);
+      assertThat(answer.body().toString()).as(line).contains("NAME_INVALID");
+    }
+    assertThatThrownBy(() -> connect("/logs/%FC/socket", new ArrayList<>())).hasMessageContaining("400");
+    for (String unescaped : List.of("a%20\u00fc", "\u00c3\u00bc12%20")) { // each character is a byte
+      assertThat(RawHttp.ask(port, "PUT", "/media/latin/" + unescaped).status()).isEqualTo(400);
+    }
+    assertThat(entries("media/latin")).isZero();
+    assertThat(ask(http, "PUT /media/utf8/M%C3%BCller+%EF%BF%BD?%FC", null).status()).isEqualTo(204);
+    assertThat(await(borough.partition("media/utf8").blobInfo(Buffer.buffer("M\u00fcller+\ufffd")))).isNotNull();
   }
 
   @Test
@@ -438,6 +514,132 @@ class StreamingRoutesTest {
       out.fail(new IllegalStateException("the disk is gone"));
 
       until(answer::failed);
+    }
+  }
+
+  /** Returns the code with which a request's HTTP/2 stream is reset. Clients such as curl take 0 for a normal end. */
+  private static Future<Long> resetCodeOf(HttpClientRequest request) {
+    Promise<Long> code = Promise.promise();
+    Handler<Throwable> broken = cause -> {
+      if (cause instanceof StreamResetException reset) {
+        code.tryComplete(reset.getCode());
+      }
+    };
+    request.exceptionHandler(broken).response().onFailure(code::tryFail)
+        .onSuccess(response -> response.pause().exceptionHandler(broken));
+    return code.future();
+  }
+
+  @Test
+  void aRouteThatFailsWithinItsBodyResetsItsStreamWithAnError() {
+    router.get("/fails/:how").handler(routing -> routing.response().setChunked(true).write("a part")
+        .onComplete(written -> routing.fail(routing.pathParam("how").equals("known")
+            ? new HandlerException(409, "BUSY", "not now") : new IllegalStateException("a bug"))));
+
+    for (String line : List.of("GET /fails/unknown", "GET /fails/known")) {
+      HttpClientRequest request = open(HttpVersion.HTTP_2, line);
+      Future<Long> code = resetCodeOf(request);
+      request.end();
+
+      assertThat(await(code)).as(line).isNotZero();
+    }
+  }
+
+  /** The reset that ends an endless upload also drops what the client has not yet taken of the reply. */
+  @Test
+  void aReplyThatIsDroppedWithItsEndlessUploadIsResetWithAnError(Vertx vertx) {
+    clients.put(HttpVersion.HTTP_2, vertx.createHttpClient(new HttpClientOptions().setHttp2ClearTextUpgrade(false)
+        .setProtocolVersion(HttpVersion.HTTP_2).setInitialSettings(new Http2Settings().setInitialWindowSize(1_000))));
+    HttpClientRequest endless = open(HttpVersion.HTTP_2, "POST /logs/unwritten").setChunked(true);
+    Future<Long> code = resetCodeOf(endless);
+    endless.write(FILM);
+    Call call = callOf("unwritten");
+    await(endless.response());
+    call.out().end(FILM.getBuffer(0, 10_000));
+    await(call.sent());
+
+    assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> await(endless.write(FILM))));
+
+    assertThat(await(code)).isNotZero();
+  }
+
+  /** Moves the routes to a verticle's server, and returns what makes that server go away. */
+  private Supplier<Future<Void>> serveUntil(Ending ending, ThreadingModel threads, Vertx vertx) {
+    Promise<HttpServer> listening = Promise.promise();
+    String id = await(vertx.deployVerticle(
+        context -> vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1").onComplete(listening),
+        new DeploymentOptions().setThreadingModel(threads).setWorkerPoolName("routes")));
+    HttpServer server = await(listening.future());
+    port = server.actualPort();
+    return () -> switch (ending) {
+      case SHUTDOWN -> server.shutdown(100, TimeUnit.MILLISECONDS);
+      case CLOSE -> server.close();
+      case UNDEPLOY -> vertx.undeploy(id);
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SHUTDOWN, EVENT_LOOP", "CLOSE, EVENT_LOOP", "UNDEPLOY, EVENT_LOOP", "SHUTDOWN, WORKER", "CLOSE, WORKER",
+      "UNDEPLOY, WORKER"})
+  void aServerThatGoesAwayClosesItsSocketsWith1001AndFailsTheirStreams(Ending ending, ThreadingModel threads,
+      Vertx vertx) {
+    Supplier<Future<Void>> goAway = serveUntil(ending, threads, vertx);
+    sockets = vertx.createWebSocketClient( // as browsers ask for, and with further handlers on the connection
+        new WebSocketClientOptions().setTryUsePerMessageCompression(true));
+    AtomicLong replied = new AtomicLong();
+    WebSocket socket = connect("/logs/gone/socket", new ArrayList<>())
+        .handler(chunk -> replied.addAndGet(chunk.length()));
+    Call call = callOf("gone");
+    Future<Long> read = count(call.in());
+    await(socket.writeTextMessage("a part"));
+    call.out().write(Buffer.buffer("a part"));
+    until(() -> replied.get() > 0);
+
+    await(goAway.get());
+
+    until(() -> read.isComplete() && call.sent().isComplete());
+    assertThat(List.of(closeCodeOf(socket), read.failed(), call.sent().failed())).isEqualTo(List.of(1_001, true, true));
+  }
+
+  @Test
+  void aCloseWithinAMessageFailsTheHandlersStream() {
+    WebSocket socket = connect("/logs/fragment/socket", new ArrayList<>());
+    Future<Long> read = count(callOf("fragment").in());
+
+    socket.writeFrame(WebSocketFrame.textFrame("12", false));
+    socket.close();
+
+    until(read::isComplete);
+    assertThat(read.failed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SHUTDOWN, HTTP_1_1", "UNDEPLOY, HTTP_1_1", "SHUTDOWN, HTTP_2", "UNDEPLOY, HTTP_2"})
+  void aServerThatGoesAwayFailsBothBodies(Ending ending, HttpVersion http, Vertx vertx) {
+    Supplier<Future<Void>> goAway = serveUntil(ending, ThreadingModel.EVENT_LOOP, vertx);
+    HttpClientRequest duplex = open(http, "POST /logs/away").setChunked(true);
+    Future<Answer> answer = answerOf(duplex);
+    duplex.write("a part");
+    Call call = callOf("away");
+    Future<Long> read = count(call.in());
+    await(duplex.response());
+
+    await(goAway.get());
+
+    until(() -> read.failed() && call.sent().failed() && answer.failed());
+    assertThat(answer.cause()).isNotInstanceOf(StreamResetException.class);
+  }
+
+  @Test
+  void anHttp2BodyThatIsResetWithoutAnErrorOrEndsBeforeItsLengthFailsTheHandlersStream() {
+    for (boolean reset : List.of(true, false)) {
+      HttpClientRequest request = open(HttpVersion.HTTP_2, "POST /logs/short", "Content-Length: 100");
+      request.write("a part");
+      Future<Long> read = count(callOf("short").in());
+
+      await(reset ? request.reset(0) : request.end());
+
+      until(read::failed);
     }
   }
 

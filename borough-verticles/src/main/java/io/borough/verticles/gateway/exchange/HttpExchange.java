@@ -4,6 +4,7 @@ import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
 import io.borough.impl.async.ForcedClose;
 import io.borough.impl.async.Ticker;
+import io.borough.impl.http.ErrorResponse;
 import io.borough.impl.http.UnreadBodyDrain;
 import io.borough.impl.memory.ByteBudget;
 import io.borough.impl.memory.Reservation;
@@ -29,9 +30,6 @@ import java.util.function.Consumer;
  */
 public final class HttpExchange {
   private static final long GRACE_NANOS = 200_000_000; // an operation's own timeout says more
-
-  /** HTTP/2's code for a stream that breaks off. HTTP/1.1 closes the connection. */
-  private static final long INTERNAL_ERROR = 2;
 
   /** 30 s: a slow line takes the largest response that its client may have to wait for. */
   public static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -62,6 +60,7 @@ public final class HttpExchange {
   private boolean endless;
   private String partition;
   private long unwrittenBytes;
+  private boolean endUnwritten; // of a streamed response
   private boolean ended;
   private boolean failureNoted;
   private Runnable onEnd;
@@ -308,6 +307,17 @@ public final class HttpExchange {
     return response().write(chunk).andThen(done -> unwrittenBytes -= bytes);
   }
 
+  /** Writes the last bytes of a streamed response; otherwise as {@link #write}. */
+  Future<Void> writeLast(Buffer last) {
+    endUnwritten = true;
+    return response().end(last).andThen(done -> endUnwritten = done.failed());
+  }
+
+  /** Returns whether a streamed response has ended, and the operating system has not taken all of it. */
+  boolean isEndUnwritten() {
+    return endUnwritten;
+  }
+
   /** Returns whether a streamed response must pause. Vert.x alone would queue sixteen chunks of any size. */
   public boolean isWriteQueueFull() {
     return !response().ended() && (unwrittenBytes >= MAX_UNWRITTEN_BYTES || response().writeQueueFull());
@@ -347,7 +357,7 @@ public final class HttpExchange {
    */
   public void reset() {
     if (!response().ended() && !response().closed()) {
-      response().reset(INTERNAL_ERROR);
+      response().reset(ErrorResponse.INTERNAL_ERROR);
       if (request.version() == HttpVersion.HTTP_2) {
         ForcedClose.unlessFlushed(request.connection(), PATIENCE_NANOS);
       } else {

@@ -108,7 +108,7 @@ public final class HttpResponses {
     HttpServerRequest request = exchange.request();
     HttpConnection connection = request.connection();
     boolean closes = request.version() == HttpVersion.HTTP_1_0; // without chunks, the close marks the end
-    exchange.response().end(last).onComplete(sent -> {
+    exchange.writeLast(last).onComplete(sent -> {
       if (closes) {
         connection.close();
       }

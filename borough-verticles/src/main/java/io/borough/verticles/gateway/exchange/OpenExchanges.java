@@ -77,7 +77,7 @@ public final class OpenExchanges {
       if (exchange.endsConnection() && !UnreadBodyDrain.isUnread(request)) {
         request.connection().close();
       } else {
-        UnreadBodyDrain.start(vertx, request);
+        UnreadBodyDrain.start(vertx, request, exchange::isEndUnwritten);
       }
     }
   }

@@ -4,6 +4,7 @@ import io.borough.BlobStream;
 import io.borough.ItemStream;
 import io.borough.Partition;
 import io.borough.impl.http.BlobDownload;
+import io.borough.impl.http.BlobUpload;
 import io.borough.verticles.gateway.exchange.HttpExchange;
 import io.borough.verticles.gateway.exchange.HttpResponses;
 import io.borough.verticles.gateway.flow.BodyReader;
@@ -88,9 +89,7 @@ public final class BlobRoutes {
           exchange.mayWrite();
         }
       });
-      Partition partition = partition(exchange, target);
-      Future<Long> stored =
-          ttl == null ? partition.putBlob(target.key(), body) : partition.putBlob(target.key(), body, ttl);
+      Future<Long> stored = BlobUpload.store(partition(exchange, target), target.key(), body, ttl, null);
       exchange.onEnd(() -> {
         body.abandon(); // a body that has not ended by now changes nothing
         stored.onComplete(ended -> room.release()); // a part may still be on its way to the log
@@ -105,13 +104,14 @@ public final class BlobRoutes {
   void delete(HttpExchange exchange, PartitionRoutes.Target target) {
     target.parameters().end();
     exchange.mayWrite();
-    answer(exchange, partition(exchange, target).deleteBlob(target.key()));
+    answer(exchange, partition(exchange, target).deleteBlob(target.key()).mapEmpty());
   }
 
-  private static void answer(HttpExchange exchange, Future<?> written) {
+  private static void answer(HttpExchange exchange, Future<Long> written) {
     written
-        .onSuccess(done -> {
+        .onSuccess(revision -> {
           if (exchange.isOpen()) {
+            BlobUpload.tag(exchange.response(), revision);
             HttpResponses.empty(exchange.request(), 204);
           }
         })

@@ -63,6 +63,7 @@ final class BlobClient {
   private final NodeClock clock;
   private final Environment environment;
   private LongPredicate condition = revision -> true;
+  private Transaction publishing; // the latest run of the transaction that ends a put
 
   BlobClient(Partition partition, Function<Buffer, UploadAnchor> anchors, Context context, SizeLimits limits,
       Buffer key, NodeClock clock, Environment environment) {
@@ -144,6 +145,11 @@ final class BlobClient {
   /** Stores a stream, with a time to live unless that is null. */
   Future<Long> put(ReadStream<Buffer> stream, Duration ttl) {
     return new Writer(ttl).write(stream);
+  }
+
+  /** Returns the revision of the blob, after {@link #put} has succeeded. */
+  long revision() {
+    return ((TransactionClient) publishing).writtenRevision();
   }
 
   /** The application may read on after a failed upload, so only a writer that would wait for ever is let go. */
@@ -278,6 +284,7 @@ final class BlobClient {
     }
 
     private Future<Long> publish(Transaction transaction) {
+      publishing = transaction;
       Buffer firstKey = anchor.isAcquired() ? chunksOf(id) : chunksOf(id).appendInt(0);
       return replaced(transaction).compose(former -> transaction.get(firstKey).map(first -> {
         if (first == null && chunks > 0) {

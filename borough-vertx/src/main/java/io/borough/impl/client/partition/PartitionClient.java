@@ -141,7 +141,7 @@ public final class PartitionClient implements Partition {
 
   @Override
   public Future<Long> putBlob(Buffer key, ReadStream<Buffer> stream) {
-    return putBlobIf(key, stream, revision -> true);
+    return upload(key, stream, null, blob -> blob.put(stream, null));
   }
 
   @Override
@@ -168,9 +168,19 @@ public final class PartitionClient implements Partition {
     return blob(key, BlobClient::info);
   }
 
-  /** Stores a blob if the key's revision, or 0, is accepted at the upload's end; else {@code REVISION_MISMATCH}. */
-  public Future<Long> putBlobIf(Buffer key, ReadStream<Buffer> stream, LongPredicate accepted) {
-    return upload(key, stream, null, blob -> blob.onlyIf(accepted).put(stream, null));
+  /**
+   * Stores a blob if the key's revision, or 0, is accepted at the upload's end; else {@code REVISION_MISMATCH}.
+   *
+   * @param ttl null for none
+   * @return the blob's revision
+   */
+  public Future<Long> putBlobIf(Buffer key, ReadStream<Buffer> stream, Duration ttl, LongPredicate accepted) {
+    return upload(key, stream, ttl == null ? null : SizeLimits.ofTtl(ttl), blob -> {
+      if (ttl != null) {
+        Feature.EXPIRING_BLOBS.require(calls.featureLevel());
+      }
+      return blob.onlyIf(accepted).put(stream, ttl).map(length -> blob.revision());
+    });
   }
 
   private Future<Long> upload(Buffer key, ReadStream<Buffer> stream, BoroughException badTtl,

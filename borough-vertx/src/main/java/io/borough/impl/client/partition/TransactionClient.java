@@ -40,6 +40,7 @@ final class TransactionClient implements Transaction {
   private final List<RangeCondition> scanned = new ArrayList<>();
   private int scannedEntries; // at most RangeCondition.MAX_ENTRIES
   private boolean changed; // a key was read twice, with two revisions
+  private long writtenRevision;
   private volatile boolean over; // a function that has outlasted the deadline may be on any thread
 
   TransactionClient(PartitionCalls partition) {
@@ -252,6 +253,14 @@ final class TransactionClient implements Transaction {
     }
     read.forEach(last::expect);
     scanned.forEach(last::expect);
-    return last.write().mapEmpty();
+    return last.write().map(revision -> {
+      writtenRevision = revision;
+      return null;
+    });
+  }
+
+  /** Returns the revision of this run's writes, after {@link #end} has succeeded. */
+  long writtenRevision() {
+    return writtenRevision;
   }
 }
