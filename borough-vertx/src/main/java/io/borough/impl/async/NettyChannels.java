@@ -34,6 +34,15 @@ public final class NettyChannels {
     }
   }
 
+  /** Removes what {@link #addBeforeVertx} has added. */
+  public static void remove(HttpConnection connection, ChannelHandler handler) {
+    try {
+      handlerContext(connection).pipeline().remove(handler);
+    } catch (NoSuchElementException closed) {
+      // a closed connection has no handlers
+    }
+  }
+
   /**
    * Passes what a socket receives to a handler on the socket's context, in place of its own handler. The bytes
    * are valid only during the call, and the socket cannot be paused.

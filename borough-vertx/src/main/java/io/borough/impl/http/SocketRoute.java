@@ -5,6 +5,7 @@ import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.async.CallerContext;
 import io.borough.impl.async.Contexts;
+import io.borough.impl.async.NettyChannels;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -65,6 +66,7 @@ public final class SocketRoute {
     }
     CloseFrameGuard guard = CloseFrameGuard.of(request.connection());
     return request.toWebSocket().onSuccess(socket -> new SocketRoute(exchange.context(), socket, guard, call).begin())
+        .onFailure(refused -> NettyChannels.remove(request.connection(), guard)) // the client may ask again
         .mapEmpty();
   }
 

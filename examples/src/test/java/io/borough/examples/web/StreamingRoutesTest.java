@@ -602,6 +602,29 @@ class StreamingRoutesTest {
   }
 
   @Test
+  void aHandshakeThatIsRefusedLeavesNothingOnItsConnection() {
+    HttpClientRequest refused = open(HttpVersion.HTTP_1_1, "GET /login/logs/who/socket", LOGIN, "Connection: Upgrade",
+        "Upgrade: websocket", "Sec-WebSocket-Key: " + "A".repeat(22) + "==", "Sec-WebSocket-Version: 99");
+    Future<Answer> answer = answerOf(refused);
+    refused.end();
+    assertThat(await(answer).status()).isEqualTo(426);
+
+    HttpClientRequest second = open(HttpVersion.HTTP_1_1, "GET /login/logs/who/socket", LOGIN, "Connection: Upgrade",
+        "Upgrade: websocket", "Sec-WebSocket-Key: " + "A".repeat(22) + "==", "Sec-WebSocket-Version: 13");
+    assertThat(second.connection()).isSameAs(refused.connection());
+    Buffer frames = Buffer.buffer();
+    Promise<Integer> code = Promise.promise();
+    second.connect().onFailure(code::tryFail).onSuccess(response -> response.netSocket().handler(bytes -> {
+      frames.appendBuffer(bytes); // one short message and the close, each after two bytes that end with its length
+      if (frames.length() >= 2 && frames.length() >= frames.getByte(1) + 6) {
+        code.tryComplete(frames.getUnsignedShort(frames.getByte(1) + 4));
+      }
+    }));
+
+    assertThat(await(code.future())).isEqualTo(1_000);
+  }
+
+  @Test
   void aCloseWithinAMessageFailsTheHandlersStream() {
     WebSocket socket = connect("/logs/fragment/socket", new ArrayList<>());
     Future<Long> read = count(callOf("fragment").in());
