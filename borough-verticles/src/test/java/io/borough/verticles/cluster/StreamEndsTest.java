@@ -5,6 +5,7 @@ import static io.borough.testing.Futures.failureCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
+import io.borough.ItemStream;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.RequestVerticle;
@@ -15,6 +16,7 @@ import io.borough.options.RequestOptions;
 import io.borough.testing.ListStream;
 import io.borough.testing.NodeTest;
 import io.borough.testing.SilentSource;
+import io.borough.verticles.gateway.RawHttp;
 import io.borough.verticles.kit.ByteSource;
 import io.borough.verticles.kit.SharedNode;
 import io.vertx.core.DeploymentOptions;
@@ -260,6 +262,36 @@ class StreamEndsTest {
     });
     assertThat(post(shared.httpPort(), gatewayUri("timeoutMs=1m"), 4 * MIB)).isEqualTo("200 taken");
     assertThat(await(stored.future())).isEqualTo(4 * MIB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"has another digest", "is closed", "is closed as items"})
+  void theGatewayBreaksItsResponseOffWhenAKeptBodyFailsUnlessTheHandlerClosesIt(String body) {
+    Promise<Void> called = Promise.promise();
+    serve(request -> {
+      called.complete();
+      request.keepReading();
+      if (body.equals("is closed")) {
+        ItemStream.of(request.payload().stream("body")).close();
+      } else if (body.equals("is closed as items")) {
+        request.payload().items("body", Integer.class).close();
+      } else {
+        request.partition().putBlob(KEY, request.payload().stream("body"));
+      }
+      return Future.succeededFuture(
+          Payload.of(null).stream("body", new ListStream<>(List.of(Buffer.buffer("taken")), null)));
+    });
+    try (RawHttp http = new RawHttp(shared.httpPort())) {
+      http.request("POST", gatewayUri("timeoutMs=1m"), null, "Content-Type: application/octet-stream",
+          "Transfer-Encoding: chunked", "Content-MD5: " + "A".repeat(22) + "==").chunk(new byte[10]);
+      await(called.future());
+      if (body.equals("has another digest")) {
+        http.chunk(new byte[0]);
+      }
+
+      assertThat(http.read()).extracting(RawHttp.Answer::text, RawHttp.Answer::whole)
+          .containsExactly("taken", body.startsWith("is closed"));
+    }
   }
 
   private String gatewayUri(String query) {

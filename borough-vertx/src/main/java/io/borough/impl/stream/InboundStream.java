@@ -23,6 +23,9 @@ import io.vertx.core.streams.ReadStream;
  * may still arrive.
  */
 public interface InboundStream extends ReadStream<Buffer> {
+  /** Begins the message that the sender gets when the reader lets go. Nothing else tells that from a failure. */
+  String CLOSED = "the reader gave the stream up";
+
   @Override
   InboundStream exceptionHandler(Handler<Throwable> handler);
 

@@ -166,7 +166,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   public void abandon() {
     abandoned = true;
     if (!over.get()) {
-      reset(ErrorCode.STREAM_RESET.failure("the reader gave the stream up"));
+      reset(ErrorCode.STREAM_RESET.failure(CLOSED));
     }
     go(this::drop);
   }
@@ -196,7 +196,7 @@ final class MessageInboundStream extends PullStream<Buffer, InboundStream> imple
   @Override
   public void release(Throwable cause) {
     if (!over.get()) {
-      reset(ErrorCode.STREAM_RESET.failure("the reader gave the stream up: " + Failures.messageOf(cause)));
+      reset(ErrorCode.STREAM_RESET.failure(CLOSED + ": " + Failures.messageOf(cause)));
     }
     abandon();
   }

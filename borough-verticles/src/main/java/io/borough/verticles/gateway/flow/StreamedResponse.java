@@ -21,6 +21,7 @@ public final class StreamedResponse {
   private final HttpServerResponse response;
   private final ReadStream<Buffer> body;
   private Future<Void> mayEnd = Future.succeededFuture();
+  private Future<Void> written = Future.succeededFuture(); // the last chunk
 
   public StreamedResponse(Context context, HttpExchange exchange, ReadStream<Buffer> body) {
     this.context = context;
@@ -29,7 +30,7 @@ public final class StreamedResponse {
     this.body = body;
   }
 
-  /** Holds the end of the response back until a future has completed, in whichever way. */
+  /** Holds the end of the response back until a future has completed. If that fails, the response is reset. */
   public StreamedResponse endAfter(Future<Void> other) {
     mayEnd = other;
     return this;
@@ -45,7 +46,9 @@ public final class StreamedResponse {
     response.writeHead();
     body.exceptionHandler(cause -> onContext(exchange::reset));
     body.endHandler(end -> mayEnd.onComplete(done -> onContext(() -> {
-      if (!exchange.isEnded()) {
+      if (done.failed()) {
+        written.onComplete(last -> exchange.reset()); // the body may say what has failed
+      } else if (!exchange.isEnded()) {
         HttpResponses.endStreamed(exchange, Buffer.buffer());
       }
     })));
@@ -58,7 +61,7 @@ public final class StreamedResponse {
       if (!exchange.isWriteQueueFull()) {
         read.run(); // the client has kept up so far, however long this chunk took to come
       }
-      Future<Void> written = exchange.write(chunk);
+      written = exchange.write(chunk);
       if (exchange.isWriteQueueFull()) {
         body.pause();
         written.onSuccess(done -> drained(read));

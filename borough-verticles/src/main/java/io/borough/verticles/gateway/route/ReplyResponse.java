@@ -4,6 +4,7 @@ import io.borough.Payload;
 import io.borough.codec.BodyCodec;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.error.Failures;
 import io.borough.impl.http.PassedHeaders;
 import io.borough.impl.stream.InboundStream;
 import io.borough.verticles.gateway.exchange.HttpExchange;
@@ -96,7 +97,14 @@ final class ReplyResponse {
       abandon(body);
     });
     response.putHeader(HttpHeaders.CONTENT_TYPE, contentType()).setChunked(true);
-    new StreamedResponse(context, exchange, body).endAfter(uploaded).begin(() -> { });
+    new StreamedResponse(context, exchange, body).endAfter(uploaded.recover(ReplyResponse::unlessClosed))
+        .begin(() -> { });
+  }
+
+  /** A handler that closes the request's stream has all that it wants of it. */
+  private static Future<Void> unlessClosed(Throwable cause) {
+    return Failures.messageOf(cause).startsWith(InboundStream.CLOSED) ? Future.succeededFuture()
+        : Future.failedFuture(cause);
   }
 
   private String contentType() {
