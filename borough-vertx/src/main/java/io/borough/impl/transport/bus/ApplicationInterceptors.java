@@ -1,19 +1,25 @@
 package io.borough.impl.transport.bus;
 
 import io.borough.impl.async.CallerContext;
+import io.borough.impl.async.Contexts;
 import io.borough.impl.text.EscapingLog;
 import io.borough.impl.transport.frame.Frame;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Passes Borough's messages through the application's inbound or outbound interceptors as Vert.x does, except that a
@@ -26,6 +32,9 @@ final class ApplicationInterceptors {
   private static final EscapingLog LOG = new EscapingLog(ApplicationInterceptors.class);
   /** So many lost frames in a row fail the node's readiness. */
   private static final int LOST_FRAMES = 3;
+  /** Vert.x 5.1 lacks the method, so its interceptors do not call it either. */
+  private static final boolean CAN_FAIL =
+      Arrays.stream(DeliveryContext.class.getMethods()).anyMatch(method -> method.getName().equals("fail"));
 
   private final Vertx vertx;
   private final BusInternals internals;
@@ -33,10 +42,13 @@ final class ApplicationInterceptors {
   private final long holdMs;
   private final Set<String> warnings = ConcurrentHashMap.newKeySet(); // at most three for a class of interceptors
   private final AtomicReference<LostFrames> lost = new AtomicReference<>();
+  private final Map<Write, Promise<Void>> writes = new ConcurrentHashMap<>(); // the frames' budget bounds them
   private volatile Handler<DeliveryContext<Object>> holderOfWakeUps;
 
   /** The way of a message. */
   enum Route { WAKE_UP, WITHIN_PROCESS, TO_OTHERS, FROM_OTHERS }
+
+  private record Write(String address, Object frame) {}
 
   private record LostFrames(Handler<DeliveryContext<Object>> by, long count) {}
 
@@ -51,6 +63,15 @@ final class ApplicationInterceptors {
     this.internals = internals;
     this.direction = direction;
     this.holdMs = holdMs;
+  }
+
+  /** Writes a frame. The future also ends when an interceptor holds it, which Vert.x 5.1 has no way to bring about. */
+  Future<Void> write(String address, Frame frame, Supplier<Future<Void>> writer) {
+    Write write = new Write(address, frame);
+    Promise<Void> ended = Contexts.promise(vertx.getOrCreateContext());
+    writes.put(write, ended);
+    Future.succeededFuture().compose(now -> writer.get()).onSuccess(ended::tryComplete).onFailure(ended::tryFail);
+    return ended.future().andThen(done -> writes.remove(write, ended));
   }
 
   /** Passes a message on through the interceptors that follow Borough's. */
@@ -156,8 +177,18 @@ final class ApplicationInterceptors {
       if (thrown instanceof ClassCastException) { // other inbound refusals may be of strangers, and are no trouble
         countLoss();
       } else if (holdMs > 0 && body instanceof Frame) { // the frame's bytes are reserved until its write ends
-        long timer = vertx.setTimer(holdMs, due -> fail(ReplyFailure.TIMEOUT, -1, "an interceptor holds the frame"));
+        long timer = vertx.setTimer(holdMs, due -> giveUp());
         decision.future().onComplete(decided -> vertx.cancelTimer(timer)).onFailure(refused -> countLoss());
+      }
+    }
+
+    private void giveUp() {
+      String why = "an interceptor holds the frame";
+      Promise<Void> write = writes.get(new Write(message().address(), body));
+      if (write != null && decision.tryFail(why)) {
+        write.tryFail(new ReplyException(ReplyFailure.TIMEOUT, why));
+      } else if (write == null && CAN_FAIL) { // the interceptor was added while the frame was being written
+        fail(ReplyFailure.TIMEOUT, -1, why);
       }
     }
 

@@ -121,7 +121,7 @@ public final class OwnMessages implements Handler<DeliveryContext<Object>> {
     if (!precedeOutboundInterceptors()) {
       return write(address, frame);
     }
-    return write(address, frame).recover(cause ->
+    return outbound.write(address, frame, () -> write(address, frame)).recover(cause ->
         cause instanceof ReplyException held && held.failureType() == ReplyFailure.TIMEOUT
             ? Future.succeededFuture() : Future.failedFuture(cause));
   }
