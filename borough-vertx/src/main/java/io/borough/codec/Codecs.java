@@ -75,6 +75,8 @@ final class Codecs {
             return JsonText.of(encode.apply(value)).bytes(); // Jackson writes more than it reads
           } catch (EncodeException e) {
             throw new IllegalArgumentException("has no JSON form: " + e.getMessage(), e);
+          } catch (StackOverflowError e) {
+            throw tooDeep();
           }
         },
         bytes -> {
@@ -88,6 +90,11 @@ final class Codecs {
             throw new IllegalArgumentException("is not such JSON: " + e.getMessage(), e);
           }
         });
+  }
+
+  /** Returns the refusal of a value whose levels have exhausted the stack before Jackson's limit was reached. */
+  static IllegalArgumentException tooDeep() {
+    return new IllegalArgumentException("has no JSON form: it is nested too deeply, or contains itself");
   }
 
   private static JsonObject toObject(Buffer bytes) {

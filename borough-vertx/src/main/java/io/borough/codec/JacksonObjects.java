@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.impl.TypeWrappedSerializer;
 import com.fasterxml.jackson.databind.util.LRUMap;
+import io.borough.impl.codec.DataObjects;
 import io.borough.impl.codec.DecimalsAsText;
 import io.borough.impl.codec.JsonMappers;
 import io.borough.impl.codec.OptionalTypes;
@@ -119,7 +120,7 @@ final class JacksonObjects {
   static Buffer toStored(Object value) {
     try {
       return Buffer.buffer(JsonMappers.current().writeValueAsBytes(value));
-    } catch (IOException e) {
+    } catch (IOException | StackOverflowError e) {
       throw refused(e);
     }
   }
@@ -136,7 +137,7 @@ final class JacksonObjects {
     try {
       byte[] text = sorted ? sorted(writers.sorting, declared) : null;
       return text != null ? text : writers.plain.writeValueAsBytes(declared);
-    } catch (IOException e) {
+    } catch (IOException | StackOverflowError e) {
       throw refused(e);
     }
   }
@@ -152,7 +153,7 @@ final class JacksonObjects {
     try {
       return NormalizedJson.write(writers.plain,
           new Declared(value, new Usage(writers.mapper, writers.declared, value.getClass())));
-    } catch (IOException e) {
+    } catch (IOException | StackOverflowError e) {
       throw refused(e);
     }
   }
@@ -186,7 +187,12 @@ final class JacksonObjects {
 
   /** Reads the text of one JSON value. */
   static <T> T decode(Buffer text, Type type) {
-    return decode(Readers.of(type).sent, text);
+    return OwnJson.isUsedFor(type) ? ofOwnJson(text, type) : decode(Readers.of(type).sent, text);
+  }
+
+  @SuppressWarnings("unchecked") // the caller has named the type
+  private static <T> T ofOwnJson(Buffer text, Type type) {
+    return (T) DataObjects.fromJson(JsonText.of(text).tree(), type);
   }
 
   private static <T> T decode(ObjectReader reader, Buffer text) {
@@ -208,7 +214,9 @@ final class JacksonObjects {
       for (int i = 0; i < types.length; i++) {
         parser.nextToken();
         try {
-          values[i] = read(mapper, parser, Readers.of(types[i]).sent.getValueType());
+          values[i] = OwnJson.isUsedFor(types[i])
+              ? DataObjects.fromJson(read(mapper, parser, mapper.constructType(Object.class)), types[i])
+              : read(mapper, parser, Readers.of(types[i]).sent.getValueType());
         } catch (JsonMappingException e) {
           throw new IllegalArgumentException(ReadFailures.describe(e, types.length > 1 ? "value " + (i + 1) : ""), e);
         }
@@ -235,8 +243,9 @@ final class JacksonObjects {
         : value instanceof List<?> list ? new JsonArray(list) : value;
   }
 
-  private static IllegalArgumentException refused(IOException cause) {
-    return new IllegalArgumentException(cause.getMessage(), cause);
+  private static IllegalArgumentException refused(Throwable cause) {
+    return cause instanceof StackOverflowError ? Codecs.tooDeep()
+        : new IllegalArgumentException(cause.getMessage(), cause);
   }
 
   /**

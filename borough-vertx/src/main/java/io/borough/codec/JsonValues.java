@@ -1,5 +1,6 @@
 package io.borough.codec;
 
+import io.borough.impl.codec.DataObjects;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -66,7 +67,9 @@ public final class JsonValues {
     int count = 0; // without the nulls at the end, which added parameters have
     for (int i = 0; i < all.length; i++) {
       requireDatabind(types.get(i));
-      all[i] = values[i] == null ? "null" : JacksonObjects.toNormalized(values[i], types.get(i));
+      all[i] = values[i] == null ? "null" : OwnJson.isUsedFor(types.get(i))
+          ? JacksonObjects.toNormalized(DataObjects.toJson(values[i], types.get(i)), Object.class)
+          : JacksonObjects.toNormalized(values[i], types.get(i));
       count = all[i].equals("null") ? count : i + 1;
     }
     return Buffer.buffer("[" + String.join(",", Arrays.copyOf(all, count)) + "]");
@@ -77,6 +80,9 @@ public final class JsonValues {
       return NULL;
     }
     requireDatabind(type);
+    if (OwnJson.isUsedFor(type)) {
+      return write(DataObjects.toJson(value, type), Object.class, sorted);
+    }
     byte[] json = JacksonObjects.toSent(value, type, sorted);
     if (!JacksonObjects.isUntyped(type)) {
       ReadBack.of(type).checkSent(value, json.length, () -> JacksonObjects.decode(Buffer.buffer(json), type));

@@ -12,6 +12,8 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
   public static final boolean DEFAULT_SEQUENTIAL = false;
   /** False: a verticle's messages have no principal. */
   public static final boolean DEFAULT_PRINCIPAL_REQUIRED = false;
+  /** False: a service's arguments and results have the JSON that they have over HTTP. */
+  public static final boolean DEFAULT_GENERATED_PROXIES = false;
 
   private static final OptionSchema SCHEMA = new OptionSchema();
   private static final Option<Long> TIMEOUT_MS =
@@ -21,6 +23,7 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
   private static final Option<Boolean> SEQUENTIAL = SCHEMA.flag("sequential", DEFAULT_SEQUENTIAL);
   private static final Option<Boolean> PRINCIPAL_REQUIRED =
       SCHEMA.flag("principalRequired", DEFAULT_PRINCIPAL_REQUIRED);
+  private static final Option<Boolean> GENERATED_PROXIES = SCHEMA.flag("generatedProxies", DEFAULT_GENERATED_PROXIES);
 
   /** Makes the default options. */
   public BusOptions() {
@@ -106,5 +109,21 @@ public final class BusOptions extends AbstractOptions<BusOptions> {
    */
   public BusOptions setPrincipalRequired(boolean principalRequired) {
     return set(PRINCIPAL_REQUIRED, principalRequired);
+  }
+
+  /** {@return whether a {@code @ProxyGen} service is served as Vert.x's {@code ServiceBinder} serves it} */
+  public boolean isGeneratedProxies() {
+    return get(GENERATED_PROXIES);
+  }
+
+  /**
+   * Sets whether a {@code @ProxyGen} service is served as Vert.x's {@code ServiceBinder} serves it.
+   *
+   * @param generatedProxies true has the interface's generated handler convert arguments and results, and answers the
+   *     service's failures with a {@code ServiceException}. What the service stores does not depend on it
+   * @return this
+   */
+  public BusOptions setGeneratedProxies(boolean generatedProxies) {
+    return set(GENERATED_PROXIES, generatedProxies);
   }
 }

@@ -14,6 +14,12 @@ public final class BusTypes {
   public static final String CALL = "borough-bus-call";
   /** The value of that header when the body's fields may be named arguments; a record's fields are none. */
   public static final String FIELDS = "fields";
+  /** A further value of that header: an exposed address asks, which reads {@link #ITEMS} and a service's own code. */
+  public static final String EXPOSED = "exposed";
+  /** A further value of that header: the address serves generated proxies. */
+  public static final String PROXY = "proxy";
+  /** The header of a reply to an exposed address: the class of the numbers in a list, a set or a map. */
+  public static final String ITEMS = "borough-bus-items";
   /** The header of the reply to such a call: the class of the result. */
   public static final String RESULT = "borough-bus-result";
   /** The header of such a reply whose body is a record with a default codec on the bus: the record's class. */
@@ -47,6 +53,15 @@ public final class BusTypes {
       }
     }
     return null;
+  }
+
+  /** Returns an element that was read from JSON as one of the {@link #SCALARS}, if that is its declared class. */
+  public static Object asScalar(Object element, Class<?> declared) {
+    if (element == null || declared.isInstance(element) || !SCALARS.containsKey(declared)) {
+      return element;
+    }
+    return declared == Character.class && element instanceof Integer code ? Character.valueOf((char) code.intValue())
+        : SCALARS.get(declared).apply(element.toString());
   }
 
   /** Returns the class of a name if it is a scalar, {@code byte[]} or has a default codec; or null. Loads no class. */

@@ -18,6 +18,7 @@ import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,9 +76,9 @@ final class BusArguments {
       }
     }
     String problem = single == null ? "" : problem(json, single);
-    // A lone field under an unknown name would pass as an argument whose own fields are all missing.
-    if (problem == null && (fields.size() != 1 || hasOnlyFieldsOf(single, json)
-        || single.hasNames() && keepsFields(single, json))) {
+    // Fields under unknown names would pass as an argument whose own fields are missing.
+    if (problem == null && (hasOnlyFieldsOf(single, json) || (fields.size() != 1 ? !dropsArgument(single, json)
+        : single.hasNames() && keepsFields(single, json)))) {
       return json;
     }
     throw new IllegalArgumentException("the body has the fields " + fields.keySet() + ", and "
@@ -89,10 +90,13 @@ final class BusArguments {
 
   /** Returns whether an object is a value of the parameter's class, which declares each of the object's fields. */
   private static boolean hasOnlyFieldsOf(Overload single, JsonText json) {
-    Set<String> declared = Stream.<Class<?>>iterate(ServiceTypes.raw(single.types().get(0)), Objects::nonNull,
+    return declaredFields(single).containsAll(((JsonObject) json.tree()).fieldNames()) && problem(json, single) == null;
+  }
+
+  private static Set<String> declaredFields(Overload single) {
+    return Stream.<Class<?>>iterate(ServiceTypes.raw(single.types().get(0)), Objects::nonNull,
         Class::getSuperclass).flatMap(type -> Arrays.stream(type.getDeclaredFields())).map(Field::getName)
         .collect(Collectors.toSet());
-    return declared.containsAll(((JsonObject) json.tree()).fieldNames()) && problem(json, single) == null;
   }
 
   /** Returns whether the argument that is read from an object has that object's fields, as a map does. */
@@ -101,6 +105,35 @@ final class BusArguments {
     JsonText again = JsonValues.toText(JsonValues.fromBody(json, type)[0], type);
     return again != null && again.tree() instanceof JsonObject kept
         && kept.fieldNames().containsAll(((JsonObject) json.tree()).fieldNames());
+  }
+
+  /**
+   * Returns whether an object, read as the only argument, loses a field that holds that argument: one with the
+   * parameter's name or, when no field is read at all, any object.
+   */
+  private static boolean dropsArgument(Overload single, JsonText json) {
+    JsonObject all = (JsonObject) json.tree();
+    String name = single.names().get(0);
+    if (all.getValue(name) instanceof JsonObject && drops(single, json, Set.of(name))) {
+      return true;
+    }
+    return (all.containsKey(name) || all.stream().anyMatch(field -> field.getValue() instanceof JsonObject))
+        && drops(single, json, all.fieldNames());
+  }
+
+  /** Returns whether the argument's class has none of some fields, and the argument is the same without them. */
+  private static boolean drops(Overload single, JsonText json, Set<String> names) {
+    Type type = single.types().get(0);
+    JsonObject rest = (JsonObject) json.tree();
+    names.forEach(rest::remove);
+    try {
+      return Collections.disjoint(names, declaredFields(single))
+          && JsonValues.toText(JsonValues.fromBody(json, type)[0], type).tree() instanceof JsonObject whole
+          && Collections.disjoint(names, whole.fieldNames())
+          && whole.equals(JsonValues.toText(JsonValues.fromBody(rest, type)[0], type).tree());
+    } catch (RuntimeException e) { // the class needs these fields, or is only ever read
+      return false;
+    }
   }
 
   /** A generated proxy sends a character as its number. */

@@ -9,6 +9,7 @@ import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.impl.codec.AsyncKind;
+import io.borough.impl.codec.DataObjects;
 import io.borough.impl.warning.ValueWarnings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -236,6 +237,9 @@ public final class ServiceInterface {
       }
       return marked;
     } catch (IllegalArgumentException | IllegalStateException e) {
+      if (e instanceof IllegalArgumentException && !(written && operation.streams()) && DataObjects.includes(checked)) {
+        return false; // it is sent as its own JSON
+      }
       throw refused(advised != null ? advised : subject + " cannot be read from JSON: " + Failures.messageOf(e));
     }
   }
@@ -268,7 +272,7 @@ public final class ServiceInterface {
           + AsyncKind.FUTURE.advice(true));
     }
     Type result = !awaited ? ((ParameterizedType) returned).getActualTypeArguments()[0]
-        : returned == void.class ? Void.class : returned;
+        : returned == void.class || isFluent(method, returnedClass) ? Void.class : returned;
     if (Arrays.stream(arguments).map(ServiceTypes::raw).anyMatch(ReadStream.class::isAssignableFrom)) {
       throw refused("has a method that takes a stream: " + name + ". " + AsyncKind.STREAM.advice(false));
     } else if (result == ReadStream.class) {
@@ -279,7 +283,17 @@ public final class ServiceInterface {
     } catch (RuntimeException e) { // a module that does not open its package
       throw refused("cannot be called: " + e.getMessage());
     }
+    Arrays.stream(arguments).forEach(argument -> DataObjects.declare(argument, false));
+    DataObjects.declare(result, true);
     return new ServiceOperation(method, stored, method.isAnnotationPresent(Shared.class), awaited, arguments, result);
+  }
+
+  /** An application need not have the annotation at run time, and the generator allows no such method without it. */
+  private boolean isFluent(Method method, Class<?> returned) {
+    return returned.isInterface() && returned.isAssignableFrom(type)
+        && method.getDeclaringClass().isAssignableFrom(returned)
+        && (GeneratedHandlers.of(type, method) != null || Arrays.stream(method.getAnnotations())
+            .anyMatch(each -> each.annotationType().getName().equals("io.vertx.codegen.annotations.Fluent")));
   }
 
   private void add(ServiceOperation operation) {

@@ -16,6 +16,7 @@ import io.vertx.core.json.JsonObject;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 
@@ -35,9 +36,38 @@ public final class ServiceInvoker {
    */
   public static Future<Payload> call(ServiceInterface served, Object service, Payload request, boolean read,
       boolean stored) {
-    return call(served, service, request, read, stored, request.headers().contains(BusTypes.CALL)
-        ? (operation, value) -> BusArguments.typed(ServiceReplies.write(served, operation, value), value)
-        : (operation, value) -> ServiceReplies.write(served, operation, value));
+    if (!request.headers().contains(BusTypes.CALL)) {
+      return call(served, service, request, read, stored,
+          (operation, value) -> ServiceReplies.write(served, operation, value));
+    }
+    try {
+      GeneratedCall generated = !read && asks(request, BusTypes.PROXY) ? generatedCall(served, request) : null;
+      if (generated != null) {
+        return generated.invoke(service);
+      }
+    } catch (HandlerException unreadable) {
+      return Future.failedFuture(unreadable);
+    }
+    return call(served, service, request, read, stored, (operation, value) -> {
+      Payload reply = BusArguments.typed(ServiceReplies.write(served, operation, value), value);
+      return mayBeOfProxy(served, operation, request) ? ProxyDefaults.describe(reply, operation, value) : reply;
+    });
+  }
+
+  private static boolean asks(Payload request, String form) {
+    return request.headers().getAll(BusTypes.CALL).contains(form);
+  }
+
+  private static boolean mayBeOfProxy(ServiceInterface served, ServiceOperation operation, Payload request) {
+    return asks(request, BusTypes.EXPOSED) && GeneratedHandlers.of(served.type(), operation.method()) != null;
+  }
+
+  /** Returns the call that a generated handler reads, or null. */
+  private static GeneratedCall generatedCall(ServiceInterface served, Payload request) {
+    String name = request.headers().get(ServiceActor.METHOD);
+    return name == null || served.isInternal(name) ? null : served.overloadsOf(name).values().stream().distinct()
+        .map(operation -> GeneratedCall.read(served.type(), operation.method(), request)).filter(Objects::nonNull)
+        .findFirst().orElse(null);
   }
 
   private static Future<Payload> call(ServiceInterface served, Object service, Payload request, boolean read,
@@ -62,6 +92,9 @@ public final class ServiceInvoker {
               List.of(each.getValue().arguments()).subList(0, each.getKey()))).toList());
       operation = overloads.size() == 1 ? first : overloads.getOrDefault(JsonValues.count(body), first);
       arguments = operation.stored().read(body, operation.arguments());
+      if (ofBus && mayBeOfProxy(served, operation, request)) {
+        ProxyDefaults.restoreDataObjects(arguments, operation.arguments(), (JsonText) body);
+      }
     } catch (RuntimeException e) { // also whatever the constructor of an argument's class throws
       return Future.failedFuture(new HandlerException(400, "UNREADABLE_ARGUMENTS",
           type.getSimpleName() + "." + name + ": " + Failures.messageOf(e) + advice(request, overloads.keySet())));
@@ -72,7 +105,8 @@ public final class ServiceInvoker {
     }
     try {
       Object returned = operation.method().invoke(service, arguments);
-      Future<?> result = operation.awaited() ? Future.succeededFuture(returned) : (Future<?>) returned;
+      Future<?> result = !operation.awaited() ? (Future<?>) returned
+          : Future.succeededFuture(operation.isFluent() ? null : returned);
       return result == null ? Future.failedFuture(name + " returned a null future")
           : result.map(value -> reply.apply(operation, value));
     } catch (InvocationTargetException e) {

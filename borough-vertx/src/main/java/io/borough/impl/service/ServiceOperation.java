@@ -23,6 +23,11 @@ public record ServiceOperation(Method method, StoredMethod stored, boolean share
     return StreamTypes.isStream(result);
   }
 
+  /** Returns whether the method returns its service, and so has no result. */
+  boolean isFluent() {
+    return awaited && result == Void.class && method.getReturnType().isInterface();
+  }
+
   /** Returns the type of a stream's items. */
   Type item() {
     return ((ParameterizedType) result).getActualTypeArguments()[0];

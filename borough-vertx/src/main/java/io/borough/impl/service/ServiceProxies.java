@@ -39,7 +39,7 @@ public final class ServiceProxies {
   /** Returns an object whose methods send requests to a partition. */
   public static Object sending(ServiceInterface served, Sender sender, String partition, RequestOptions options) {
     RequestOptions copy = new RequestOptions(options);
-    return proxy(served, () -> served.type().getSimpleName() + " of partition " + partition,
+    return proxy(served, () -> served.type().getSimpleName() + " of partition " + partition, true,
         (operation, arguments) -> !operation.awaited() ? send(served, sender, partition, copy, operation, arguments)
             : AwaitedCalls.await(served.type().getSimpleName() + "." + operation.method().getName(),
                 () -> send(served, sender, partition, copy, operation, arguments).map(Object.class::cast)));
@@ -47,11 +47,12 @@ public final class ServiceProxies {
 
   /** Returns an object whose methods pass their arguments to a function, and return its result. */
   public static Object recording(ServiceInterface served, BiFunction<Method, Object[], Object> record) {
-    return proxy(served, () -> "a call of " + served.type().getSimpleName() + " for later",
+    return proxy(served, () -> "a call of " + served.type().getSimpleName() + " for later", false,
         (operation, arguments) -> record.apply(operation.method(), arguments));
   }
 
-  private static Object proxy(ServiceInterface served, Supplier<String> description,
+  /** With {@code chains}, a fluent method returns the object itself. */
+  private static Object proxy(ServiceInterface served, Supplier<String> description, boolean chains,
       BiFunction<ServiceOperation, Object[], Object> call) {
     InvocationHandler handler = (proxy, method, arguments) -> {
       if (method.getDeclaringClass() == Object.class) {
@@ -61,8 +62,12 @@ public final class ServiceProxies {
           default -> description.get();
         };
       }
-      return method.isDefault() ? callDefault(proxy, method, arguments)
-          : call.apply(served.operationOf(method), arguments);
+      if (method.isDefault()) {
+        return callDefault(proxy, method, arguments);
+      }
+      ServiceOperation operation = served.operationOf(method);
+      Object result = call.apply(operation, arguments);
+      return chains && operation.isFluent() ? proxy : result;
     };
     return Proxy.newProxyInstance(served.type().getClassLoader(), new Class<?>[] {served.type()}, handler);
   }

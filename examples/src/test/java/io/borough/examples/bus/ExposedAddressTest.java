@@ -15,6 +15,7 @@ import io.borough.PartitionSender;
 import io.borough.Payload;
 import io.borough.Request;
 import io.borough.ServiceActor;
+import io.borough.codec.Codec;
 import io.borough.error.ErrorCode;
 import io.borough.error.HandlerException;
 import io.borough.junit5.BoroughCluster;
@@ -49,6 +50,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.io.InputStream;
 import java.math.BigDecimal;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +78,7 @@ class ExposedAddressTest {
   private static final Map<String, String> PRINCIPALS = new ConcurrentHashMap<>();
   private static final Map<String, List<Object>> SEEN = new ConcurrentHashMap<>();
   private static final Map<String, Promise<Void>> GATES = new ConcurrentHashMap<>();
+  private static volatile String clusterName;
 
   private Borough node;
   private Vertx vertx;
@@ -97,6 +100,8 @@ class ExposedAddressTest {
     Buffer buffer(Buffer bytes);
 
     int count(List<Long> numbers);
+
+    Future<Void> keep(Object value);
 
     @Internal
     void wipe();
@@ -134,6 +139,11 @@ class ExposedAddressTest {
     }
 
     @Override
+    public Future<Void> keep(Object value) {
+      return Future.succeededFuture();
+    }
+
+    @Override
     public void wipe() {
       seen("wiped").add(true);
     }
@@ -164,7 +174,7 @@ class ExposedAddressTest {
 
   @Configure
   static void configure(BoroughOptions options, TestNode node) {
-    options.setHttpPort(0);
+    clusterName = options.setHttpPort(0).getClusterName();
   }
 
   @Deploy
@@ -282,6 +292,69 @@ class ExposedAddressTest {
     }
     DeliveryOptions once = to("meter/once").addHeader("action", "note").addHeader("Idempotency-Key", "k");
     assertThat(List.of(ask("meters", 3L, once), ask("meters", 3L, once))).containsOnly(3L);
+  }
+
+  @Test
+  void anArgumentBesideUnknownFieldsIsNotReadAsAnEmptyOne() {
+    JsonObject point = JsonObject.of("x", 1, "y", 2);
+    for (JsonObject body : List.of(JsonObject.of("point", point, "notify", true), JsonObject.of("point", point, "x", 5),
+        JsonObject.of("piont", point, "notify", true), JsonObject.of("point", null, "notify", true))) {
+      assertFails("forms", body, action("flip"), 400, "[point]");
+    }
+    JsonObject later = JsonObject.of("reading", 2, "unit", JsonObject.of("name", "kWh"));
+    assertThat(ask("forms", later, action("twice"))).isEqualTo(JsonObject.of("reading", 4));
+  }
+
+  @Test
+  void aMessageThatIsNestedTooDeeplyIsRefused() {
+    for (Object body : List.of(nested(1_100), JsonObject.of("a", nested(1_100)))) {
+      assertFails("echo", body, to("echo/deep"), 400, "INVALID_ARGUMENT");
+      assertFails("forms", body, action("keep"), 400, "INVALID_ARGUMENT");
+      assertFails("borough." + clusterName, body, to("echo/deep"), ErrorCode.INVALID_ARGUMENT.number(), "nested");
+    }
+    assertThat(seen("echo/deep")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1_100, 50_000})
+  void aValueThatIsNestedTooDeeplyIsRefused(int levels) {
+    JsonObject object = JsonObject.of("a", nested(levels));
+    for (Object body : List.of(nested(levels), object, List.of(object), Map.of("a", object))) {
+      assertThat(failureCode(node.request("echo/deep", Payload.of(body)))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+      assertThat(failureCode(node.sender("echo/deep").write(body))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+      assertThat(failureCode(node.service(Forms.class, "forms/1").keep(body))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
+    assertThatThrownBy(() -> Codec.json().encode(object)).isInstanceOf(IllegalArgumentException.class);
+    assertThat(seen("echo/deep")).isEmpty();
+  }
+
+  /** Whether Jackson's limit or the end of the stack comes first depends on the thread and on the compiler. */
+  @ParameterizedTest
+  @ValueSource(ints = {300, 600, 990, 1_100, 50_000})
+  void deepTextOverHttpOrOnTheBusIsServedOrRefused(int levels, BoroughCluster cluster) throws Exception {
+    String text = "[".repeat(levels) + "]".repeat(levels);
+    for (String partition : List.of("echo%2Ftext", "forms%2F1")) {
+      HttpURLConnection post = (HttpURLConnection) URI.create("http://127.0.0.1:" + cluster.node(0).httpPort()
+          + "/partitions/" + partition + "/requests").toURL().openConnection();
+      post.setDoOutput(true);
+      post.setRequestProperty("Content-Type", "application/json");
+      post.setRequestProperty(ServiceActor.METHOD, "keep");
+      post.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+      assertThat(post.getResponseCode()).as(partition).isIn(200, 204, 400);
+      post.disconnect();
+    }
+    if (levels < 1_000) {
+      assertThat(await(bus.request("echo", nested(levels), to("echo/text")).map(200)
+          .otherwise(cause -> ((ReplyException) cause).failureCode()))).isIn(200, 400);
+    }
+  }
+
+  private static JsonArray nested(int levels) {
+    JsonArray deep = new JsonArray();
+    for (int level = 1; level < levels; level++) {
+      deep = new JsonArray().add(deep);
+    }
+    return deep;
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import javax.tools.ToolProvider;
 
 /** Runs Vert.x's code generator on an interface, as an application's build would. */
@@ -60,10 +62,17 @@ final class GeneratedProxy {
           }
         }
         """);
+    return compile(folder, List.of(info, till, actor), "-parameters");
+  }
+
+  /** Compiles source files and what the generator makes of them into a folder. */
+  static URLClassLoader compile(Path folder, List<Path> sources, String... flags) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(flags));
+    arguments.addAll(List.of("-processor", "io.vertx.codegen.processor.Processor", "-cp",
+        System.getProperty("java.class.path"), "-d", folder.toString()));
+    sources.forEach(source -> arguments.add(source.toString()));
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, "-parameters", "-processor",
-        "io.vertx.codegen.processor.Processor", "-cp", System.getProperty("java.class.path"), "-d", folder.toString(),
-        info.toString(), till.toString(), actor.toString());
+    int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
     assertThat(status).as(errors.toString(StandardCharsets.UTF_8)).isZero();
     return new URLClassLoader(new URL[] {folder.toUri().toURL()}, GeneratedProxy.class.getClassLoader());
   }

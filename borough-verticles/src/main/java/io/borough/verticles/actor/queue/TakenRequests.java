@@ -50,7 +50,7 @@ public final class TakenRequests {
       if (!request.trigger().refused(failure)) {
         return; // other turns of its batch are open
       }
-    } else if (failure instanceof HandlerException refusal) {
+    } else if (Refusals.forCaller(request.message(), failure) instanceof HandlerException refusal) {
       Refusals.send(request.inbound(), request.message(), refusal, ErrorCode.TURN_FAILED);
     } else if (failure instanceof RejectedException replay && replay.storedBody().isPresent()
         && request.message().readsRefusals()) {

@@ -6,6 +6,7 @@ import io.borough.codec.BodyCodec;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.Elements;
 import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;
@@ -63,6 +64,14 @@ final class BusValues {
 
   /** Returns the body of a reply, and names its codec in the options if the request came by that codec. */
   static Object reply(EventBus bus, Message<?> request, Payload reply, DeliveryOptions options) {
+    Object body = bodyOf(bus, request, reply, options);
+    String items = reply.headers().get(BusTypes.ITEMS);
+    Class<?> declared = items == null ? null : BusTypes.named(items);
+    return declared != null && (body instanceof JsonArray || body instanceof JsonObject)
+        ? Elements.convert(body, body.getClass(), item -> BusTypes.asScalar(item, declared)) : body;
+  }
+
+  private static Object bodyOf(EventBus bus, Message<?> request, Payload reply, DeliveryOptions options) {
     String result = reply.headers().get(BusTypes.RESULT);
     String name = result != null ? result : reply.headers().get(BusTypes.RECORD);
     Object body = reply.rawBody();

@@ -6,6 +6,7 @@ import io.borough.error.ErrorCode;
 import io.borough.options.RequestOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
 
 /** How the messages of an address become requests, and their outcomes replies. A method refuses by throwing. */
 interface Dialect {
@@ -23,6 +24,11 @@ interface Dialect {
   int failureCode(BoroughException failure);
 
   String failureText(BoroughException failure);
+
+  /** Returns what a service has failed with, if the sender gets that in the place of the code and the text; or null. */
+  default ReplyException ownFailure(Message<?> message, BoroughException failure) {
+    return null;
+  }
 
   static BoroughException hasStreams(Payload reply) {
     return ErrorCode.UNREADABLE_REPLY.failure("the request has run, but its reply has the streams "

@@ -168,6 +168,8 @@ final class Endpoint implements SharedConsumers.Receiver {
       throw e;
     } catch (RuntimeException e) { // whatever the body's codec throws
       throw ErrorCode.INVALID_ARGUMENT.failure(Failures.messageOf(e), e);
+    } catch (StackOverflowError e) { // Vert.x copies or decodes a body when it is first asked for
+      throw ErrorCode.INVALID_ARGUMENT.failure("the body is nested too deeply, or contains itself");
     }
     Future<Payload> outcome = queue.add(request, isSend);
     if (isSend) {
@@ -202,12 +204,14 @@ final class Endpoint implements SharedConsumers.Receiver {
 
   private void answer(Message<?> request, AsyncResult<Payload> outcome) {
     if (outcome.failed()) {
-      replies.fail(request, Failures.of(outcome.cause()));
+      BoroughException failure = Failures.of(outcome.cause());
+      replies.fail(request, failure, dialect.ownFailure(request, failure));
       return;
     }
     try {
       DeliveryOptions delivery = new DeliveryOptions().setHeaders(MultiMap.caseInsensitiveMultiMap()
-          .addAll(outcome.result().headers()).remove(BusTypes.CALL).remove(BusTypes.RESULT).remove(BusTypes.RECORD));
+          .addAll(outcome.result().headers()).remove(BusTypes.CALL).remove(BusTypes.RESULT).remove(BusTypes.RECORD)
+          .remove(BusTypes.ITEMS));
       replies.reply(request, dialect.reply(request, outcome.result(), delivery), delivery);
     } catch (RuntimeException e) { // the code of a rejection would say that the request had no effect
       replies.fail(request, e instanceof BoroughException known && known.httpStatus() == 500 ? known

@@ -3,14 +3,18 @@ package io.borough.impl.client.bus;
 import io.borough.Payload;
 import io.borough.error.BoroughException;
 import io.borough.error.ErrorCode;
+import io.borough.impl.codec.BusTypes;
+import io.borough.impl.codec.ServiceExceptions;
 import io.borough.impl.topology.OwnPartitions;
 import io.borough.impl.transport.bus.BusCarrier;
+import io.borough.impl.transport.bus.MessageInternals;
 import io.borough.options.BusOptions;
 import io.borough.options.RequestOptions;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.List;
 
 /** An address of one pattern. It trusts no header of its senders, and a failure's code is its HTTP status. */
@@ -44,7 +48,14 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
     if (options.getPrincipal() == null && settings.isPrincipalRequired()) {
       throw ErrorCode.UNAUTHORIZED.failure("the address " + message.address() + " serves only users of a bridge");
     }
-    return BusValues.request(host, partition, message.body(), headers, options);
+    BusRequest request = BusValues.request(host, partition, message.body(), headers, options);
+    if (headers.contains(BusRequest.ACTION)) {
+      request.payload().headers().add(BusTypes.CALL, BusTypes.EXPOSED);
+      if (settings.isGeneratedProxies()) {
+        request.payload().headers().add(BusTypes.CALL, BusTypes.PROXY);
+      }
+    }
+    return request;
   }
 
   private boolean reaches(String partition) {
@@ -74,6 +85,13 @@ record ExposedDialect(BusHost host, EventBus bus, String pattern, BusOptions set
       throw Dialect.hasStreams(reply);
     }
     return BusValues.reply(bus, message, reply, options);
+  }
+
+  @Override
+  public ReplyException ownFailure(Message<?> message, BoroughException failure) {
+    // Only the option tells that a sender in another process has the codec of the exception.
+    return ServiceExceptions.ofRefusal(failure, bus,
+        settings.isGeneratedProxies() || !MessageInternals.isRemote(message));
   }
 
   @Override

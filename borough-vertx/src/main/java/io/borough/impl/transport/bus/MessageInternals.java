@@ -75,6 +75,11 @@ public final class MessageInternals {
     return message instanceof MessageImpl<?, ?> sent && sent.codec().systemCodecID() == -1 ? sent.codec().name() : null;
   }
 
+  /** Returns whether another Vert.x has sent a message. */
+  public static boolean isRemote(Message<?> message) {
+    return message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
+  }
+
   /** Returns the cluster manager's id of the other Vert.x that has sent a message; null for this Vert.x. */
   static String remoteSender(Message<?> message) {
     return message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire()

@@ -91,19 +91,28 @@ public final class PlainReplies {
 
   /** Fails a request. */
   public void fail(Message<?> request, BoroughException failure) {
-    int code = codeOf.applyAsInt(failure);
+    fail(request, failure, null);
+  }
+
+  /**
+   * Fails a request.
+   *
+   * @param own what the sender gets for the failure; null for its code and its text
+   */
+  public void fail(Message<?> request, BoroughException failure, ReplyException own) {
     String text = textOf.apply(failure);
+    ReplyException reply =
+        own != null ? own : new ReplyException(ReplyFailure.RECIPIENT_FAILURE, codeOf.applyAsInt(failure), text);
     RemoteRequest remote = RemoteRequest.of(request);
     if (remote == null) {
-      request.fail(code, text);
+      request.reply(reply);
     } else if (hasLongNames(remote)) {
       refusals.forbidden("a caller", "the address or the process for its reply has too long a name");
     } else if (failures.bytesOf(remote.process()) > account.maxBytes() / 4
         || failures.totalBytes() > account.maxBytes()) {
       refusals.forbidden(remote.process(), "it does not read the replies to its requests, and gets no more answers");
     } else {
-      send(remote, new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code, text), new DeliveryOptions(),
-          heldBytes(text));
+      send(remote, reply, new DeliveryOptions(), heldBytes(text));
     }
   }
 

@@ -1,0 +1,44 @@
+package io.borough.codec;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.util.LRUMap;
+import io.borough.impl.codec.DataObjects;
+import io.borough.impl.codec.Elements;
+import io.borough.impl.codec.JsonMappers;
+import java.lang.reflect.Type;
+
+/**
+ * Decides which arguments and results of services are sent as the JSON that their {@link DataObjects} give themselves:
+ * those that Jackson cannot read. Stored values never are.
+ *
+ * <p>Thread: any.
+ */
+final class OwnJson {
+  private static final LRUMap<Question, Boolean> ANSWERS = new LRUMap<>(16, 2_000);
+
+  private record Question(ObjectMapper mapper, Class<?> type, boolean written) {}
+
+  private OwnJson() {}
+
+  static boolean isUsedFor(Type type) {
+    if (!DataObjects.isDeclared(type)) {
+      return false;
+    }
+    Question question = new Question(JsonMappers.current(), Elements.classOf(type), DataObjects.isResult(type));
+    Boolean answer = ANSWERS.get(question);
+    if (answer == null) {
+      answer = !isReadable(question);
+      ANSWERS.put(question, answer);
+    }
+    return answer;
+  }
+
+  private static boolean isReadable(Question question) {
+    try {
+      ReadableTypes.check(question.type, question.written);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.borough.impl.codec;
+
+import io.borough.error.BoroughException;
+import io.borough.error.HandlerException;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
+import java.lang.reflect.Method;
+
+/**
+ * Carries the {@code ServiceException} of vertx-service-proxy from a service to an exposed address, as a refusal.
+ * Borough does not depend on that library, and so finds its classes by their names.
+ *
+ * <p>Thread: any.
+ */
+public final class ServiceExceptions {
+  private static final String CLASS = "io.vertx.serviceproxy.ServiceException";
+  private static final String REASON = "BOROUGH_SERVICE_EXCEPTION";
+
+  private ServiceExceptions() {}
+
+  /** Returns whether a failure is a {@code ServiceException}. */
+  public static boolean includes(Throwable failure) {
+    return classOf(failure) != null;
+  }
+
+  private static Class<?> classOf(Throwable failure) {
+    Class<?> type = failure instanceof ReplyException ? failure.getClass() : null;
+    while (type != null && !type.getName().equals(CLASS)) {
+      type = type.getSuperclass();
+    }
+    return type;
+  }
+
+  /** Returns a {@code ServiceException} with the message of a cause, or the cause if a class loader lacks the class. */
+  public static Throwable wrap(int code, Throwable cause, ClassLoader loader) {
+    try {
+      Throwable wrapped = create(loader, code, cause.getMessage(), new JsonObject());
+      wrapped.setStackTrace(cause.getStackTrace());
+      return wrapped;
+    } catch (ReflectiveOperationException e) {
+      return cause;
+    }
+  }
+
+  /** Returns the refusal that carries a {@code ServiceException}; null for another failure, or too large a one. */
+  public static HandlerException toRefusal(Throwable failure) {
+    if (!includes(failure)) {
+      return null;
+    }
+    int code = ((ReplyException) failure).failureCode();
+    try {
+      Method debugInfo = classOf(failure).getMethod("getDebugInfo");
+      return new HandlerException(500, REASON, String.valueOf(failure.getMessage()), JsonObject.of("failureCode", code,
+          "message", failure.getMessage(), "debugInfo", debugInfo.invoke(failure)));
+    } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns the exception that a refusal carries, or null for any other failure.
+   *
+   * @param whole whether its receiver can read a {@code ServiceException}; otherwise it gets the code and the message
+   */
+  public static ReplyException ofRefusal(BoroughException failure, EventBus bus, boolean whole) {
+    if (!(failure instanceof HandlerException refusal) || !refusal.reason().equals(REASON)) {
+      return null;
+    }
+    JsonObject body = refusal.body();
+    int code = body.getInteger("failureCode");
+    ReplyException plain = new ReplyException(ReplyFailure.RECIPIENT_FAILURE, code, body.getString("message"));
+    try {
+      return !whole ? plain : withCodec(bus,
+          create(ReplyException.class.getClassLoader(), code, plain.getMessage(), body.getJsonObject("debugInfo")));
+    } catch (ReflectiveOperationException e) { // the address's process lacks the library
+      return plain;
+    }
+  }
+
+  private static ReplyException create(ClassLoader loader, int code, String message, JsonObject debugInfo)
+      throws ReflectiveOperationException {
+    return Class.forName(CLASS, true, loader).asSubclass(ReplyException.class)
+        .getConstructor(int.class, String.class, JsonObject.class).newInstance(code, message, debugInfo);
+  }
+
+  @SuppressWarnings("unchecked") // the codec is that of the exception's class
+  private static <T extends ReplyException> T withCodec(EventBus bus, T failure) throws ReflectiveOperationException {
+    Class<T> type = (Class<T>) failure.getClass();
+    try {
+      bus.registerDefaultCodec(type, (MessageCodec<T, ?>) Class
+          .forName(CLASS + "MessageCodec", true, type.getClassLoader()).getConstructor().newInstance());
+      return failure;
+    } catch (IllegalStateException registered) {
+      return failure;
+    }
+  }
+}
