@@ -4,7 +4,6 @@ import io.borough.ActorCalls.TurnWrites;
 import io.borough.codec.JsonText;
 import io.borough.codec.JsonValues;
 import io.borough.impl.codec.LostFields;
-import io.borough.impl.codec.MapKeys;
 import io.borough.impl.recording.RecordedCall;
 import io.borough.impl.recording.RecordedQuestion;
 import io.borough.impl.recording.RecordedTask;
@@ -28,8 +27,7 @@ import java.util.function.Function;
 
 /**
  * Describes a call of a service's or task's method without making it, for libraries that store calls and their results.
- * A description is cheap, because the arguments are encoded only when they are first needed. From then on, changes of
- * their objects do not change the call.
+ * It has the arguments as they were when its function called the method: later changes of their objects do not count.
  *
  * <p>Thread: any, one at a time.
  *
@@ -39,7 +37,6 @@ public final class ServiceCall<R> {
   private final RecordedCall recorded;
   private final String method;
   private final Type result;
-  private Payload encoded; // null until the arguments are needed
 
   private ServiceCall(RecordedCall recorded) {
     this(recorded, null);
@@ -63,7 +60,7 @@ public final class ServiceCall<R> {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the call breaks those rules
    */
   public static <S, R> ServiceCall<R> of(Class<S> service, Function<S, Future<R>> call) {
-    return new ServiceCall<>(ResultCalls.record(service, call));
+    return new ServiceCall<>(ResultCalls.describe(service, call));
   }
 
   /**
@@ -103,7 +100,7 @@ public final class ServiceCall<R> {
    * @return the description
    */
   public static <S> ServiceCall<?> ofAny(Class<S> service, Consumer<S> call) {
-    return new ServiceCall<>(RecordedCall.record(service, call));
+    return new ServiceCall<>(RecordedCall.describe(service, call));
   }
 
   /**
@@ -159,39 +156,38 @@ public final class ServiceCall<R> {
     return request().rawBody() instanceof JsonText json ? json.bytes().copy() : Buffer.buffer();
   }
 
-  /** {@return the objects that the function has passed, which may be null, as an unmodifiable list} */
+  /** {@return the objects that the function has passed, which may be null or have changed, as an unmodifiable list} */
   public List<?> argumentObjects() {
     return Collections.unmodifiableList(Arrays.asList(recorded.arguments()));
   }
 
   /**
-   * Encodes the arguments, as their objects are now, in a form for comparing the calls of different processes and
-   * releases. Fields, maps, and collections other than lists and queues are sorted, and fractions lose their trailing
-   * zeros. A class's field is left out when it is null, 0, false, or an empty text or array, as are the last arguments
-   * that are null.
+   * Returns the arguments in a form for comparing the calls of different processes and releases. Fields, maps, and
+   * collections other than lists and queues are sorted, and fractions lose their trailing zeros. A class's field is
+   * left out when it is null, 0, false, or an empty text or array, as are the last arguments that are null.
    *
    * @return a JSON array, which is no body of a request
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
    */
   public Buffer normalizedArguments() {
     try {
-      return JsonValues.toNormalized(recorded.arguments(), recorded.method().arguments());
+      return recorded.normalizedArguments();
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }
   }
 
   /**
-   * Encodes the arguments, as their objects are now, to find the keys of their maps at any depth. JSON does not tell
-   * those from the names of fields. The entries of a {@code JsonAnyGetter} count as those of a map. A
-   * {@code JsonObject} and a tree of Jackson usually stand for a record, so their keys are left out.
+   * Returns the keys of the arguments' maps at any depth. JSON does not tell those from the names of fields. The
+   * entries of a {@code JsonAnyGetter} count as those of a map. A {@code JsonObject} and a tree of Jackson usually
+   * stand for a record, so their keys are left out.
    *
    * @return the keys as JSON has them, in a new set
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} when the arguments have no JSON form
    */
   public Set<String> argumentMapKeys() {
     try {
-      return MapKeys.in(recorded.arguments());
+      return recorded.mapKeys();
     } catch (RuntimeException e) { // whatever Jackson or an argument's method throws
       throw RecordedCall.refused("the arguments of " + method + " have no JSON form: " + e.getMessage());
     }
@@ -199,9 +195,7 @@ public final class ServiceCall<R> {
 
   /** {@return the call as a new payload, which can get further headers before it is sent} */
   public Payload request() {
-    if (encoded == null) {
-      encoded = recorded.request(0);
-    }
+    Payload encoded = recorded.request();
     Payload request = Payload.of(encoded.rawBody());
     request.headers().setAll(encoded.headers());
     return request;

@@ -77,7 +77,7 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
   Set<String> names(ServiceCall<?> call) {
     Set<String> names = texts();
     Scalars.namesIn(json).stream().filter(Scalars::isNumber).forEach(names::add);
-    names.addAll(json.toString().contains("{") ? mapKeysOf(call::argumentObjects) : Set.of());
+    names.addAll(json.toString().contains("{") ? mapKeysOfCall(() -> call) : Set.of());
     return names;
   }
 
@@ -99,8 +99,12 @@ record Arguments(String partition, Buffer json, String digest, Source source) {
 
   /** Returns the keys of the maps in a value, or none if the value cannot be decoded or encoded. */
   static Set<String> mapKeysOf(Supplier<?> decoder) {
+    return mapKeysOfCall(() -> callWith(decoder.get()));
+  }
+
+  private static Set<String> mapKeysOfCall(Supplier<ServiceCall<?>> call) {
     try {
-      return callWith(decoder.get()).argumentMapKeys();
+      return call.get().argumentMapKeys();
     } catch (RuntimeException e) { // whatever Jackson or a getter throws; the method itself need not encode the value
       return Set.of();
     }

@@ -573,7 +573,7 @@ final class Replay<I, R> implements Flow {
     return new NewStep(row, call, call == null ? 0 : encode(row, call::arguments).length());
   }
 
-  /** Encodes arguments at once, because the method may go on to change their objects. */
+  /** Blocks the run if a step's arguments cannot be encoded. */
   private <T> T encode(StepRow row, Supplier<T> encoder) {
     try {
       return encoder.get();

@@ -129,6 +129,28 @@ class StepIdentityTest {
   }
 
   @Test
+  void aStepAndItsUndoHaveTheirArgumentsAsTheyWereAtTheirCalls() {
+    start(1, flow -> flow.task("mail", Bank.class, bank -> bank.mailAll(names)).undo(bank -> bank.owed(names)).await());
+    StepRow unchanged = memory.begun.get(0).row();
+
+    start(1, flow -> flow.task("mail", Bank.class, bank -> {
+      List<String> batch = new ArrayList<>(names);
+      Future<String> sent = bank.mailAll(batch);
+      batch.clear();
+      return sent;
+    }).undo(bank -> {
+      List<String> batch = new ArrayList<>(names);
+      bank.owed(batch);
+      batch.clear();
+    }).await());
+
+    assertThat(cancel()).isEqualTo(CANCELLED);
+    assertThat(calls()).containsExactly("mailAll[[ann,bob,cat]]", "owed[[ann,bob,cat]]");
+    assertThat(memory.begun.get(0).row()).extracting(row -> row.digest, row -> row.cause)
+        .containsExactly(unchanged.digest, unchanged.cause);
+  }
+
+  @Test
   void aLoopInAnyOtherOrderPaysEachOnceOrBlocksAndRefundsThoseThatItHasPaid() {
     for (String order : List.of("ann cat bob", "bob ann cat", "bob cat ann", "cat ann bob", "cat bob ann")) {
       for (int paid = 0; paid < 3; paid++) {

@@ -9,6 +9,7 @@ import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -27,8 +28,14 @@ public final class BatchRecorder {
    */
   public static <S, T> BatchCall record(Class<S> service, BiConsumer<S, List<T>> call) {
     List<T> batch = new Placeholder<>();
-    RecordedCall recorded = new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).forRequest()
+    List<Encoded<BatchCall>> made = new ArrayList<>(1);
+    new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).forRequest()
+        .encodingBy(recorded -> made.add(Encoded.now(() -> encode(recorded, batch))))
         .record(recorder -> call.accept(recorder, batch));
+    return made.get(0).get();
+  }
+
+  private static BatchCall encode(RecordedCall recorded, List<?> batch) {
     ActorCalls.ServedMethod method = recorded.method();
     String problem = recorded.called().isAnnotationPresent(Shared.class) ? "is marked @Shared, and writes nothing"
         : recorded.service().isInternal(method.name()) ? "is marked @Internal, so no request can call it"
@@ -43,7 +50,7 @@ public final class BatchRecorder {
     }
     int place = places[0];
     arguments[place] = List.of();
-    int count = JsonValues.count(recorded.request(0).rawBody()); // without the added parameters that have no value
+    int count = JsonValues.count(recorded.request().rawBody()); // without the added parameters that have no value
     List<Buffer> json =
         IntStream.range(0, count).mapToObj(at -> JsonValues.toLine(arguments[at], method.arguments().get(at))).toList();
     Type item = method.arguments().get(place) instanceof ParameterizedType list ? list.getActualTypeArguments()[0]

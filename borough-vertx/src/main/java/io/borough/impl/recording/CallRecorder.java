@@ -39,6 +39,7 @@ final class CallRecorder<S> {
   private final Object function;
   private final Use use;
   private boolean isRequest;
+  private Consumer<RecordedCall> encoder = RecordedCall::encodeRequest;
   private RecordedCall recorded;
   private int callCount;
   private RuntimeException refusal; // kept, because the function may catch it
@@ -58,6 +59,12 @@ final class CallRecorder<S> {
   /** Records for a caller who gets the call's failure, and who may call a {@link Shared} method. */
   CallRecorder<S> forRequest() {
     isRequest = true;
+    return this;
+  }
+
+  /** Sets what encodes the arguments, in place of their plain request. It runs within the call, and must not throw. */
+  CallRecorder<S> encodingBy(Consumer<RecordedCall> other) {
+    encoder = other;
     return this;
   }
 
@@ -122,6 +129,7 @@ final class CallRecorder<S> {
     } else if (found != null && found.doubt() != null) {
       warn(found.doubt());
     }
+    encoder.accept(recorded);
     return recorded.returned();
   }
 

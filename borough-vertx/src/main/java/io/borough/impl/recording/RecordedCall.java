@@ -12,23 +12,43 @@ import io.borough.codec.JsonValues;
 import io.borough.error.ErrorCode;
 import io.borough.error.Failures;
 import io.borough.error.RejectedException;
+import io.borough.impl.codec.MapKeys;
 import io.borough.impl.service.ServiceInterface;
 import io.borough.impl.service.ServiceOperation;
 import io.borough.impl.service.ServiceProxies;
 import io.borough.options.RequestOptions;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Method;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A call of a service's method that is made later: as a message, a timer, a task or a task's callback.
+ * A call of a service's method that is made later: as a message, a timer, a task or a task's callback. The
+ * {@link CallRecorder} has it encode its arguments within that call, since the function may go on to change them.
  *
- * @param returned what the function that has made the call got in place of a result
- * @param ignoresResult whether the function passes on a value of its own where the placeholder belongs
+ * <p>Thread: any, one at a time.
  */
-public record RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned,
-    boolean ignoresResult) {
+public final class RecordedCall {
+  private final ServiceInterface service;
+  private final Method called;
+  private final Object[] arguments;
+  private final Object returned;
+  private final boolean ignoresResult;
+  private Encoded<Payload> request; // null, as the next two, while it can still be made of the arguments
+  private Encoded<Buffer> normalized;
+  private Encoded<Set<String>> mapKeys;
+
+  RecordedCall(ServiceInterface service, Method called, Object[] arguments, Object returned, boolean ignoresResult) {
+    this.service = service;
+    this.called = called;
+    this.arguments = arguments;
+    this.returned = returned;
+    this.ignoresResult = ignoresResult;
+  }
+
   /**
    * Returns the request of the one call that a function makes for a turn.
    *
@@ -36,12 +56,12 @@ public record RecordedCall(ServiceInterface service, Method called, Object[] arg
    *     is {@link Shared}, when the function uses its result, or when an argument has no JSON form
    */
   public static <S> Payload of(Turn turn, Class<S> service, Consumer<S> call) {
-    return refusing(turn instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
+    return refusing(turn instanceof TurnWrites writes ? writes : null, () -> record(service, call).request());
   }
 
   /** Returns the request of a call that undoes a message, as for a turn. */
   public static <S> Payload ofUndo(OutgoingMessage message, Class<S> service, Consumer<S> call) {
-    return refusing(message instanceof TurnWrites writes ? writes : null, () -> record(service, call).request(0));
+    return refusing(message instanceof TurnWrites writes ? writes : null, () -> record(service, call).request());
   }
 
   /** Records something for a turn, which may be null, and has that turn fail after bad input. */
@@ -57,8 +77,14 @@ public record RecordedCall(ServiceInterface service, Method called, Object[] arg
   }
 
   /** Returns the one call that a function makes. Throws as {@link #of} does. */
-  public static <S> RecordedCall record(Class<S> service, Consumer<S> call) {
+  static <S> RecordedCall record(Class<S> service, Consumer<S> call) {
     return new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).record(call);
+  }
+
+  /** Returns that call with all forms of its arguments. */
+  public static <S> RecordedCall describe(Class<S> service, Consumer<S> call) {
+    return new CallRecorder<>(service, call, CallRecorder.Use.DISCARDS).encodingBy(RecordedCall::encodeAllForms)
+        .record(call);
   }
 
   /** Reads a call from its method's stored name and its body. Throws when the interface cannot take it. */
@@ -71,6 +97,29 @@ public record RecordedCall(ServiceInterface service, Method called, Object[] arg
     return new RecordedCall(service, operation.method(), arguments, null, false);
   }
 
+  public ServiceInterface service() {
+    return service;
+  }
+
+  public Method called() {
+    return called;
+  }
+
+  /** Returns the function's own objects, which may have changed since the call. */
+  public Object[] arguments() {
+    return arguments;
+  }
+
+  /** Returns what the function has got in place of a result. */
+  public Object returned() {
+    return returned;
+  }
+
+  /** Returns whether the function passes on a value of its own where the placeholder belongs. */
+  public boolean ignoresResult() {
+    return ignoresResult;
+  }
+
   public ActorCalls.ServedMethod method() {
     return service.operationOf(called).served();
   }
@@ -80,15 +129,46 @@ public record RecordedCall(ServiceInterface service, Method called, Object[] arg
     return service.type().getSimpleName() + "." + called.getName();
   }
 
-  /** Returns the call's request, without some first arguments. */
-  public Payload request(int skipped) {
-    return service.operationOf(called).request(arguments, skipped);
+  void encodeRequest() {
+    encodeRequest(0);
+  }
+
+  /** Encodes the request without some first arguments. */
+  void encodeRequest(int skipped) {
+    request = Encoded.now(() -> service.operationOf(called).request(arguments, skipped));
+  }
+
+  /** Leaves out arguments that cannot change, because each replay of a workflow describes all its steps. */
+  void encodeAllForms() {
+    if (!ImmutableClasses.coverAll(arguments)) {
+      encodeRequest();
+      normalized = Encoded.now(this::normalizedArguments);
+      mapKeys = Encoded.now(this::mapKeys);
+    }
+  }
+
+  /** Returns the call's request, which is always the same object. */
+  public Payload request() {
+    if (request == null) {
+      encodeRequest();
+    }
+    return request.get();
+  }
+
+  /** Returns a new buffer, or throws what the encoding has thrown. */
+  public Buffer normalizedArguments() {
+    return normalized != null ? normalized.get().copy() : JsonValues.toNormalized(arguments, method().arguments());
+  }
+
+  /** Returns a new set with the keys of the arguments' maps, or throws what the encoding has thrown. */
+  public Set<String> mapKeys() {
+    return mapKeys != null ? new HashSet<>(mapKeys.get()) : MapKeys.in(arguments);
   }
 
   /** Sends the call as a proxy does, and does not wait for it. */
   Future<?> send(ServiceProxies.Sender sender, String partition, RequestOptions options) {
     return ServiceProxies.send(service, sender, partition, new RequestOptions(options), service.operationOf(called),
-        arguments);
+        this::request);
   }
 
   /** Returns the payload of a timer that makes a call, as {@link #of} does. */

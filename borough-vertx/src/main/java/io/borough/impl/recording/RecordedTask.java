@@ -50,7 +50,7 @@ public final class RecordedTask<R> implements StartedTask<R> {
       throw Unimplemented.failure(turn, "callTask");
     }
     Start start = RecordedCall.refusing(writes, () -> Start.of(ResultCalls.record(tasks, call,
-        recorded -> requireKind(recorded, blocking))));
+        RecordedCall::encodeRequest, recorded -> requireKind(recorded, blocking))));
     return new RecordedTask<>(writes, starter.startTyped(key, tasks, start.request()), start.result());
   }
 
@@ -64,7 +64,7 @@ public final class RecordedTask<R> implements StartedTask<R> {
   /** A call, with the type of its result as {@link #outcomeOf} gives it. */
   record Start(Type result, Payload request) {
     static Start of(RecordedCall recorded) {
-      return new Start(outcomeOf(recorded), recorded.request(0));
+      return new Start(outcomeOf(recorded), recorded.request());
     }
   }
 
@@ -115,6 +115,7 @@ public final class RecordedTask<R> implements StartedTask<R> {
     RecordedCall recorded;
     try {
       recorded = new CallRecorder<>(service, call, outcome == Void.class ? Use.DISCARDS : Use.TAKES_OUTCOME)
+          .encodingBy(made -> made.encodeRequest(made.ignoresResult() ? 0 : 1))
           .record(each -> call.accept(each, standIn));
     } catch (NullPointerException e) {
       throw RecordedCall.refused(rule + "that for " + service.getSimpleName() + " has met null: " + e.getMessage()
@@ -136,8 +137,9 @@ public final class RecordedTask<R> implements StartedTask<R> {
     return type instanceof Class<?> plain ? MethodType.methodType(plain).wrap().returnType() : type;
   }
 
+  /** Takes a call whose request lacks the outcome. */
   static Callback callback(RecordedCall recorded, boolean takesOutcome) {
-    Object bound = recorded.request(takesOutcome ? 1 : 0).rawBody();
+    Object bound = recorded.request().rawBody();
     return new Callback(recorded.method().name(), takesOutcome,
         bound == null ? Buffer.buffer() : ((JsonText) bound).bytes());
   }

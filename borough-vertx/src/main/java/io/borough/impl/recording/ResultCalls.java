@@ -52,14 +52,21 @@ public final class ResultCalls {
    * @throws io.borough.error.RejectedException {@code INVALID_ARGUMENT} as {@link RecordedCall#of} does, and when the
    *     function returns something else than the method's future, or a succeeded future of its plain result
    */
-  public static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call) {
-    return record(service, call, any -> { });
+  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call) {
+    return record(service, call, RecordedCall::encodeRequest, any -> { });
+  }
+
+  /** Records as {@link #record(Class, Function)} does, with all forms of the arguments. */
+  public static <S, R> RecordedCall describe(Class<S> service, Function<S, Future<R>> call) {
+    return record(service, call, RecordedCall::encodeAllForms, any -> { });
   }
 
   /** Records as {@link #record(Class, Function)} does, and lets a check refuse the called method first. */
-  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Consumer<RecordedCall> check) {
+  static <S, R> RecordedCall record(Class<S> service, Function<S, Future<R>> call, Consumer<RecordedCall> encoder,
+      Consumer<RecordedCall> check) {
     Recording<S, Future<R>> recording = new Recording<>(call);
-    RecordedCall recorded = new CallRecorder<>(service, unwrapped(call), Use.RETURNS).record(recording);
+    RecordedCall recorded =
+        new CallRecorder<>(service, unwrapped(call), Use.RETURNS).encodingBy(encoder).record(recording);
     check.accept(recorded);
     Future<R> returned = recording.returned;
     if (returnsFuture(recorded.called())) {

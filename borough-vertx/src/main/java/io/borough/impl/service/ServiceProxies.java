@@ -40,9 +40,12 @@ public final class ServiceProxies {
   public static Object sending(ServiceInterface served, Sender sender, String partition, RequestOptions options) {
     RequestOptions copy = new RequestOptions(options);
     return proxy(served, () -> served.type().getSimpleName() + " of partition " + partition, true,
-        (operation, arguments) -> !operation.awaited() ? send(served, sender, partition, copy, operation, arguments)
-            : AwaitedCalls.await(served.type().getSimpleName() + "." + operation.method().getName(),
-                () -> send(served, sender, partition, copy, operation, arguments).map(Object.class::cast)));
+        (operation, arguments) -> {
+          Supplier<Payload> request = () -> operation.request(arguments, 0);
+          return !operation.awaited() ? send(served, sender, partition, copy, operation, request)
+              : AwaitedCalls.await(served.type().getSimpleName() + "." + operation.method().getName(),
+                  () -> send(served, sender, partition, copy, operation, request).map(Object.class::cast));
+        });
   }
 
   /** Returns an object whose methods pass their arguments to a function, and return its result. */
@@ -88,11 +91,11 @@ public final class ServiceProxies {
 
   /** Sends a call, and does not wait for it. Nobody may change the options afterwards. */
   public static Future<?> send(ServiceInterface served, Sender sender, String partition, RequestOptions options,
-      ServiceOperation operation, Object[] arguments) {
+      ServiceOperation operation, Supplier<Payload> encoder) {
     Payload request;
     try {
       served.checkResult(operation); // the call would take effect, and its outcome would stay unknown
-      request = operation.request(arguments, 0);
+      request = encoder.get();
     } catch (RejectedException e) {
       return failed(served, operation, partition, e);
     }
