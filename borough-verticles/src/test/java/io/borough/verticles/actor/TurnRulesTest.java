@@ -25,6 +25,7 @@ import io.borough.impl.message.Service;
 import io.borough.impl.message.StorageMessages.ReadReply;
 import io.borough.impl.message.StorageMessages.ReadResult;
 import io.borough.impl.message.StorageMessages.StoredReplyRequest;
+import io.borough.impl.spi.KeyUpdates;
 import io.borough.impl.topology.ShardId;
 import io.borough.impl.transport.Inbound;
 import io.borough.impl.transport.MessageDispatcher;
@@ -39,6 +40,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -84,6 +86,9 @@ class TurnRulesTest {
         case "race" -> {
           return Future.future(reply -> racers.execute(() -> putUntilRefused(turn, reply)));
         }
+        case "race behind updates" -> {
+          return Future.future(reply -> racers.execute(() -> updateAndPutUntilRefused(turn, reply)));
+        }
         case "pass on" -> {
           return turn.request("actor-b", Payload.of("write"), new RequestOptions());
         }
@@ -121,6 +126,35 @@ class TurnRulesTest {
         }
       }
     }));
+  }
+
+  /** Ends the turn after the first put, and goes on with puts that wait for updates. */
+  private void updateAndPutUntilRefused(Turn turn, Promise<Payload> reply) {
+    refusals.add(catchThrowable(() -> {
+      for (int i = 0; ; i++) {
+        turn.put(i == 0 ? KEY : Buffer.buffer("key " + i), KEY);
+        accepted.incrementAndGet();
+        reply.tryComplete(Payload.of(null));
+        ((KeyUpdates) turn).update(KEY, value -> value);
+        if (i > 2_000) {
+          LockSupport.parkNanos(1_000_000);
+        }
+      }
+    }));
+  }
+
+  @Test
+  void aPutThatWaitsForAnUpdateOnAnotherThreadIsPartOfItsTurnOrIsRefused(Vertx vertx) {
+    node = new ActorNode(vertx, Actor::new);
+    for (int round = 0; round < 100; round++) {
+      Future<Payload> reply = node.turn("race behind updates");
+      Awaitility.await().pollInterval(Duration.ofMillis(1)).until(() -> !node.writes.isEmpty() || reply.failed());
+      assertThat(reply.cause()).isNull();
+      assertThat(Failures.of(take(refusals)).code()).isEqualTo(ErrorCode.TURN_OVER);
+      assertThat(EncodedCommand.checked(node.writes.element().message().command()).mutations())
+          .as("the puts and the stored reply").isEqualTo(accepted.getAndSet(0) + 1);
+      node.answered(reply);
+    }
   }
 
   @Test

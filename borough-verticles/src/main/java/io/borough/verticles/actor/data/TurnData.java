@@ -53,8 +53,11 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -93,6 +96,7 @@ public final class TurnData extends ReadableData
   private volatile boolean tookEffect;
   private volatile OperationQueue queue; // null until the first update
   private BatchClient queuedWrites; // checks and counts the writes that have had to wait; null before the first
+  private Set<Runnable> waitingWrites = Collections.emptySet(); // guarded by this; accepted, and behind an update
   private TurnOutbox outbox; // null until the turn sends a message
   private TurnTasks tasks; // null until the turn changes a task
   private TableWalks walks; // null outside of a migration
@@ -288,12 +292,21 @@ public final class TurnData extends ReadableData
       batch.refuse(queuedWrites.refusal());
     });
     Probes.reached("a write of a turn waits for an update");
-    place.add(() -> {
-      if (!hasEnded() && collect(() -> mutation.accept(batch))) { // a refusal fails the turn at its end
+    Runnable waiting = () -> {
+      if (collect(() -> mutation.accept(batch))) { // a refusal fails the turn at its end
         show.run();
       }
-    });
+    };
+    waitingWrites = waitingWrites.isEmpty() ? new LinkedHashSet<>() : waitingWrites;
+    waitingWrites.add(waiting);
+    place.add(() -> takeEffect(waiting));
     return this;
+  }
+
+  private synchronized void takeEffect(Runnable waiting) {
+    if (waitingWrites.remove(waiting)) {
+      waiting.run();
+    }
   }
 
   @Override
@@ -760,8 +773,12 @@ public final class TurnData extends ReadableData
     return batch.refusal() != null && batch.refusal().code() == ErrorCode.OVERLOADED;
   }
 
-  /** Takes the turn out of the node's budget for good. */
-  private synchronized void releaseMemory() {
+  /**
+   * Takes no more writes, and takes the turn out of the node's budget for good. An update that another thread has begun
+   * too late will fail, but the writes behind it were accepted, and so belong to the turn.
+   */
+  private synchronized void closeWrites() {
+    List.copyOf(waitingWrites).forEach(this::takeEffect);
     if (!released && reservedBytes > 0) {
       account.release(reservedBytes);
     }
@@ -770,7 +787,7 @@ public final class TurnData extends ReadableData
 
   @Override
   public void end() {
-    releaseMemory(); // the request that carries the writes to the log is counted by itself
+    closeWrites(); // the request that carries the writes to the log is counted by itself
     super.end();
   }
 
