@@ -1,7 +1,6 @@
 package io.borough.cluster;
 
 import static io.borough.testing.Futures.await;
-import static io.borough.testing.Futures.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.borough.Borough;
@@ -227,20 +226,18 @@ class EqualKeysTest {
   }
 
   @Test
-  void aKeyThatOnlyItsClassTakesForAStoredOneIsRefused() {
+  void aKeyThatOnlyItsClassTakesForAStoredOneHasItsOwnEntry() {
     Map.of(new Labelled(1, "a"), new Labelled(1, "b"), Host.of("ada"), Host.of("ADA")).forEach((key, equal) -> {
       assertThat(await(one.putIfAbsent(key, 1))).isNull();
-      for (Future<?> call : List.of(one.putIfAbsent(equal, 2), one.put(equal, 2), one.get(equal), one.remove(equal))) {
-        assertThat(failure(call)).hasMessageContainingAll(key.getClass().getName(), "equals a stored key");
-      }
-      assertThat(await(one.remove(key))).isEqualTo(1);
-      assertThat(await(one.putIfAbsent(equal, 3))).isNull();
-      assertThat(failure(one.putIfAbsent(key, 4))).hasMessageContaining("equals a stored key");
-      assertThat(await(one.get(equal))).isEqualTo(3);
+      assertThat(await(one.get(equal))).isNull();
+      assertThat(await(one.remove(equal))).isNull();
+      assertThat(await(one.putIfAbsent(equal, 2))).isNull();
+      await(one.put(equal, 3));
+      assertThat(List.of(await(other.get(key)), await(other.get(equal)))).containsExactly(1, 3);
     });
   }
 
-  /** Two nodes that each meet one of two equal keys store both, so the first key of such a class must tell. */
+  /** Such keys get two entries, and no node need meet both, so the first key of the class must tell. */
   @Test
   void theFirstKeyOfAClassWhoseEqualsIgnoresContentsIsNamedInTheLog() {
     List<String> lines = new CopyOnWriteArrayList<>();
@@ -254,14 +251,6 @@ class EqualKeysTest {
     } finally {
       log.setFilter(null);
     }
-  }
-
-  @Test
-  void aNodeThatHasFoundAKeyRefusesAnEqualOneThatItHadMissedBefore() {
-    assertThat(await(one.get(Host.of("ADA")))).isNull();
-    await(other.put(Host.of("ada"), 1));
-    assertThat(await(one.get(Host.of("ada")))).isEqualTo(1);
-    assertThat(failure(one.putIfAbsent(Host.of("ADA"), 2))).hasMessageContaining("equals a stored key");
   }
 
   @Test

@@ -32,13 +32,11 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   private final SharedValues shared;
   private final Partition partition;
   private final EntryFormat format;
-  private final RecentKeys recentKeys;
 
-  PartitionMap(SharedValues shared, Partition partition, EntryFormat format, RecentKeys recentKeys) {
+  PartitionMap(SharedValues shared, Partition partition, EntryFormat format) {
     this.shared = shared;
     this.partition = partition;
     this.format = format;
-    this.recentKeys = recentKeys;
   }
 
   @Override
@@ -131,7 +129,7 @@ final class PartitionMap<K, V> implements AsyncMap<K, V> {
   private KeyLookup lookUp(K key) {
     Key encoded = format.key(key);
     shared.checkClassOf(encoded);
-    return new KeyLookup(partition.name(), encoded, recentKeys);
+    return new KeyLookup(encoded);
   }
 
   private Future<Void> store(K key, V value, Duration ttl) {

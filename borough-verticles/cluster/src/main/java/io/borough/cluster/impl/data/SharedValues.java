@@ -36,7 +36,6 @@ public final class SharedValues {
   private final EntryFormat format;
   private final Supplier<UUID> ids;
   private final Context context;
-  private final RecentKeys recentKeys = new RecentKeys();
   private final Set<Class<?>> keyClasses = ConcurrentHashMap.newKeySet(); // the checked ones of the allowed classes
   private final CallWarnings warnings = new CallWarnings();
   private final Map<String, CounterWriter> writers = new HashMap<>(); // of the busy counters; belongs to the context
@@ -55,7 +54,7 @@ public final class SharedValues {
   /** Returns the map of a name. */
   public <K, V> Future<AsyncMap<K, V>> map(String name) {
     return call(() ->
-        Future.succeededFuture(new PartitionMap<>(this, borough.partition(names.of("map", name)), format, recentKeys)));
+        Future.succeededFuture(new PartitionMap<>(this, borough.partition(names.of("map", name)), format)));
   }
 
   /** Returns the counter of a name. */
