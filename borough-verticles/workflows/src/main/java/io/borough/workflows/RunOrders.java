@@ -39,6 +39,9 @@ final class RunOrders {
   private int unansweredInARow;
   private int unfinished = 1; // the stream of names, and the partitions that are being visited
 
+  /** What follows an order. The run is read last, so it shows whether the steps are those of another round. */
+  private record Stored(RunRow run, RetriedSteps steps) {}
+
   private RunOrders(Borough borough, String prefix, RunAction action, WorkflowState wanted) {
     this.borough = borough;
     this.action = action;
@@ -62,24 +65,28 @@ final class RunOrders {
     if (action == RunAction.RESTART && before.state != WorkflowState.FAILED) { // its next round would seem a restart
       throw refusal(409, "NOT_RESTARTABLE", "the run is " + before.state + ", and not FAILED");
     }
-    return partition.setTimer(action.timer(), Instant.EPOCH, action.orderFor(before))
-        .compose(set -> readAfterTimer(partition, action.timer()))
-        .map(after -> requireTaken(action, before, required(after)));
+    boolean needsSteps = action == RunAction.RETRY && before.state == WorkflowState.BLOCKED;
+    return (needsSteps ? RetriedSteps.read(partition) : Future.succeededFuture(RetriedSteps.NONE))
+        .compose(waiting -> partition.setTimer(action.timer(), Instant.EPOCH, action.orderFor(before))
+            .compose(set -> readAfterTimer(partition, action.timer(), waiting)))
+        .map(after -> requireTaken(action, before, required(after.run()), after.steps()));
   }
 
   /** Judges by the order's effect where it can, because all orders and settlements share one stored refusal. */
-  private static Void requireTaken(RunAction action, RunRow before, RunRow after) {
+  private static Void requireTaken(RunAction action, RunRow before, RunRow after, RetriedSteps steps) {
     WorkflowFailure why = action.mayBeRefusedBy(after.refusedSettlement) ? after.refusedSettlement : null;
+    boolean isSameRound = after.id.equals(before.id);
     boolean isTaken = switch (action) {
-      case RETRY -> why == null && after.number > before.number
-          && !(before.state.hasEnded() && after.id.equals(before.id));
-      case RESTART -> !after.id.equals(before.id);
+      case RETRY -> isSameRound && steps.haveBegunAgain() || why == null && after.number > before.number
+          && !before.state.hasEnded() && !(isSameRound && steps.haveWaitedUntil(after.ended));
+      case RESTART -> !isSameRound;
       case TERMINATE -> after.state.hasEnded() && after.failure != null && after.failure.reason().equals("TERMINATED");
     };
     if (!RunRow.areRoundsOfOneRun(before.id, after.id)) {
       throw refusal(409, "OTHER_RUN", "the partition has the run " + after.id + " now");
     } else if (!isTaken) {
-      throw why == null ? refusalByState(action, after) : refusal(why.status(), why.reason(), why.message());
+      throw why == null ? refusalByState(action, before.state.hasEnded() ? before : after)
+          : refusal(why.status(), why.reason(), why.message());
     }
     return null;
   }
@@ -90,6 +97,8 @@ final class RunOrders {
       return refusal(409, "NOT_RESTARTABLE", "the run has refused the restart. Repeat the order to learn why");
     }
     return run.state.hasEnded() ? refusal(409, "RUN_ENDED", "the run has ended as " + run.state)
+        : action == RunAction.RETRY && run.state == WorkflowState.BLOCKED
+            ? refusal(409, "NOT_RETRYABLE", "the run has not taken the retry. Repeat the order to learn why")
         : refusal(409, "INVALID_SETTLEMENT", "the run has not taken the order");
   }
 
@@ -118,9 +127,11 @@ final class RunOrders {
   }
 
   /** The order is stored, so a failure to read must not tell the caller that nothing was done. */
-  private static Future<RunRow> readAfterTimer(Partition partition, String timer) {
-    return awaitEnd(partition, timer, 0).compose(ended -> read(partition)).recover(cause -> Future.failedFuture(
-        ErrorCode.TIMEOUT.failure("the order is stored, but its effect is not known: " + cause.getMessage(), cause)));
+  private static Future<Stored> readAfterTimer(Partition partition, String timer, RetriedSteps waiting) {
+    return awaitEnd(partition, timer, 0).compose(ended -> waiting.readAgain(partition))
+        .compose(steps -> read(partition).map(run -> new Stored(run, steps)))
+        .recover(cause -> Future.failedFuture(ErrorCode.TIMEOUT.failure(
+            "the order is stored, but its effect is not known: " + cause.getMessage(), cause)));
   }
 
   private static Future<Void> awaitEnd(Partition partition, String timer, long pausedMs) {

@@ -10,13 +10,18 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.borough.Borough;
+import io.borough.Invocation;
+import io.borough.Partition;
 import io.borough.ScanOptions;
 import io.borough.Task;
 import io.borough.error.HandlerException;
+import io.borough.junit5.BoroughCluster;
 import io.borough.junit5.BoroughTest;
+import io.borough.junit5.Configure;
 import io.borough.junit5.Deploy;
 import io.borough.junit5.TestClock;
 import io.borough.options.ActorOptions;
+import io.borough.options.BoroughOptions;
 import io.borough.options.RequestOptions;
 import io.borough.options.TaskOptions;
 import io.borough.testing.Futures;
@@ -25,10 +30,19 @@ import io.borough.workflows.WorkflowStatus.OpenStep;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
@@ -47,6 +61,7 @@ class ComposedRunsTest {
   private static final Map<String, BiFunction<Flow, Input, String>> METHODS = new ConcurrentHashMap<>();
   private static final Map<String, Future<Void>> ANSWERS = new ConcurrentHashMap<>(); // absent for a success
   private static final List<Attempt> ATTEMPTS = new CopyOnWriteArrayList<>();
+  private static final Map<String, Runnable> AT_TIMER = new ConcurrentHashMap<>(); // by partition; each runs once
   private static final Future<Void> DOWN = Future.failedFuture("the provider is down");
   private static final Future<Void> DECLINED = Future.failedFuture(new HandlerException(402, "DECLINED", "no"));
 
@@ -106,9 +121,21 @@ class ComposedRunsTest {
     }
   }
 
+  @Configure
+  static void configure(BoroughOptions options) {
+    options.setHttpPort(0);
+  }
+
   @Deploy
   static Future<?> deploy(Borough node) {
     node.tasks(Provider.class, Outside::new, new TaskOptions().setMaxAttempts(1).setTimeoutMs(300_000));
+    node.interceptIncoming((call, next) -> {
+      Runnable action = call.kind() == Invocation.Kind.TIMER ? AT_TIMER.remove(call.partition()) : null;
+      if (action != null) {
+        action.run();
+      }
+      return next.proceed();
+    });
     return node.deployService("job/*", Job.class, JobActor::new, new ActorOptions());
   }
 
@@ -297,6 +324,75 @@ class ComposedRunsTest {
 
       assertThat(orders).map(ComposedRunsTest::refusal).containsExactly("RUN_ENDED", "NOT_RESTARTABLE", "RUN_ENDED");
     }
+  }
+
+  @Test
+  void aRefusedRetryFailsAlthoughAnotherOrderReplacesItsRefusal(BoroughCluster cluster) {
+    ANSWERS.put("mail", DOWN);
+    ANSWERS.put("print", DOWN);
+    String prefix = name;
+    List<String> outcomes = new ArrayList<>();
+    for (boolean byHttp : List.of(false, true)) {
+      for (boolean settles : List.of(false, true)) {
+        name = prefix + byHttp + settles;
+        job = borough.service(Job.class, name);
+        start((flow, input) -> {
+          List.of(task(flow, "mail"), task(flow, "print")).forEach(Step::await);
+          return "sent";
+        });
+        await().atMost(Futures.PATIENCE).until(() -> storedStep(1).needsOperator() && storedStep(2).needsOperator());
+        METHODS.put(name, (flow, input) -> "a release without these steps");
+
+        outcomes.add(retryBefore(cluster, byHttp, () -> {
+          (settles ? Workflows.settle(borough, name, "print", Settlement.refused(new HandlerException(409, "NO", "no")))
+              : Workflows.terminate(borough, name)).await();
+          await().atMost(Futures.PATIENCE).until(() -> !storedStep(2).needsOperator());
+        }));
+      }
+    }
+    assertThat(outcomes).isSubsetOf("NOT_RETRYABLE", "RUN_ENDED");
+  }
+
+  @Test
+  void theRetryOfAnEndedRunFailsAlthoughARestartFollowsIt(BoroughCluster cluster) {
+    start((flow, input) -> {
+      throw new HandlerException(409, "NO", "no");
+    });
+    assertThat(List.of(false, true)).map(byHttp -> {
+      awaitRun(name, FAILED);
+      return retryBefore(cluster, byHttp, () -> Workflows.restart(borough, name).await());
+    }).containsExactly("RUN_ENDED", "RUN_ENDED");
+  }
+
+  /**
+   * Returns the refusal of a retry, or "none". Another order follows the retry's turn. Meanwhile a timer of the
+   * retry's id keeps its caller waiting.
+   */
+  private String retryBefore(BoroughCluster cluster, boolean byHttp, Runnable otherOrder) {
+    Partition run = borough.partition(name);
+    Instant never = Instant.parse("2999-01-01T00:00:00Z");
+    Promise<Long> held = Promise.promise();
+    AT_TIMER.put(name, () -> CompletableFuture.runAsync(
+        () -> run.setTimer(RunAction.RETRY.timer(), never, null).onComplete(held)).join());
+    CompletableFuture<String> retry = byHttp ? retryByHttp(cluster) : Workflows.retry(borough, name).map("none")
+        .otherwise(cause -> ((HandlerException) cause).reason()).toCompletionStage().toCompletableFuture();
+    Futures.await(held.future());
+    otherOrder.run();
+    run.cancelTimer(RunAction.RETRY.timer()).await();
+    return retry.join();
+  }
+
+  private StepRow storedStep(int number) {
+    return StepRow.read(number,
+        borough.partition(name).get(Buffer.buffer(StepRow.KEYS + StepRow.keyOf(number))).await());
+  }
+
+  private CompletableFuture<String> retryByHttp(BoroughCluster cluster) {
+    URI uri = URI.create("http://127.0.0.1:" + cluster.node(0).httpPort() + "/partitions/" + name.replace("/", "%2F")
+        + "/run/retry");
+    return HttpClient.newHttpClient()
+        .sendAsync(HttpRequest.newBuilder(uri).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString())
+        .thenApply(response -> response.body().isEmpty() ? "none" : new JsonObject(response.body()).getString("code"));
   }
 
   @Test

@@ -58,6 +58,9 @@ public final class RunRoutes {
     }
   }
 
+  /** What follows an order. The run is read last, so it shows whether the steps are those of another round. */
+  private record Stored(Buffer run, RetriedSteps steps) {}
+
   public RunRoutes(GatewayNode node, HeldResponses responses) {
     this.node = node;
     this.responses = responses;
@@ -180,28 +183,34 @@ public final class RunRoutes {
       throw new HandlerException(409, "NOT_RESTARTABLE", "the run is " + state + ", and not FAILED");
     }
     String timer = "settle:" + order.word();
-    exchange.mayWrite();
-    return partition(exchange, name)
-        .setTimer(timer, Instant.EPOCH, Payload.of(JsonObject.of("run", before.getString("id")).encode()))
-        .compose(set -> readAfterTimer(exchange, name, timer))
-        .map(after -> requireTaken(order, before, required(after)));
+    boolean needsSteps = order == Order.RETRY && state.equals("BLOCKED");
+    return (needsSteps ? RetriedSteps.read(partition(exchange, name)) : Future.succeededFuture(RetriedSteps.NONE))
+        .compose(waiting -> {
+          exchange.mayWrite();
+          return partition(exchange, name)
+              .setTimer(timer, Instant.EPOCH, Payload.of(JsonObject.of("run", before.getString("id")).encode()))
+              .compose(set -> readAfterTimer(exchange, name, timer, waiting));
+        }).map(after -> requireTaken(order, before, required(after.run()), after.steps()));
   }
 
   /** The order is stored, so a failure to read must not tell the client that nothing was done. */
-  private Future<Buffer> readAfterTimer(HttpExchange exchange, String name, String timer) {
-    return SettleRoute.awaitEnd(node, exchange, name, timer).compose(ended -> read(exchange, name))
+  private Future<Stored> readAfterTimer(HttpExchange exchange, String name, String timer, RetriedSteps waiting) {
+    return SettleRoute.awaitEnd(node, exchange, name, timer)
+        .compose(ended -> waiting.readAgain(partition(exchange, name)))
+        .compose(steps -> read(exchange, name).map(run -> new Stored(run, steps)))
         .recover(cause -> Future.failedFuture(ErrorCode.TIMEOUT.failure(
             "the order is stored, but its effect is not known: " + Failures.messageOf(cause))));
   }
 
   /** Judges by the order's effect where it can, because all orders and settlements share one stored refusal. */
-  private static Void requireTaken(Order order, JsonObject before, JsonObject after) {
+  private static Void requireTaken(Order order, JsonObject before, JsonObject after, RetriedSteps steps) {
     JsonObject stored = after.getJsonObject("refusedSettlement");
     JsonObject why = order.mayBeRefusedBy(stored) ? stored : null;
     boolean isSameRound = after.getString("id").equals(before.getString("id"));
     boolean isTaken = switch (order) {
-      case RETRY -> why == null && after.getLong("number") > before.getLong("number")
-          && !(before.containsKey("ended") && isSameRound);
+      case RETRY -> isSameRound && steps.haveBegunAgain()
+          || why == null && after.getLong("number") > before.getLong("number") && !before.containsKey("ended")
+              && !(isSameRound && steps.haveWaitedUntil(after.getString("ended")));
       case RESTART -> !isSameRound;
       case TERMINATE -> after.containsKey("ended")
           && "TERMINATED".equals(after.getJsonObject("failure", JsonObject.of()).getString("reason"));
@@ -209,7 +218,7 @@ public final class RunRoutes {
     if (!RunJson.areRoundsOfOneRun(before.getString("id"), after.getString("id"))) {
       throw otherRun(after);
     } else if (!isTaken) {
-      throw why != null ? RunJson.refusal(why) : refusalByState(order, after);
+      throw why != null ? RunJson.refusal(why) : refusalByState(order, before.containsKey("ended") ? before : after);
     }
     return null;
   }
@@ -222,6 +231,9 @@ public final class RunRoutes {
     }
     return run.containsKey("ended")
         ? new HandlerException(409, "RUN_ENDED", "the run has ended as " + run.getString("state"))
+        : order == Order.RETRY && run.getString("state").equals("BLOCKED")
+            ? new HandlerException(409, "NOT_RETRYABLE",
+                "the run has not taken the retry. Repeat the order to learn why")
         : new HandlerException(409, "INVALID_SETTLEMENT", "the run has not taken the order");
   }
 
