@@ -46,7 +46,8 @@ public record ViewPage(List<Row> rows, boolean more, String cursor) {
      * @param type the value's class
      * @param <V> the value's type
      * @return a new object
-     * @throws IllegalArgumentException when the bytes are not of this type
+     * @throws IllegalArgumentException when the bytes are not of this type, or when the view's function is known to
+     *     fill a field that this row has under another name
      */
     public <V> V valueAs(Class<V> type) {
       return ViewRow.valueAs(type, value);

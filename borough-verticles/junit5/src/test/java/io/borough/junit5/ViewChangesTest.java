@@ -96,11 +96,31 @@ class ViewChangesTest {
 
     cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
 
-    assertThat(warningsOf(() -> row(borough).valueAs(Renamed.class))).contains("cents", "priceCents", "view's version");
+    assertThatThrownBy(() -> row(borough).valueAs(Renamed.class)).isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("cents", "priceCents", "view's version");
     assertThat(stuck(borough)).contains("cents", "priceCents", "version above 1");
     cluster.roll(withView(FIRST, 2, price -> ViewRow.of("all", new Renamed(price.cents(), null))));
     cluster.awaitDrained(PATIENCE);
     assertThat(row(borough).valueAs(Renamed.class).priceCents()).isEqualTo(500);
+  }
+
+  /** The new class also has a field that its function leaves at 0. */
+  @Test
+  void theFirstReadAfterARestartRefusesARowWhoseFieldWasRenamed(Borough borough, BoroughCluster cluster) {
+    record Line(long sum) {}
+
+    record NewLine(long total, long discount) {}
+
+    build(cluster, price -> ViewRow.of("all", new Line(price.cents())));
+
+    cluster.node(0).restart(withView(FIRST, 1, price -> ViewRow.of("all", new NewLine(price.cents(), 0))));
+
+    Borough node = cluster.node(0).borough();
+    node.view("prices").awaitCurrent(PATIENCE).await();
+    assertThatThrownBy(() -> row(node).valueAs(NewLine.class)).isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("sum", "total", "view's version");
+    assertThat(row(node).valueAs(Line.class)).isEqualTo(new Line(500));
+    assertThat(stuck(borough)).contains("sum", "total", "version above 1");
   }
 
   static final class Lazy {
@@ -131,7 +151,7 @@ class ViewChangesTest {
     assertThat(warningsOf(() -> row.valueAs(Amount.class))).contains("cents", "amount");
     cluster.roll(withView(FIRST, 1, price -> ViewRow.of("all", new Written(price.cents(), "Ann"))));
     assertThat(stuck(borough)).contains("buyer", "customer");
-    assertThat(warningsOf(() -> row.valueAs(Written.class))).contains("buyer", "customer");
+    assertThatThrownBy(() -> row.valueAs(Written.class)).hasMessageContainingAll("buyer", "customer");
   }
 
   @Test

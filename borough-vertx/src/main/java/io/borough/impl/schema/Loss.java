@@ -20,6 +20,11 @@ public record Loss(String name, List<String> heirs, boolean merged) {
     return StoredJson.lacks(written, this, replaces);
   }
 
+  /** Returns whether bytes that are made in place of those that were read have a value in one of the heirs. */
+  public boolean isFilledIn(Buffer made) {
+    return !merged && heirs.stream().anyMatch(heir -> !new Loss(name, List.of(heir), false).lastsIn(made, true));
+  }
+
   /** Returns whether the names show the loss. Otherwise a field may have gone when an unrelated one came. */
   public boolean isEvident() {
     return merged || heirs.stream().anyMatch(heir -> Renaming.areAlike(name, heir));

@@ -57,7 +57,7 @@ public final class RowTypes {
     readCheck = check;
   }
 
-  /** Warns when a class seems to misread the value of a row. */
+  /** Warns when a class seems to misread the value of a row, and throws when that is certain. */
   public static void checkRead(Class<?> type, Buffer value) {
     readCheck.accept(type, value);
   }

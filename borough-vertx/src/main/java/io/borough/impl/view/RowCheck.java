@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -32,6 +33,7 @@ import java.util.function.Predicate;
  */
 final class RowCheck {
   private static final int ROWS = 16; // of each end of the view
+  private static final String MISREAD = "that its code would misread: ";
 
   private final Context context;
   private final ViewHost host;
@@ -43,15 +45,6 @@ final class RowCheck {
     this.host = host;
     this.declared = declared;
     this.store = new ViewStore(host, declared.name());
-  }
-
-  /** Warns when a class loses a part of a row's value. It may have dropped that field on purpose. */
-  static void warnOfLoss(Class<?> type, Buffer value) {
-    Loss loss = RowShapes.lossOf(type, value);
-    if (loss != null) {
-      ValueWarnings.report("a view's row was made of another form of " + type.getSimpleName() + ": " + loss + ". "
-          + loss.remedy() + ". Or raise the view's version, and read the view when that version is built.");
-    }
   }
 
   /** Checks the view as it is stored now, for code that has changed. */
@@ -66,20 +59,42 @@ final class RowCheck {
    *     then made again too, and a field of a similar name counts as renamed
    */
   Future<ViewInfo.Failure> run(ViewHead head, boolean changed) {
-    if (head == null || head.isBuilding() || head.version() != declared.version()
-        || !head.scope().equals(declared.scope()) || !host.options().getSchemaCheck().refuses()) {
-      return Future.succeededFuture();
-    }
     Predicate<Loss> counts =
         loss -> loss.merged() || changed && loss.isEvident() || host.options().getSchemaCheck() == SchemaCheck.STRICT;
+    return compareSample(head, changed, (row, made) -> {
+      String misread = problemOf(row, made, counts);
+      return misread != null ? misread : judge(OutdatedRow.of(row, made), changed);
+    });
+  }
+
+  /** Only lets {@link MisreadRows} know the proven losses, for a reader who may come before the view's follower. */
+  Future<Void> findProofs(ViewHead head) {
+    return compareSample(head, false, (row, made) -> {
+      proofOf(row, made);
+      return null;
+    }).mapEmpty();
+  }
+
+  /** Returns whether the served rows are meant to be those of the declared function. */
+  boolean appliesTo(ViewHead head) {
+    return head != null && !head.isBuilding() && head.version() == declared.version()
+        && head.scope().equals(declared.scope()) && host.options().getSchemaCheck().refuses();
+  }
+
+  /** The check takes a stored row and those that the function now makes of its entry, and returns a problem or null. */
+  private Future<ViewInfo.Failure> compareSample(ViewHead head, boolean alsoTexts,
+      BiFunction<ViewPage.Row, List<Typed>, String> check) {
+    if (!appliesTo(head)) {
+      return Future.succeededFuture();
+    }
     List<ViewPage.Row> rows = new ArrayList<>();
     return sample(head, false, rows).compose(first -> rows.size() < ROWS ? Future.succeededFuture()
             : sample(head, true, rows))
-        .map(sampled -> !changed && rows.removeIf(RowCheck::isText))
+        .map(sampled -> !alsoTexts && rows.removeIf(RowCheck::isText))
         .compose(typed -> Future.all(rows.stream()
             .map(row -> host.partitions().apply(row.partition()).getEntry(row.sourceKey()).otherwiseEmpty()).toList()))
         .compose(sources -> rows.isEmpty() ? Future.<ViewInfo.Failure>succeededFuture()
-            : context.executeBlocking(() -> compare(head, rows, sources.list(), counts, changed), false))
+            : context.executeBlocking(() -> compare(head, rows, sources.list(), check), false))
         .otherwiseEmpty();
   }
 
@@ -96,14 +111,13 @@ final class RowCheck {
   }
 
   private ViewInfo.Failure compare(ViewHead head, List<ViewPage.Row> rows, List<Entry> sources,
-      Predicate<Loss> counts, boolean changed) {
+      BiFunction<ViewPage.Row, List<Typed>, String> check) {
     for (int i = 0; i < rows.size(); i++) {
       ViewPage.Row row = rows.get(i);
       Entry source = sources.get(i);
       List<Typed> made = source == null || !head.cursor().includes(row.partition(), source.revision()) ? List.of()
           : madeOf(row.partition(), source);
-      String misread = problemOf(row, made, counts);
-      String problem = misread != null ? misread : judge(OutdatedRow.of(row, made), changed);
+      String problem = check.apply(row, made);
       if (problem != null) {
         return new ViewInfo.Failure(row.partition(), row.sourceKey(), "the view " + declared.name() + " has a row "
             + problem + ". Give the view a version above " + declared.version() + ", and run \"borough migrate\" for"
@@ -135,10 +149,33 @@ final class RowCheck {
   }
 
   private static String problemOf(ViewPage.Row stored, List<Typed> made, Predicate<Loss> counts) {
+    boolean hasKey = made.stream().anyMatch(each -> each.row().key().equals(stored.key()));
+    String ofKey = hasKey ? null : ofAll(made, each -> keyProblem(each, stored.key()));
+    String problem =
+        ofKey != null ? ofKey : ofAll(candidatesFor(stored, made), each -> valueProblem(each, stored, counts));
+    String proof = problem == null ? null : proofOf(stored, made);
+    return proof != null && ofKey == null ? MISREAD + proof : problem;
+  }
+
+  /** Notes and returns a loss of a stored row, if each row that may take its place has a value for the lost one. */
+  private static String proofOf(ViewPage.Row stored, List<Typed> made) {
+    List<Loss> losses = candidatesFor(stored, made).stream().map(each -> filledLoss(stored, each)).toList();
+    return losses.isEmpty() || losses.stream().anyMatch(Objects::isNull) ? null : MisreadRows.prove(losses.get(0));
+  }
+
+  private static Loss filledLoss(ViewPage.Row stored, Typed made) {
+    try {
+      Loss loss = RowShapes.lossOf(made.value(), stored.value());
+      return loss != null && loss.isFilledIn(made.row().value()) ? loss : null;
+    } catch (RuntimeException e) { // the row is no JSON, so no reader of that class gets a value
+      return null;
+    }
+  }
+
+  /** Returns the new rows that may take the place of a stored one. */
+  private static List<Typed> candidatesFor(ViewPage.Row stored, List<Typed> made) {
     List<Typed> sameKey = made.stream().filter(each -> each.row().key().equals(stored.key())).toList();
-    String ofKey = sameKey.isEmpty() ? ofAll(made, each -> keyProblem(each, stored.key())) : null;
-    return ofKey != null ? ofKey
-        : ofAll(sameKey.isEmpty() ? made : sameKey, each -> valueProblem(each, stored, counts));
+    return sameKey.isEmpty() ? made : sameKey;
   }
 
   /** An entry may have rows of several classes, so a row is misread only if each of them misreads it. */
@@ -168,7 +205,7 @@ final class RowCheck {
   private static String valueProblem(Typed made, ViewPage.Row stored, Predicate<Loss> counts) {
     ViewPage.Row own = new ViewPage.Row(made.row().key(), made.row().value(), stored.partition(), stored.sourceKey());
     String failure = failureOf(stored, made, counts);
-    return failure == null || failureOf(own, made, counts) != null ? null : "that its code would misread: " + failure;
+    return failure == null || failureOf(own, made, counts) != null ? null : MISREAD + failure;
   }
 
   /** Any lost field counts if the function now has a value where the stored row is read as null or 0. */
@@ -176,9 +213,11 @@ final class RowCheck {
     try {
       row.valueAs(made.value());
     } catch (IllegalArgumentException e) {
-      return Failures.messageOf(e);
+      if (!(e instanceof MisreadRows.Refusal)) {
+        return Failures.messageOf(e);
+      }
     }
     Loss loss = RowShapes.lossOf(made.value(), row.value());
-    return loss == null || !counts.test(loss) && loss.lastsIn(made.row().value(), true) ? null : loss.toString();
+    return loss == null || !counts.test(loss) && !loss.isFilledIn(made.row().value()) ? null : loss.toString();
   }
 }

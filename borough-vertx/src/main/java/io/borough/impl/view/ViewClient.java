@@ -59,6 +59,7 @@ final class ViewClient implements View {
 
   private Future<ViewPage> read(Context context, ScanOptions options, Buffer after, Deadline deadline) {
     return new ViewWait(host, name, store, context, deadline).forRows(() -> views.keptVersion(name) > 0)
+        .compose(head -> views.checkRows(name, head, context, timeoutMs / 4).map(head))
         .compose(head -> page(head.builds().served(), options, after).compose(page -> !page.rows().isEmpty()
             ? Future.succeededFuture(page) // a switch removes all rows of a generation at once
             : store.head().compose(later -> later != null && later.builds().served() == head.builds().served()

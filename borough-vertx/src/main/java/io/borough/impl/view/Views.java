@@ -40,7 +40,7 @@ public final class Views {
   private volatile SourceForms forms = SourceForms.NONE;
 
   static {
-    RowTypes.setReadCheck(RowCheck::warnOfLoss);
+    RowTypes.setReadCheck(MisreadRows::check);
   }
 
   private record Declared(ViewDeclaration view, Supplier<String> node, AtomicBoolean resigned) {
@@ -49,8 +49,13 @@ public final class Views {
     }
   }
 
-  /** The keepers of one start of the node. Only the context changes them. */
-  private record Run(Context context, Map<String, ViewKeeper> keepers, RecentLags lags) {}
+  /**
+   * The keepers of one start of the node. Only the context changes them.
+   *
+   * @param checks of each view's stored rows, which its first reader begins
+   */
+  private record Run(Context context, Map<String, ViewKeeper> keepers, RecentLags lags,
+      Map<String, Future<Void>> checks) {}
 
   /** The sums over the views that a node follows, for its metrics. */
   public record Totals(long following, long building, long stuck, long maxLagMs, long skipped) {}
@@ -164,10 +169,34 @@ public final class Views {
             .toList());
   }
 
+  /**
+   * Completes on the caller's context when this process knows whether its code misreads a view's rows. A node that has
+   * just started may be asked for rows before any follower has checked them. A slow check holds up no later read.
+   */
+  Future<Void> checkRows(String name, ViewHead head, Context caller, long waitMs) {
+    MisreadRows.learnFrom(head.failure());
+    Run now = run;
+    Declared own = declared.get(name);
+    Future<Void> checked = now == null || own == null ? Future.succeededFuture() : now.checks().get(name);
+    if (checked == null) {
+      RowCheck check = new RowCheck(now.context(), host, own.view());
+      if (!check.appliesTo(head)) {
+        return Future.succeededFuture();
+      }
+      Promise<Void> done = Promise.promise();
+      checked = Objects.requireNonNullElse(now.checks().putIfAbsent(name, done.future()), done.future());
+      if (checked == done.future()) {
+        CallerContext.runLater(now.context(),
+            () -> RecentLags.orNull(check.findProofs(head), now.context(), waitMs).onComplete(done));
+      }
+    }
+    return RecentLags.orNull(checked, caller, waitMs);
+  }
+
   /** Begins to keep the declared views. The node can send calls. */
   public synchronized void open(Vertx vertx) {
     Context context = CallerContext.ofNode(vertx);
-    run = new Run(context, new ConcurrentHashMap<>(), new RecentLags(host, context));
+    run = new Run(context, new ConcurrentHashMap<>(), new RecentLags(host, context), new ConcurrentHashMap<>());
     declared.replaceAll((name, each) -> each.renewed());
     declared.values().forEach(each -> keep(run, each));
   }
