@@ -59,7 +59,7 @@ public final class RunRoutes {
   }
 
   /** What follows an order. The run is read last, so it shows whether the steps are those of another round. */
-  private record Stored(Buffer run, RetriedSteps steps) {}
+  private record Stored(Buffer run, WaitingSteps steps) {}
 
   public RunRoutes(GatewayNode node, HeldResponses responses) {
     this.node = node;
@@ -184,7 +184,7 @@ public final class RunRoutes {
     }
     String timer = "settle:" + order.word();
     boolean needsSteps = order == Order.RETRY && state.equals("BLOCKED");
-    return (needsSteps ? RetriedSteps.read(partition(exchange, name)) : Future.succeededFuture(RetriedSteps.NONE))
+    return (needsSteps ? WaitingSteps.read(partition(exchange, name)) : Future.succeededFuture(WaitingSteps.NONE))
         .compose(waiting -> {
           exchange.mayWrite();
           return partition(exchange, name)
@@ -194,7 +194,7 @@ public final class RunRoutes {
   }
 
   /** The order is stored, so a failure to read must not tell the client that nothing was done. */
-  private Future<Stored> readAfterTimer(HttpExchange exchange, String name, String timer, RetriedSteps waiting) {
+  private Future<Stored> readAfterTimer(HttpExchange exchange, String name, String timer, WaitingSteps waiting) {
     return SettleRoute.awaitEnd(node, exchange, name, timer)
         .compose(ended -> waiting.readAgain(partition(exchange, name)))
         .compose(steps -> read(exchange, name).map(run -> new Stored(run, steps)))
@@ -203,7 +203,7 @@ public final class RunRoutes {
   }
 
   /** Judges by the order's effect where it can, because all orders and settlements share one stored refusal. */
-  private static Void requireTaken(Order order, JsonObject before, JsonObject after, RetriedSteps steps) {
+  private static Void requireTaken(Order order, JsonObject before, JsonObject after, WaitingSteps steps) {
     JsonObject stored = after.getJsonObject("refusedSettlement");
     JsonObject why = order.mayBeRefusedBy(stored) ? stored : null;
     boolean isSameRound = after.getString("id").equals(before.getString("id"));

@@ -17,8 +17,8 @@ import java.util.function.BiPredicate;
  * @param before by their keys
  * @param after the same steps, as far as they are still stored
  */
-record RetriedSteps(Map<String, Progress> before, Map<String, Progress> after) {
-  static final RetriedSteps NONE = new RetriedSteps(Map.of(), Map.of());
+record WaitingSteps(Map<String, Progress> before, Map<String, Progress> after) {
+  static final WaitingSteps NONE = new WaitingSteps(Map.of(), Map.of());
 
   /**
    * How far a step is.
@@ -35,13 +35,13 @@ record RetriedSteps(Map<String, Progress> before, Map<String, Progress> after) {
     }
   }
 
-  static Future<RetriedSteps> read(Partition partition) {
-    return scan(partition, (key, step) -> step.needsOperator()).map(waiting -> new RetriedSteps(waiting, Map.of()));
+  static Future<WaitingSteps> read(Partition partition) {
+    return scan(partition, (key, step) -> step.needsOperator()).map(waiting -> new WaitingSteps(waiting, Map.of()));
   }
 
-  Future<RetriedSteps> readAgain(Partition partition) {
+  Future<WaitingSteps> readAgain(Partition partition) {
     return before.isEmpty() ? Future.succeededFuture(this)
-        : scan(partition, (key, step) -> before.containsKey(key)).map(now -> new RetriedSteps(before, now));
+        : scan(partition, (key, step) -> before.containsKey(key)).map(now -> new WaitingSteps(before, now));
   }
 
   /** Returns whether a step has a new beginning, which only a retry gives it. */
